@@ -11,8 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/signin"
 )
 
+// accessAction is the body of a command that works on tokens or passwords.
+type accessAction func(ctx context.Context, s *session, access *signin.Client, args []string) error
+
 // withAccess returns the RunE of a command that works on the access control of --db.
-func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *signin.Client, []string) error) cli.RunFunc {
+func (a *app) withAccess(mode cli.OpenMode, run accessAction) cli.RunFunc {
 	return a.withStore(mode, func(ctx context.Context, s *session, args []string) error {
 		access, err := signin.New(s.engine, signin.Config{})
 		if err != nil {
@@ -25,9 +28,9 @@ func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, 
 // officerFlags name an officer of a district.
 type officerFlags struct{ as, district string }
 
-func (f *officerFlags) add(a *app, c *cobra.Command) {
-	a.Flags(c).Require(&f.as, "--as OFFICER", "Select the officer by id or name")
-	addDistrictFlag(a.Flags(c), &f.district)
+func (f *officerFlags) add(app *app, cmd *cobra.Command) {
+	app.Flags(cmd).Require(&f.as, "--as OFFICER", "Select the officer by id or name")
+	addDistrictFlag(app.Flags(cmd), &f.district)
 }
 
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {

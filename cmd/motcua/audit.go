@@ -19,21 +19,32 @@ import (
 )
 
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
-func auditCmd(a *app) *cobra.Command {
-	c := cli.Group("audit", a.Say("Replay, seal, prove and export the journals"),
-		auditReplayCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
-	// An auditor trusts nobody, and an override could word a failed audit as a pass.
-	c.PersistentPreRun = func(*cobra.Command, []string) { i18n.Install() }
-	return c
+func auditCmd(app *app) *cobra.Command {
+	cmd := cli.Group("audit", app.Say("Replay, seal, prove and export the journals"),
+		auditReplayCmd(app), auditSealCmd(app), auditWitnessCmd(app),
+		auditProveCmd(app), auditVerifyCmd(app), auditExportCmd(app))
+
+	// Drop the locales of MOTCUA_LOCALES. An auditor trusts nobody, and an override could word
+	// a failed audit as a pass.
+	cmd.PersistentPreRun = func(*cobra.Command, []string) { i18n.Install() }
+	return cmd
 }
 
-func auditReplayCmd(a *app) *cobra.Command {
-	var dir, until, ref, reference string
-	var accepted []string
-	c := &cobra.Command{
+// auditReplay is `motcua audit replay`.
+type auditReplay struct {
+	*app
+	sealFolder, until string
+	accepted          []string // the codes of restores whose losses the auditor accepts
+	calendar          string   // the reference for the calendars of the districts
+	ref               string   // the only case to replay, or ""
+}
+
+func auditReplayCmd(app *app) *cobra.Command {
+	replay := &auditReplay{app: app}
+	cmd := &cobra.Command{
 		Use:   "replay",
-		Short: a.Say("Replay all journals and report the first entry that does not match"),
-		Long: a.Say(`Replay every journal and compare the result with the stored data. This shows that the database is
+		Short: app.Say("Replay all journals and report the first entry that does not match"),
+		Long: app.Say(`Replay every journal and compare the result with the stored data. This shows that the database is
 consistent, but not that its history is the original one.
 
 To detect history that was rewritten, truncated or backdated, add --seals. The command then also
@@ -45,90 +56,119 @@ not accepted that restore with --accept.`),
   motcua audit replay --case 0001
   motcua audit replay --db audit.db --seals seals`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, args []string) error {
-			if ref != "" && dir+until != "" {
-				return cli.BadInput("--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --seals FOLDER")
-			}
-			if ref != "" {
-				return a.query(new(""), func(ctx context.Context, s *session, _ []string) error { return replayCase(ctx, s, ref) })(c, args)
-			}
-			seals, err := openSeals(dir)
-			if err != nil {
-				return err
-			}
-			if until != "" {
-				seals, err = a.receivedUntil(c.Context(), seals, until)
-			}
-			if err != nil {
-				return err
-			}
-			calendars := procedures.Calendar
-			if reference != "" {
-				cal, err := loadCalendar(reference)
-				if err != nil {
-					return err
-				}
-				calendars = func(string) (*calendar.Calendar, error) { return cal, nil }
-			}
-			attachments, err := a.Attachments(a.DB)
-			if err != nil {
-				return err
-			}
-			st, err := a.OpenStore(c.Context(), a.DB, cli.ReadOnly, false)
-			if err != nil {
-				return err
-			}
-			defer st.Close()
-			ctx, stop := context.WithCancel(c.Context())
-			defer stop()
-			go server.PaceCollector(ctx)
-			bar := a.Progress(progressSteps, a.Say("Auditing"))
-			ctx = audit.WithProgress(ctx, func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) })
-			v, err := audit.Sealed(ctx, st, attachments, seals, calendars)
-			if bar.Done(); err != nil {
-				return err
-			}
-			v, unknown := v.Accept(accepted...)
-			if len(unknown) > 0 && (v.OK || v.IsLost()) {
-				fmt.Fprint(a.Err, a.Say("No restore has the code %s.\n", strings.Join(unknown, ", ")))
-			}
-			if seals != nil && v.OK && v.Seals == nil {
-				fmt.Fprintln(a.Err, a.Say("None of the seals was of use: they were received after --until, or a restore has broken them."))
-			}
-			if err := a.Print(v); err != nil || v.OK {
-				return err
-			}
-			if !v.IsLost() {
-				return cli.ErrRejected
-			}
-			flags := ""
-			for _, l := range v.Losses {
-				flags += " --accept " + l.Code
-			}
-			return &cli.ExitError{Status: cli.StatusLost, Message: i18n.T("ask why the database was restored, and what was lost; if you accept the explanation, run this again with%s", flags)}
-		},
+		RunE: replay.run,
 	}
-	f := a.Flags(c)
-	f.Add(&dir, "--seals FOLDER", "Compare the database with the seals in this folder")
-	f.Add(&until, "--until TIME", "Ignore seals received after this time, such as those that are newer than the copy")
-	f.Add(&accepted, "--accept CODE", "Accept the restore with this code, although it has lost sealed entries")
-	f.Add(&reference, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
-	f.Add(&ref, "--case CASE", "Replay only this case; to compare one case with a seal, use audit prove")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&replay.sealFolder, "--seals FOLDER", "Compare the database with the seals in this folder")
+	flags.Add(&replay.until, "--until TIME", "Ignore seals received after this time, such as those that are newer than the copy")
+	flags.Add(&replay.accepted, "--accept CODE", "Accept the restore with this code, although it has lost sealed entries")
+	flags.Add(&replay.calendar, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
+	flags.Add(&replay.ref, "--case CASE", "Replay only this case; to compare one case with a seal, use audit prove")
+	return cmd
+}
+
+func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
+	if r.ref == "" {
+		return r.replayAll(cmd.Context())
+	}
+	if r.sealFolder != "" || r.until != "" {
+		return cli.BadInput("--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --seals FOLDER")
+	}
+
+	replayOne := r.query(new(""), func(ctx context.Context, s *session, _ []string) error {
+		return replayCase(ctx, s, r.ref)
+	})
+	return replayOne(cmd, args)
+}
+
+// replayAll audits the whole database.
+func (r *auditReplay) replayAll(ctx context.Context) error {
+	seals, err := openSeals(r.sealFolder)
+	if err != nil {
+		return err
+	}
+	if r.until != "" {
+		if seals, err = r.receivedUntil(ctx, seals, r.until); err != nil {
+			return err
+		}
+	}
+
+	calendars := procedures.Calendar
+	if r.calendar != "" {
+		reference, err := loadCalendar(r.calendar)
+		if err != nil {
+			return err
+		}
+		calendars = func(string) (*calendar.Calendar, error) { return reference, nil }
+	}
+
+	attachments, err := r.Attachments(r.DB)
+	if err != nil {
+		return err
+	}
+	st, err := r.OpenStore(ctx, r.DB, cli.ReadOnly, false)
+	if err != nil {
+		return err
+	}
+	defer st.Close()
+
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	go server.PaceCollector(ctx)
+
+	bar := r.Progress(progressSteps, r.Say("Auditing"))
+	ctx = audit.WithProgress(ctx, func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) })
+	result, err := audit.Sealed(ctx, st, attachments, seals, calendars)
+	bar.Done()
+	if err != nil {
+		return err
+	}
+	return r.report(result, seals != nil)
+}
+
+// report applies --accept to the result of an audit and prints it. The error sets the exit status.
+func (r *auditReplay) report(result view.Audit, hasSeals bool) error {
+	result, unknownCodes := result.Accept(r.accepted...)
+	if len(unknownCodes) > 0 && (result.OK || result.IsLost()) {
+		fmt.Fprint(r.Err, r.Say("No restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
+	}
+	if hasSeals && result.OK && result.Seals == nil {
+		fmt.Fprintln(r.Err, r.Say("None of the seals was of use: they were received after --until, or a restore has broken them."))
+	}
+
+	if err := r.Print(result); err != nil {
+		return err
+	}
+	if result.OK {
+		return nil
+	}
+	if !result.IsLost() {
+		return cli.ErrRejected
+	}
+
+	// The only fault is history that a restore has lost, which the auditor can accept.
+	acceptFlags := ""
+	for _, loss := range result.Losses {
+		acceptFlags += " --accept " + loss.Code
+	}
+	message := i18n.T("ask why the database was restored, and what was lost; if you accept the explanation, run this again with%s", acceptFlags)
+	return &cli.ExitError{Status: cli.StatusLost, Message: message}
 }
 
 // progressSteps is how often the bar of an audit is drawn at most.
 const progressSteps = 1000
 
 func replayCase(ctx context.Context, s *session, ref string) error {
-	v, err := audit.For(s.Client).Audit(ctx, ref)
+	result, err := audit.For(s.Client).Audit(ctx, ref)
 	if err != nil {
 		return err
 	}
-	if err := s.app.Print(v); err != nil {
+
+	if err := s.app.Print(result); err != nil {
 		return err
 	}
-	if !v.OK {
+	if !result.OK {
 		return cli.ErrRejected
 	}
 	return nil
@@ -139,14 +179,16 @@ func openSeals(dir string) (seal.Archive, error) {
 	if dir == "" {
 		return nil, nil
 	}
-	districts, err := folder.Seals(dir).Districts()
-	switch {
-	case err != nil:
+
+	archive := folder.Seals(dir)
+	districts, err := archive.Districts()
+	if err != nil {
 		return nil, cli.ReadError(dir, err)
-	case len(districts) == 0:
+	}
+	if len(districts) == 0 {
 		return nil, cli.BadInput("%q has no seals; name the folder that motcua audit witness writes to", dir)
 	}
-	return folder.Seals(dir), nil
+	return archive, nil
 }
 
 // receivedUntil applies the flag --until.

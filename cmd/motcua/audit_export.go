@@ -24,12 +24,12 @@ type auditExport struct {
 	district, ref string // either may be empty
 }
 
-func auditExportCmd(a *app) *cobra.Command {
-	x := &auditExport{app: a, format: "xes", out: "-"}
-	c := &cobra.Command{
+func auditExportCmd(app *app) *cobra.Command {
+	export := &auditExport{app: app, format: "xes", out: "-"}
+	cmd := &cobra.Command{
 		Use:   "export",
-		Short: a.Say("Export the journals as XES or OCEL 2.0 for process mining"),
-		Long: a.Say(`Export the journals of all cases as an event log for process mining, in XES (IEEE 1849) or OCEL 2.0
+		Short: app.Say("Export the journals as XES or OCEL 2.0 for process mining"),
+		Long: app.Say(`Export the journals of all cases as an event log for process mining, in XES (IEEE 1849) or OCEL 2.0
 (JSON). The export reflects the moment at which it starts. It omits field values, attachments and
 applicants. If the file name ends in .gz, the file is compressed.
 
@@ -40,15 +40,16 @@ case keeps its last holder. The ids of units and officers are prefixed with thei
 Activities are named in the language of --lang. motcua:event is the name in the procedure file.`),
 		Example: "  motcua audit export --out city.xes.gz\n  motcua audit export --format ocel --district phuong-hoan-kiem --out ward.json",
 		Args:    cobra.NoArgs,
-		PreRunE: x.check,
-		RunE:    cli.Interruptible(a.withStore(cli.ReadOnly, x.run)),
+		PreRunE: export.check,
+		RunE:    cli.Interruptible(app.withStore(cli.ReadOnly, export.run)),
 	}
-	f := a.Flags(c)
-	f.Choice(&x.format, "--format xes|ocel", "Write the log in this format")
-	f.Add(&x.out, "--out FILE", "Write to FILE; - is standard output")
-	f.Add(&x.district, "--district DISTRICT", "Export only this district")
-	f.Add(&x.ref, "--case CASE", "Export only this case")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Choice(&export.format, "--format xes|ocel", "Write the log in this format")
+	flags.Add(&export.out, "--out FILE", "Write to FILE; - is standard output")
+	flags.Add(&export.district, "--district DISTRICT", "Export only this district")
+	flags.Add(&export.ref, "--case CASE", "Export only this case")
+	return cmd
 }
 
 func (x *auditExport) check(*cobra.Command, []string) error {
@@ -64,11 +65,13 @@ func (x *auditExport) check(*cobra.Command, []string) error {
 func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
 	bar := x.Progress(-1, x.Say("Exporting"))
 	defer bar.Done()
+
 	export, err := x.selectCases(ctx, s)
 	if err != nil {
 		return err
 	}
 	export.Progress = bar.Update
+
 	if x.out == "-" {
 		return x.write(ctx, export, x.Out)
 	}
@@ -84,9 +87,13 @@ func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Ex
 		return nil, err
 	}
 	export, err := newExport(ctx, s.engine, s.store, x.Lang, x.district)
-	if err != nil || x.ref == "" {
-		return export, err
+	if err != nil {
+		return nil, err
 	}
+	if x.ref == "" {
+		return export, nil
+	}
+
 	district, id, err := s.locate(ctx, x.ref, "")
 	if err != nil {
 		return nil, err
@@ -103,24 +110,29 @@ func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.
 	if x.format == "ocel" {
 		write = export.OCEL
 	}
+
 	err := write(ctx, to)
-	if e, ok := errors.AsType[*eventlog.ReadError](err); ok {
-		return cli.Failed(cli.RedactError(x.DB, e.Err), "cannot read database %q", cli.Redact(x.DB))
+	if unreadable, ok := errors.AsType[*eventlog.ReadError](err); ok {
+		return cli.Failed(cli.RedactError(x.DB, unreadable.Err), "cannot read database %q", cli.Redact(x.DB))
 	}
 	return cli.WriteError(x.out, err)
 }
 
 // newExport returns an export of a district and the districts it continues, or of all districts if district is "".
-func newExport(ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string) (*eventlog.Export, error) {
+func newExport(
+	ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string,
+) (*eventlog.Export, error) {
 	operator := eng.Operator()
-	export := &eventlog.Export{Store: st, Lang: lang, Machine: func(ctx context.Context, name string, version int) (*procedure.Machine, error) {
-		p, err := operator.Procedure(ctx, name, version)
-		return p.Machine, err
-	}}
+	findMachine := func(ctx context.Context, name string, version int) (*procedure.Machine, error) {
+		published, err := operator.Procedure(ctx, name, version)
+		return published.Machine, err
+	}
+	export := &eventlog.Export{Store: st, Lang: lang, Machine: findMachine}
 	if district == "" {
 		return export, nil
 	}
-	d, err := operator.Within(district).District(ctx)
-	export.Districts = append([]string{district}, d.Continues...)
+
+	doc, err := operator.Within(district).District(ctx)
+	export.Districts = append([]string{district}, doc.Continues...)
 	return export, err
 }

@@ -15,42 +15,50 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func auditProveCmd(a *app) *cobra.Command {
+func auditProveCmd(app *app) *cobra.Command {
 	var folder, out string
-	var o audit.ProofOptions
-	c := &cobra.Command{
+	var options audit.ProofOptions
+	cmd := &cobra.Command{
 		Use:   "prove CASE",
-		Short: a.Say("Write a proof of one case that a court can check"),
-		Long: a.Say(`Write a proof of one case, which a court can check with motcua audit verify. The proof contains the
+		Short: app.Say("Write a proof of one case that a court can check"),
+		Long: app.Say(`Write a proof of one case, which a court can check with motcua audit verify. The proof contains the
 case's journal, a seal that covers the journal, the procedure and the calendar. It contains nothing
 about other cases, and only the personal values that you name with --value.
 
 With --seals, the proof uses the earliest saved seal that covers the whole case.`),
 		Example: "  motcua audit prove 0001 --seals seals\n  motcua audit prove 0001 --value applicant --value reason --out proof.json",
 		Args:    cobra.ExactArgs(1),
-		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) (err error) {
-			if o.Seals, err = openSeals(folder); err != nil {
+		RunE: app.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) (err error) {
+			if options.Seals, err = openSeals(folder); err != nil {
 				return err
 			}
-			proof, err := audit.For(s.Client).Prove(ctx, args[0], o)
+			proof, err := audit.For(s.Client).Prove(ctx, args[0], options)
 			if err != nil {
 				return err
 			}
+
 			if out == "-" {
-				return a.PrintJSON(proof)
+				return app.PrintJSON(proof)
 			}
+
 			out = cmp.Or(out, proof.Number+".proof.json")
 			if err := writeProof(out, &proof); err != nil {
 				return err
 			}
-			return a.Print(render.ProofFile{File: out, Number: proof.Number, Entries: len(proof.Entries), Values: len(proof.Values)})
+			return app.Print(render.ProofFile{
+				File:    out,
+				Number:  proof.Number,
+				Entries: len(proof.Entries),
+				Values:  len(proof.Values),
+			})
 		}),
 	}
-	f := a.Flags(c)
-	f.Add(&folder, "--seals FOLDER", "Use a seal in this folder (default: the district's seal as it is now)")
-	f.Add(&o.Values, "--value NAME", "Disclose this personal value: a field, a document, reason or applicant")
-	f.Add(&out, "--out FILE", "Write to this file, or - for standard output (default: NUMBER.proof.json)")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&folder, "--seals FOLDER", "Use a seal in this folder (default: the district's seal as it is now)")
+	flags.Add(&options.Values, "--value NAME", "Disclose this personal value: a field, a document, reason or applicant")
+	flags.Add(&out, "--out FILE", "Write to this file, or - for standard output (default: NUMBER.proof.json)")
+	return cmd
 }
 
 // writeProof writes a proof to a file. Case numbers begin again in a new database, so the file may have the proof of
@@ -91,32 +99,41 @@ func proofFormatOf(file string) string {
 // maxProof is the most that is read of a proof, in bytes.
 const maxProof = 64 << 20
 
-func auditVerifyCmd(a *app) *cobra.Command {
+func auditVerifyCmd(app *app) *cobra.Command {
 	var folder string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "verify FILE",
-		Short:   a.Say("Check the proof of a case offline, without a database"),
+		Short:   app.Say("Check the proof of a case offline, without a database"),
 		Example: "  motcua audit verify proof.json\n  motcua audit verify proof.json --seals seals",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			seals, err := openSeals(folder)
-			if err != nil {
-				return err
-			}
-			file, err := a.readAtMost(args[0], maxProof)
-			if err != nil {
-				return err
-			}
-			doc, err := audit.VerifyProof(file, seals)
-			if err != nil {
-				return cli.BadInput("%s: %v", args[0], err)
-			}
-			if err := a.Print(doc); err != nil || doc.OK {
-				return err
-			}
-			return cli.ErrRejected
-		},
+		RunE:    func(_ *cobra.Command, args []string) error { return app.verifyProof(args[0], folder) },
 	}
-	a.Flags(c).Add(&folder, "--seals FOLDER", "Require the proof's seal to be in this folder")
-	return c
+
+	app.Flags(cmd).Add(&folder, "--seals FOLDER", "Require the proof's seal to be in this folder")
+	return cmd
+}
+
+// verifyProof checks the proof in a file, and prints the result. sealFolder may be "".
+func (a *app) verifyProof(file, sealFolder string) error {
+	seals, err := openSeals(sealFolder)
+	if err != nil {
+		return err
+	}
+	proof, err := a.readAtMost(file, maxProof)
+	if err != nil {
+		return err
+	}
+
+	doc, err := audit.VerifyProof(proof, seals)
+	if err != nil {
+		return cli.BadInput("%s: %v", file, err)
+	}
+
+	if err := a.Print(doc); err != nil {
+		return err
+	}
+	if !doc.OK {
+		return cli.ErrRejected
+	}
+	return nil
 }

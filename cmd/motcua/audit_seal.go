@@ -12,43 +12,64 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 )
 
-func auditSealCmd(a *app) *cobra.Command {
+func auditSealCmd(app *app) *cobra.Command {
 	var district string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "seal",
-		Short: a.Say("Print a seal (signed checkpoint) for a witness to keep"),
-		Long: a.Say(`Print a seal: a signed checkpoint of a district's whole log and configuration history. A seal is a few
+		Short: app.Say("Print a seal (signed checkpoint) for a witness to keep"),
+		Long: app.Say(`Print a seal: a signed checkpoint of a district's whole log and configuration history. A seal is a few
 lines long and contains no personal data.
 
 Send the seal to the witness before work continues. Entries that are recorded after the seal is made,
 but before the witness receives it, will look backdated.`),
 		Example: "  motcua audit seal\n  motcua audit seal --district phuong-hoan-kiem > today.txt",
 		Args:    cobra.NoArgs,
-		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
-			sealer := audit.NewSealer(s.engine)
+		RunE: app.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
 			if district != "" {
-				doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
-				if errors.Is(err, engine.ErrNotFound) { // not an id; resolving it first would pass over a district that was merged
-					if err := s.within(ctx, &district); err != nil {
-						return a.PrintResult(doc, err)
-					}
-					doc, err = sealer.Seal(ctx, district, audit.SealSizes{})
-				}
-				return a.PrintResult(doc, err)
+				return app.PrintResult(s.sealDistrict(ctx, district))
 			}
-			logs, err := sealer.Logs(ctx)
-			all := render.Seals{Seals: []audit.Seal{}}
-			for _, district := range logs.Districts {
-				doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
-				if err == nil {
-					all.Seals = append(all.Seals, doc)
-				} else if !errors.Is(err, engine.ErrNotFound) {
-					return err
-				}
-			}
-			return a.PrintResult(all, err)
+			return app.PrintResult(s.sealAllDistricts(ctx))
 		}),
 	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "Seal only this district (default: all)")
-	return c
+
+	app.Flags(cmd).Add(&district, "--district DISTRICT", "Seal only this district (default: all)")
+	return cmd
+}
+
+// sealDistrict returns the seal of the district that the user typed.
+func (s *session) sealDistrict(ctx context.Context, district string) (audit.Seal, error) {
+	// Try the text as an id first. Resolving it would pass over a district that was merged,
+	// whose log is still sealed by itself.
+	sealer := audit.NewSealer(s.engine)
+	doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
+	if !errors.Is(err, engine.ErrNotFound) {
+		return doc, err
+	}
+
+	if err := s.within(ctx, &district); err != nil {
+		return audit.Seal{}, err
+	}
+	return sealer.Seal(ctx, district, audit.SealSizes{})
+}
+
+// sealAllDistricts returns the seal of every district.
+func (s *session) sealAllDistricts(ctx context.Context) (render.Seals, error) {
+	sealer := audit.NewSealer(s.engine)
+	logs, err := sealer.Logs(ctx)
+	if err != nil {
+		return render.Seals{}, err
+	}
+
+	all := render.Seals{Seals: []audit.Seal{}}
+	for _, district := range logs.Districts {
+		doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
+		if errors.Is(err, engine.ErrNotFound) {
+			continue // it is listed, but not created yet
+		}
+		if err != nil {
+			return render.Seals{}, err
+		}
+		all.Seals = append(all.Seals, doc)
+	}
+	return all, nil
 }

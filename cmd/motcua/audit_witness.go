@@ -35,15 +35,15 @@ type witness struct {
 	once         bool
 	every        time.Duration
 
-	isContradicted, hasFailed bool // in any round
+	isContradicted, hasFailed bool // in any round; they decide the exit status
 }
 
-func auditWitnessCmd(a *app) *cobra.Command {
-	w := &witness{app: a, every: time.Hour}
-	c := &cobra.Command{
+func auditWitnessCmd(app *app) *cobra.Command {
+	witness := &witness{app: app, every: time.Hour}
+	cmd := &cobra.Command{
 		Use:   "witness [FILE...]",
-		Short: a.Say("Collect seals every hour, and check each against the previous seal"),
-		Long: a.Say(`Collect seals (signed checkpoints), so that a later audit can detect rewritten history. Run this command
+		Short: app.Say("Collect seals every hour, and check each against the previous seal"),
+		Long: app.Say(`Collect seals (signed checkpoints), so that a later audit can detect rewritten history. Run this command
 on a machine of an independent office, such as the inspectorate.
 
 The witness fetches seals from a server (--from), reads FILEs that motcua audit seal printed (- is
@@ -55,54 +55,73 @@ is then 1. It is 3 if a seal could not be fetched.`),
 		Example: `  motcua audit witness --seals seals --from https://motcua.example.vn
   motcua audit witness --seals seals --once --db motcua.db
   motcua audit witness --seals seals today.txt`,
-		RunE: func(c *cobra.Command, files []string) error { return w.run(c.Context(), files) },
+		RunE: func(cmd *cobra.Command, files []string) error { return witness.run(cmd.Context(), files) },
 	}
-	f := a.Flags(c)
-	f.Require(&w.folder, "--seals FOLDER", "Keep the seals in this folder")
-	f.Add(&w.from, "--from URL", "Fetch seals from the server at this URL; no sign-in is needed")
-	f.Add(&w.once, "--once", "Fetch seals once, then exit")
-	f.Add(&w.every, "--every DURATION", "Wait this long between rounds")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Require(&witness.folder, "--seals FOLDER", "Keep the seals in this folder")
+	flags.Add(&witness.from, "--from URL", "Fetch seals from the server at this URL; no sign-in is needed")
+	flags.Add(&witness.once, "--once", "Fetch seals once, then exit")
+	flags.Add(&witness.every, "--every DURATION", "Wait this long between rounds")
+	return cmd
 }
 
-func (w *witness) run(ctx context.Context, files []string) (err error) {
-	server, parseErr := url.Parse(w.from)
-	switch {
-	case w.every <= 0:
+func (w *witness) run(ctx context.Context, files []string) error {
+	if w.every <= 0 {
 		return cli.BadInput("--every must be positive")
-	case len(files) > 0 && w.from != "":
-		return cli.BadInput("give either --from or files, not both")
-	case len(files) > 0:
-		err = w.keepFiles(files)
-	case w.from == "":
-		err = w.repeat(ctx, w.takeFromDatabase)
-	case parseErr != nil || server.Host == "" || server.Scheme != "https" && server.Scheme != "http":
-		return cli.BadInput("--from must look like https://host")
-	default:
-		err = w.repeat(ctx, func(ctx context.Context) error { return w.take(ctx, sealServer{server}) })
 	}
+	if len(files) > 0 && w.from != "" {
+		return cli.BadInput("give either --from or files, not both")
+	}
+
+	if err := w.collect(ctx, files); err != nil {
+		return err
+	}
+
+	// The rounds have printed their problems, so only the exit status is left to set.
 	switch {
-	case w.isContradicted && err == nil:
+	case w.isContradicted:
 		return cli.ErrRejected
-	case w.hasFailed && err == nil:
+	case w.hasFailed:
 		return &cli.ExitError{Status: cli.StatusFailed}
 	}
-	return err
+	return nil
 }
 
-// repeat does a round, and with --once no more. Otherwise it goes on until it is stopped, also after
-// a round has failed.
+// collect keeps the seals in files, or else those of the server of --from, or else those of --db.
+func (w *witness) collect(ctx context.Context, files []string) error {
+	if len(files) > 0 {
+		return w.keepFiles(files)
+	}
+	if w.from == "" {
+		return w.repeat(ctx, w.takeFromDatabase)
+	}
+
+	server := parseServerURL(w.from)
+	if server == nil || (server.Scheme != "https" && server.Scheme != "http") {
+		return cli.BadInput("--from must look like https://host")
+	}
+	return w.repeat(ctx, func(ctx context.Context) error { return w.take(ctx, sealServer{server}) })
+}
+
+// repeat runs one round with --once. Otherwise it runs rounds until it is stopped, also after a round has failed.
 func (w *witness) repeat(ctx context.Context, round func(context.Context) error) error {
 	if w.once {
 		return round(ctx)
 	}
+
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	for ticks := time.Tick(w.every); ; {
-		if err := round(ctx); err != nil && ctx.Err() == nil {
-			w.hasFailed = true
-			w.PrintError(err)
+
+	ticks := time.Tick(w.every)
+	for {
+		if err := round(ctx); err != nil {
+			if ctx.Err() == nil { // a round that the user has stopped is no failure
+				w.hasFailed = true
+				w.PrintError(err)
+			}
 		}
+
 		select {
 		case <-ticks:
 		case <-ctx.Done():
@@ -127,7 +146,8 @@ func (w *witness) takeFromDatabase(ctx context.Context) error {
 	return w.take(ctx, audit.NewSealer(s.engine))
 }
 
-// take takes the seal of every district that the source lists, or that has a seal already.
+// take takes the seal of every district that the source lists, or that has a seal already. A district whose seal cannot
+// be taken is reported as missing, and does not stop the others.
 func (w *witness) take(ctx context.Context, from sealSource) error {
 	listed, err := from.Logs(ctx)
 	if err != nil {
@@ -138,43 +158,61 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return cli.ReadError(w.folder, err)
 	}
+
+	districts := slices.Concat(listed.Districts, known)
+	slices.Sort(districts)
+	districts = slices.Compact(districts)
+
 	all := []view.WitnessedSeal{}
-	for _, district := range slices.Compact(slices.Sorted(slices.Values(append(listed.Districts, known...)))) {
+	for _, district := range districts {
 		doc, err := takeSeal(ctx, from, archive, district)
-		switch isGone := errors.Is(err, engine.ErrNotFound); {
-		case ctx.Err() != nil:
+		if ctx.Err() != nil {
 			return ctx.Err()
-		case isGone && !slices.Contains(known, district):
-			continue // it is listed, but not created yet
-		case isGone:
+		}
+
+		if errors.Is(err, engine.ErrNotFound) {
+			if !slices.Contains(known, district) {
+				continue // it is listed, but not created yet
+			}
 			w.isContradicted = true
 			err = i18n.NewError("the district has seals, but is no longer there")
 		}
 		if err != nil {
-			doc = view.WitnessedSeal{District: district, Status: view.SealMissing, Received: wallClock().UTC(), Message: i18n.ErrorText(err)}
+			doc = view.WitnessedSeal{
+				District: district,
+				Status:   view.SealMissing,
+				Received: wallClock().UTC(),
+				Message:  i18n.ErrorText(err),
+			}
 		}
 		all = append(all, doc)
 	}
+
 	return w.report(all)
 }
 
-func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, district string) (doc view.WitnessedSeal, err error) {
+// takeSeal fetches the current seal of a district, with the proofs that it extends the last seal in the archive, and
+// keeps it.
+func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, district string) (view.WitnessedSeal, error) {
 	last, err := archive.Last(district)
 	if err != nil {
-		return doc, err
+		return view.WitnessedSeal{}, err
 	}
 	sent, err := from.Seal(ctx, district, audit.SealSizes{Entries: last.Log.N, Records: last.Register.N})
 	if err != nil {
-		return doc, err
+		return view.WitnessedSeal{}, err
 	}
-	s, err := seal.Parse(sent.Signed)
+
+	current, err := seal.Parse(sent.Signed)
 	if err != nil {
-		return doc, err
+		return view.WitnessedSeal{}, err
 	}
-	if s.District != district {
-		return doc, i18n.NewError("the answer is a seal of %s", s.District)
+	if current.District != district {
+		return view.WitnessedSeal{}, i18n.NewError("the answer is a seal of %s", current.District)
 	}
-	return archive.Keep(seal.Kept{Seal: s, Received: wallClock()}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
+
+	proofs := &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof}
+	return archive.Keep(seal.Kept{Seal: current, Received: wallClock()}, proofs)
 }
 
 // maxSealText is the most that is read from a server or a file, in bytes. It is enough for the
@@ -195,6 +233,7 @@ func (w *witness) keepFiles(files []string) error {
 		}
 		seals = append(seals, found...)
 	}
+
 	var all []view.WitnessedSeal
 	for _, s := range seals {
 		doc, err := folder.Seals(w.folder).Keep(seal.Kept{Seal: s, Received: wallClock()}, nil)
@@ -203,6 +242,7 @@ func (w *witness) keepFiles(files []string) error {
 		}
 		all = append(all, doc)
 	}
+
 	return w.report(all)
 }
 
@@ -213,6 +253,7 @@ func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 		return nil, err
 	}
 	defer in.Close()
+
 	text, err := io.ReadAll(io.LimitReader(in, limit))
 	if err != nil {
 		return nil, cli.ReadError(name, err)
@@ -220,14 +261,20 @@ func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 	return text, nil
 }
 
-// report prints a round. With --json, each round is one line.
+// report prints a round, and notes its problems for the exit status. With --json, each round is one line.
 func (w *witness) report(all []view.WitnessedSeal) error {
 	doc := render.Witnessed{OK: true, Seals: all}
-	for _, s := range all {
-		w.isContradicted = w.isContradicted || s.Status == view.SealContradicts
-		w.hasFailed = w.hasFailed || s.Status == view.SealMissing
-		doc.OK = doc.OK && s.Status != view.SealContradicts && s.Status != view.SealMissing
+	for _, witnessed := range all {
+		switch witnessed.Status {
+		case view.SealContradicts:
+			w.isContradicted = true
+			doc.OK = false
+		case view.SealMissing:
+			w.hasFailed = true
+			doc.OK = false
+		}
 	}
+
 	if w.JSON {
 		return cli.NewJSONEncoder(w.Out).Encode(doc)
 	}
@@ -248,7 +295,10 @@ func (s sealServer) Logs(ctx context.Context) (doc audit.SealedLogs, err error) 
 }
 
 func (s sealServer) Seal(ctx context.Context, district string, since audit.SealSizes) (doc audit.Seal, err error) {
-	query := url.Values{"since": {strconv.FormatInt(since.Entries, 10)}, "register_since": {strconv.FormatInt(since.Records, 10)}}
+	query := url.Values{
+		"since":          {strconv.FormatInt(since.Entries, 10)},
+		"register_since": {strconv.FormatInt(since.Records, 10)},
+	}
 	err = s.get(ctx, &doc, query, "districts", url.PathEscape(district), "seal")
 	return doc, err
 }
@@ -257,17 +307,20 @@ func (s sealServer) Seal(ctx context.Context, district string, since audit.SealS
 func (s sealServer) get(ctx context.Context, doc any, query url.Values, path ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
 	defer cancel()
+
 	address := s.url.JoinPath("api/v1").JoinPath(path...)
 	address.RawQuery = query.Encode()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), nil)
 	if err != nil {
 		return err
 	}
+
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return err
 	}
 	defer response.Body.Close()
+
 	switch response.StatusCode {
 	case http.StatusOK:
 		return json.NewDecoder(io.LimitReader(response.Body, maxSealText)).Decode(doc)
@@ -275,4 +328,16 @@ func (s sealServer) get(ctx context.Context, doc any, query url.Values, path ...
 		return fmt.Errorf("%s: %w", response.Status, engine.ErrNotFound)
 	}
 	return errors.New(response.Status)
+}
+
+// parseServerURL returns the address of a server, or nil if typed is not a URL with a host.
+func parseServerURL(typed string) *url.URL {
+	address, err := url.Parse(typed)
+	if err != nil {
+		return nil
+	}
+	if address.Host == "" {
+		return nil
+	}
+	return address
 }

@@ -10,18 +10,19 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 )
 
-func backupCmd(a *app) *cobra.Command {
+func backupCmd(app *app) *cobra.Command {
 	var options backup.Options
 	open := func(ctx context.Context) (*session, error) {
 		if options.Leave {
-			return a.openForUpdate(ctx, cli.Existing)
+			return app.openForUpdate(ctx, cli.Existing)
 		}
-		return a.open(ctx, a.DB, cli.ReadOnly)
+		return app.open(ctx, app.DB, cli.ReadOnly)
 	}
-	c := &cobra.Command{
+
+	cmd := &cobra.Command{
 		Use:   "backup FILE",
-		Short: a.Say("Back up the database, or one district, to a file"),
-		Long: a.Say(`Back up a SQLite or PostgreSQL database to a SQLite file while the database stays in use. The copy is
+		Short: app.Say("Back up the database, or one district, to a file"),
+		Long: app.Say(`Back up a SQLite or PostgreSQL database to a SQLite file while the database stays in use. The copy is
 verified before it is renamed to FILE, so FILE is never incomplete. It replaces an earlier backup of
 the same name, except that an audit copy never replaces a full backup.
 
@@ -41,31 +42,39 @@ motcua audit replay --db FILE.`),
 			"  motcua backup move/ward.db --district phuong-hoan-kiem --leave",
 		Args: cobra.ExactArgs(1),
 		RunE: cli.Interruptible(withSession(open, func(ctx context.Context, s *session, args []string) error {
-			if err := s.within(ctx, &options.District); err != nil {
-				return err
-			}
-			doc, err := a.Backup(ctx, s.engine, args[0], options)
-			if err != nil {
-				return err
-			}
-			if !doc.ForAudit && a.SharesAttachments(args[0]) {
-				fmt.Fprintln(a.Err, a.Say("Warning: the backup shares its folder of attachments with the original, so an attachment that is lost or erased disappears from both. Back up to another folder."))
-			}
-			if doc.Missing > 0 {
-				defer s.advise("If the attachments are in another folder, name it with --attachments.")
-			}
-			switch {
-			case options.Leave:
-				defer s.advise("The district is now read-only here. Run motcua restore --district on its new database.")
-			case options.District != "" && !doc.ForAudit:
-				defer s.advise("The district is still active here. To move it, add --leave.")
-			}
-			return a.Print(doc)
+			return s.backUp(ctx, args[0], options)
 		})),
 	}
-	f := a.Flags(c)
-	f.Add(&options.District, "--district DISTRICT", "Back up only this district")
-	f.Add(&options.Leave, "--leave", "Make the district read-only here, so that it can move to another database")
-	f.Add(&options.ForAudit, "--for-audit", "Omit personal values, attachments and secrets")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&options.District, "--district DISTRICT", "Back up only this district")
+	flags.Add(&options.Leave, "--leave", "Make the district read-only here, so that it can move to another database")
+	flags.Add(&options.ForAudit, "--for-audit", "Omit personal values, attachments and secrets")
+	return cmd
+}
+
+// backUp writes a backup to a file, and prints the result. The advice is deferred, so that it follows the result.
+func (s *session) backUp(ctx context.Context, file string, options backup.Options) error {
+	if err := s.within(ctx, &options.District); err != nil {
+		return err
+	}
+	doc, err := s.app.Backup(ctx, s.engine, file, options)
+	if err != nil {
+		return err
+	}
+
+	if !doc.ForAudit && s.app.SharesAttachments(file) {
+		fmt.Fprintln(s.app.Err, s.app.Say("Warning: the backup shares its folder of attachments with the original, so an attachment that is lost or erased disappears from both. Back up to another folder."))
+	}
+
+	if doc.Missing > 0 {
+		defer s.advise("If the attachments are in another folder, name it with --attachments.")
+	}
+	switch {
+	case options.Leave:
+		defer s.advise("The district is now read-only here. Run motcua restore --district on its new database.")
+	case options.District != "" && !doc.ForAudit:
+		defer s.advise("The district is still active here. To move it, add --leave.")
+	}
+	return s.app.Print(doc)
 }

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"os"
 	"strconv"
 	"strings"
 
@@ -14,30 +12,31 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-func calendarCmd(a *app) *cobra.Command {
-	return cli.Group("calendar", a.Say("Compute deadlines and working time"),
-		calendarDueCmd(a), calendarBetweenCmd(a), calendarShowCmd(a), calendarNewCmd(a))
+func calendarCmd(app *app) *cobra.Command {
+	return cli.Group("calendar", app.Say("Compute deadlines and working time"),
+		calendarDueCmd(app), calendarBetweenCmd(app), calendarShowCmd(app), calendarNewCmd(app))
 }
 
 // calendarFlag adds the flag --calendar, and returns a function that finds what it names.
-func calendarFlag(a *app, cmd *cobra.Command) func(context.Context) (*calendar.Calendar, error) {
+func calendarFlag(app *app, cmd *cobra.Command) func(context.Context) (*calendar.Calendar, error) {
 	var name *string
-	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "Use this calendar: a built-in one such as england, a file, or a version named in a journal (default: vietnam, unless the district of --db is in another country)")
+	app.Flags(cmd).Add(&name, "--calendar NAME|FILE", "Use this calendar: a built-in one such as england, a file, or a version named in a journal (default: vietnam, unless the district of --db is in another country)")
 	return func(ctx context.Context) (cal *calendar.Calendar, err error) {
-		a.IsAbroad = func() bool { return cal != nil && !cal.Zone().IsVietnam() }
+		app.IsAbroad = func() bool { return cal != nil && !cal.Zone().IsVietnam() }
 		if name == nil {
-			return a.defaultCalendar(ctx)
+			return app.defaultCalendar(ctx)
 		}
-		return a.findCalendar(ctx, *name)
+		return app.findCalendar(ctx, *name)
 	}
 }
 
 // findCalendar finds a calendar by a version that a journal in --db names, which contains a #, or else as loadCalendar
 // does.
 func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar, error) {
-	if _, err := os.Stat(name); err == nil || !strings.Contains(name, "#") {
+	if pathExists(name) || !strings.Contains(name, "#") {
 		return loadCalendar(name)
 	}
+
 	s, err := a.openAsOf(ctx, "")
 	if err != nil {
 		return nil, err
@@ -46,65 +45,75 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 	return s.Calendar(ctx, name)
 }
 
-// defaultCalendar returns that of Viet Nam, unless --db has a district in another country. Then it is that of its only
-// district. These commands need no database, so one that cannot be read counts as none.
+// defaultCalendar returns the calendar of Viet Nam, unless the first district of --db is in another country. Then it
+// returns that district's calendar, and fails if there are several districts. These commands need no database, so one
+// that cannot be read counts as none.
 func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 	if a.storeZone(ctx).IsVietnam() {
 		return loadCalendar("vietnam")
 	}
+
 	s, err := a.open(ctx, a.DB, cli.ReadOnly)
 	if err != nil {
 		return nil, err
 	}
 	defer s.close()
-	if all, err := s.Districts(ctx); err != nil || len(all.Districts) > 1 {
-		return nil, cmp.Or(err, cli.MissingFlag("--calendar"))
+
+	all, err := s.Districts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if len(all.Districts) > 1 {
+		return nil, cli.MissingFlag("--calendar")
 	}
 	return s.Calendar(ctx, "")
 }
 
 // calendarBetweenCmd counts the open minutes in [FROM, TO), and the open days after FROM's date up to and including
 // TO's.
-func calendarBetweenCmd(a *app) *cobra.Command {
+func calendarBetweenCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "between FROM TO",
-		Short:   a.Say("Count the working minutes and working days between two times"),
+		Short:   app.Say("Count the working minutes and working days between two times"),
 		Example: "  motcua calendar between 2026-11-20T16:00 2026-11-26T17:00",
 		Args:    cobra.ExactArgs(2),
 	}
-	find := calendarFlag(a, cmd)
+
+	findCalendar := calendarFlag(app, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c, err := find(cmd.Context())
+		cal, err := findCalendar(cmd.Context())
 		if err != nil {
 			return err
 		}
-		return a.PrintResult(render.NewWorkingTime(c, args[0], args[1]))
+		return app.PrintResult(render.NewWorkingTime(cal, args[0], args[1]))
 	}
 	return cmd
 }
 
-func calendarShowCmd(a *app) *cobra.Command {
+func calendarShowCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "show YEAR",
-		Short:   a.Say("Show the working days and holidays of a year"),
+		Short:   app.Say("Show the working days and holidays of a year"),
 		Example: "  motcua calendar show 2026",
 		Args:    cobra.ExactArgs(1),
 	}
-	find := calendarFlag(a, cmd)
+
+	findCalendar := calendarFlag(app, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		year, err := strconv.Atoi(args[0])
+		number, err := strconv.Atoi(args[0])
 		if err != nil {
 			return cli.BadInput("invalid year %q; expected one like 2026", args[0])
 		}
-		c, err := find(cmd.Context())
+		cal, err := findCalendar(cmd.Context())
 		if err != nil {
 			return err
 		}
-		y, err := c.Year(year)
+
+		year, err := cal.Year(number)
 		if err != nil {
 			return err
 		}
-		return a.Print(render.NewYear(c, y))
+		return app.Print(render.NewYear(cal, year))
 	}
 	return cmd
 }

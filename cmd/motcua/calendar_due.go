@@ -19,33 +19,36 @@ type calendarDue struct {
 	calendar func(context.Context) (*calendar.Calendar, error)
 }
 
-func calendarDueCmd(a *app) *cobra.Command {
-	d := &calendarDue{app: a, dueQuestion: dueQuestion{OnSupplement: new("resume")}}
+func calendarDueCmd(app *app) *cobra.Command {
+	due := &calendarDue{app: app, dueQuestion: dueQuestion{OnSupplement: new("resume")}}
 	cmd := &cobra.Command{
 		Use:   "due",
-		Short: a.Say("Compute a deadline and show how it was counted"),
+		Short: app.Say("Compute a deadline and show how it was counted"),
 		Example: `  motcua calendar due --rule working_days --n 3 --start 2026-11-20T16:00
   motcua calendar due --rule same_day --cutoff 15:00 --start 2026-08-21T15:20
   motcua calendar due --rule working_days --n 7 --start 2026-08-18T10:00 --pause 2026-08-22T16:00..2026-08-26T09:00
   motcua calendar due --file - < questions.jsonl`,
 		Args: cobra.NoArgs,
-		RunE: d.run,
+		RunE: due.run,
 	}
+
 	var rules []string
 	for _, r := range calendar.Rules {
 		rules = append(rules, r.Name)
 	}
-	fl := a.Flags(cmd)
-	fl.Add(&d.Rule, "--rule RULE", "Count by this rule: %s", strings.Join(rules, ", "))
-	fl.Add(&d.n, "--n N", "Count N days, hours or other units; not needed for same_day")
-	fl.Add(&d.Start, "--start TIME", "Start counting at this time")
-	fl.Add(d.parsePause, "--pause FROM..TO", "Pause the count from FROM to TO; omit TO if it is still paused (repeatable)")
-	fl.Add(&d.Cutoff, "--cutoff HH:MM", "Apply this cut-off time, such as 15:00")
-	fl.Add(d.OnSupplement, "--on-supplement resume|restart", "Resume or restart the count after a pause")
-	fl.Add(&d.file, "--file FILE", "Read queries from FILE as JSON lines; - is standard input")
+
+	flags := app.Flags(cmd)
+	flags.Add(&due.Rule, "--rule RULE", "Count by this rule: %s", strings.Join(rules, ", "))
+	flags.Add(&due.n, "--n N", "Count N days, hours or other units; not needed for same_day")
+	flags.Add(&due.Start, "--start TIME", "Start counting at this time")
+	flags.Add(due.parsePause, "--pause FROM..TO", "Pause the count from FROM to TO; omit TO if it is still paused (repeatable)")
+	flags.Add(&due.Cutoff, "--cutoff HH:MM", "Apply this cut-off time, such as 15:00")
+	flags.Add(due.OnSupplement, "--on-supplement resume|restart", "Resume or restart the count after a pause")
+	flags.Add(&due.file, "--file FILE", "Read queries from FILE as JSON lines; - is standard input")
+
 	cli.Complete(cmd, "rule", rules...)
 	cli.Complete(cmd, "on-supplement", "resume", "restart")
-	d.calendar = calendarFlag(a, cmd)
+	due.calendar = calendarFlag(app, cmd)
 	return cmd
 }
 
@@ -61,34 +64,40 @@ func (d *calendarDue) parsePause(typed string) error {
 	return nil
 }
 
-func (d *calendarDue) run(c *cobra.Command, _ []string) error {
-	cal, err := d.calendar(c.Context())
-	switch {
-	case err != nil:
+func (d *calendarDue) run(cmd *cobra.Command, _ []string) error {
+	cal, err := d.calendar(cmd.Context())
+	if err != nil {
 		return err
-	case d.file != nil:
-		return d.answerFile(c, cal)
-	case d.Rule == nil:
+	}
+	if d.file != nil {
+		return d.answerFile(cmd, cal)
+	}
+
+	if d.Rule == nil {
 		return cli.MissingFlag("--rule")
-	case d.Start == nil:
+	}
+	if d.Start == nil {
 		return cli.MissingFlag("--start")
-	case c.Flags().Changed("n"):
+	}
+	if cmd.Flags().Changed("n") {
 		d.N = &d.n
 	}
 	return d.PrintResult(d.Answer(cal))
 }
 
-func (d *calendarDue) answerFile(c *cobra.Command, cal *calendar.Calendar) error {
+// answerFile answers the questions in the file of --file, one for each line.
+func (d *calendarDue) answerFile(cmd *cobra.Command, cal *calendar.Calendar) error {
 	for _, other := range []string{"rule", "n", "start", "pause", "cutoff", "on-supplement"} {
-		if c.Flags().Changed(other) {
+		if cmd.Flags().Changed(other) {
 			return cli.BadInput("--file cannot be used with --%s", other)
 		}
 	}
+
 	return d.AnswerLines(*d.file, func(line []byte) (any, error) {
-		q, err := parseDueQuestion(line)
+		question, err := parseDueQuestion(line)
 		if err != nil {
 			return nil, err
 		}
-		return q.Answer(cal)
+		return question.Answer(cal)
 	})
 }

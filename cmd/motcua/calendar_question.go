@@ -28,42 +28,54 @@ func (q *dueQuestion) Answer(cal *calendar.Calendar) (due view.Due, err error) {
 	if question.Limit, err = q.limit(); err != nil {
 		return due, err
 	}
+
 	if q.Start == nil {
 		return due, i18n.NewError("start is missing")
 	}
 	if question.Start, err = view.ParseInstant(*q.Start, cal.Zone()); err != nil {
 		return due, err
 	}
+
 	if question.Pauses, err = q.pauses(cal.Zone()); err != nil {
 		return due, err
 	}
-	if mode := q.OnSupplement; mode != nil && *mode != "resume" && *mode != "restart" {
-		return due, i18n.NewError("unknown on_supplement %q; use resume or restart", *mode)
+	if mode := q.OnSupplement; mode != nil {
+		if *mode != "resume" && *mode != "restart" {
+			return due, i18n.NewError("unknown on_supplement %q; use resume or restart", *mode)
+		}
+		question.Restart = *mode == "restart"
 	}
-	question.Restart = q.OnSupplement != nil && *q.OnSupplement == "restart"
+
 	proof, err := cal.Proof(question)
 	return view.NewDue(proof), err
 }
 
 func (q *dueQuestion) limit() (calendar.Limit, error) {
+	if q.Rule == nil {
+		return calendar.Limit{}, i18n.NewError("rule is missing")
+	}
+
 	var n int64
 	switch {
-	case q.Rule == nil:
-		return calendar.Limit{}, i18n.NewError("rule is missing")
 	case q.N != nil:
 		n = *q.N
 	case *q.Rule == "same_day":
 		n = 1
 	}
-	l, err := calendar.RuleLimit(*q.Rule, n)
-	if err != nil || q.Cutoff == nil {
-		return l, err
+	limit, err := calendar.RuleLimit(*q.Rule, n)
+	if err != nil {
+		return calendar.Limit{}, err
 	}
-	var ok bool
-	if l.CutOff, ok = calendar.ParseCutOff(*q.Cutoff); !ok {
-		return l, i18n.NewError("cannot read cut-off %q; write it like 15:00", *q.Cutoff)
+	if q.Cutoff == nil {
+		return limit, nil
 	}
-	return l, l.Check()
+
+	cutOff, ok := calendar.ParseCutOff(*q.Cutoff)
+	if !ok {
+		return calendar.Limit{}, i18n.NewError("cannot read cut-off %q; write it like 15:00", *q.Cutoff)
+	}
+	limit.CutOff = cutOff
+	return limit, limit.Check()
 }
 
 func (q *dueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err error) {
@@ -71,16 +83,17 @@ func (q *dueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err err
 		if len(pair) != 2 || pair[0] == nil {
 			return nil, typeError("pauses")
 		}
-		var p calendar.Pause
-		if p.From, err = view.ParseInstant(*pair[0], local); err != nil {
+
+		var pause calendar.Pause
+		if pause.From, err = view.ParseInstant(*pair[0], local); err != nil {
 			return nil, err
 		}
 		if pair[1] != nil {
-			if p.To, err = view.ParseInstant(*pair[1], local); err != nil {
+			if pause.To, err = view.ParseInstant(*pair[1], local); err != nil {
 				return nil, err
 			}
 		}
-		all = append(all, p)
+		all = append(all, pause)
 	}
 	return all, nil
 }
@@ -88,35 +101,46 @@ func (q *dueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err err
 // parseDueQuestion parses a JSON object with the keys rule, n, start, pauses, cutoff and
 // on_supplement. Unlike encoding/json it rejects keys that are unknown, repeated or in another
 // letter case, because a misread question would get a plausible but wrong date.
-func parseDueQuestion(line []byte) (q dueQuestion, err error) {
+func parseDueQuestion(line []byte) (question dueQuestion, err error) {
 	if len(bytes.TrimSpace(line)) == 0 {
-		return q, i18n.NewError("the line is blank")
+		return question, i18n.NewError("the line is blank")
 	}
 	if !utf8.Valid(line) {
-		return q, i18n.NewError("the line is not UTF-8")
+		return question, i18n.NewError("the line is not UTF-8")
 	}
+
 	line = []byte(i18n.Normalise(string(line)))
 	dec := json.NewDecoder(bytes.NewReader(line))
-	if t, _ := dec.Token(); t != json.Delim('{') || !json.Valid(line) {
-		return q, i18n.NewError("the line is not a single JSON object")
+	if first, _ := dec.Token(); first != json.Delim('{') || !json.Valid(line) {
+		return question, i18n.NewError("the line is not a single JSON object")
 	}
+
+	// A field becomes nil here once it is read, which tells a repeated key from an unknown one.
 	unread := map[string]any{
-		"rule": &q.Rule, "n": &q.N, "start": &q.Start, "pauses": &q.Pauses, "cutoff": &q.Cutoff, "on_supplement": &q.OnSupplement,
+		"rule":          &question.Rule,
+		"n":             &question.N,
+		"start":         &question.Start,
+		"pauses":        &question.Pauses,
+		"cutoff":        &question.Cutoff,
+		"on_supplement": &question.OnSupplement,
 	}
 	for dec.More() {
-		t, _ := dec.Token() // a key, because the line is valid JSON
-		name := t.(string)
-		switch field, known := unread[name]; {
-		case !known:
-			return q, i18n.NewError("unknown field %q", name)
-		case field == nil:
-			return q, i18n.NewError("field %q is repeated", name)
-		case dec.Decode(field) != nil:
-			return q, typeError(name)
+		key, _ := dec.Token() // a string, because the line is valid JSON
+		name := key.(string)
+		field, isKnown := unread[name]
+		if !isKnown {
+			return question, i18n.NewError("unknown field %q", name)
+		}
+		if field == nil {
+			return question, i18n.NewError("field %q is repeated", name)
+		}
+
+		if err := dec.Decode(field); err != nil {
+			return question, typeError(name)
 		}
 		unread[name] = nil
 	}
-	return q, nil
+	return question, nil
 }
 
 func typeError(field string) error {

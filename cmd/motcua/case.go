@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -17,81 +16,95 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func caseCmd(a *app) *cobra.Command {
-	return cli.Group("case", a.Say("Open, move and inspect cases"),
-		caseOpenCmd(a), caseDoCmd(a), caseOptionsCmd(a), caseShowCmd(a), caseDueCmd(a), caseListCmd(a), caseDocumentCmd(a), caseSlipCmd(a),
-		caseExtendCmd(a), caseCorrectCmd(a), caseVoidCmd(a), caseReopenCmd(a), caseConfirmCmd(a), caseAnswerCmd(a), caseEraseCmd(a),
-		caseReassignCmd(a), caseMigrateCmd(a))
+func caseCmd(app *app) *cobra.Command {
+	return cli.Group("case", app.Say("Open, move and inspect cases"),
+		caseOpenCmd(app), caseDoCmd(app), caseOptionsCmd(app),
+		caseShowCmd(app), caseDueCmd(app), caseListCmd(app), caseDocumentCmd(app), caseSlipCmd(app),
+		caseExtendCmd(app), caseCorrectCmd(app), caseVoidCmd(app), caseReopenCmd(app), caseConfirmCmd(app),
+		caseAnswerCmd(app), caseEraseCmd(app), caseReassignCmd(app), caseMigrateCmd(app))
 }
 
-func caseOpenCmd(a *app) *cobra.Command {
-	f := newCommandFlags("")
-	var key, follows, applicant, received string
-	c := &cobra.Command{
-		Use:     "open PROCEDURE",
-		Short:   a.Say("Open a case; PROCEDURE is a name or a file"),
-		Example: `  motcua case open birth-registration --as diep --set requester=` + a.Say("\"Ann Lee\"") + ` --set child_name=` + a.Say("\"Nina Lee\"") + ` --doc declaration=scan.pdf`,
-		Args:    cobra.ExactArgs(1),
-		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			if err := f.complete(ctx, s, ""); err != nil {
+func caseOpenCmd(app *app) *cobra.Command {
+	flags := newCommandFlags("")
+	var opening engine.Opening
+	cmd := &cobra.Command{
+		Use:   "open PROCEDURE",
+		Short: app.Say("Open a case; PROCEDURE is a name or a file"),
+		Example: `  motcua case open birth-registration --as diep --set requester=` + app.Say("\"Ann Lee\"") +
+			` --set child_name=` + app.Say("\"Nina Lee\"") + ` --doc declaration=scan.pdf`,
+		Args: cobra.ExactArgs(1),
+		RunE: app.update(func(ctx context.Context, s *session, args []string) (err error) {
+			if err := flags.complete(ctx, s, ""); err != nil {
 				return err
 			}
-			name, err := s.resolveProcedure(ctx, args[0])
-			if err != nil {
+			opening.Command = flags.Command
+			if opening.Procedure, err = s.resolveProcedure(ctx, args[0]); err != nil {
 				return err
 			}
-			o := engine.Opening{Command: f.Command, Procedure: name, Key: key, Follows: follows, Applicant: applicant, Received: received}
-			if received != "" {
-				s.printReceiptPreview(ctx, o)
+
+			if opening.Received != "" {
+				s.printReceiptPreview(ctx, opening)
 			}
-			result, err := s.OpenCase(ctx, o)
+			result, err := s.OpenCase(ctx, opening)
 			return s.printAnswer(ctx, result, err)
 		}),
 	}
-	f.add(a, c)
-	f.addReason(a, c)
-	f.addValues(a, c)
-	f.addUnit(a, c)
-	addReceivedFlag(a, c, &received)
-	a.Flags(c).Add(&key, "--key KEY", "Give the case a unique business key, which you can use in place of its number")
-	a.Flags(c).Add(&follows, "--follows CASE", "Link the new case to an earlier case that it follows")
-	a.Flags(c).Add(&applicant, "--applicant TEXT", "Identify the applicant, ideally with an identity number (stored as personal data)")
-	return c
+
+	flags.add(app, cmd)
+	flags.addReason(app, cmd)
+	flags.addValues(app, cmd)
+	flags.addUnit(app, cmd)
+	addReceivedFlag(app, cmd, &opening.Received)
+	app.Flags(cmd).Add(&opening.Key, "--key KEY",
+		"Give the case a unique business key, which you can use in place of its number")
+	app.Flags(cmd).Add(&opening.Follows, "--follows CASE", "Link the new case to an earlier case that it follows")
+	app.Flags(cmd).Add(&opening.Applicant, "--applicant TEXT",
+		"Identify the applicant, ideally with an identity number (stored as personal data)")
+	return cmd
 }
 
 // resolveProcedure returns the name of the procedure that arg refers to. If arg is a file, it publishes the file first,
 // and refuses a version other than the one in force.
 func (s *session) resolveProcedure(ctx context.Context, arg string) (string, error) {
 	if _, err := procedures.Load(arg); err == nil {
-		return arg, nil
+		return arg, nil // the name of a shipped procedure
 	}
 	if !isPath(arg) {
 		return s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, arg)
 	}
-	b, err := cli.ReadFile(arg)
+
+	text, err := cli.ReadFile(arg)
 	if err != nil {
 		return "", err
 	}
-	if _, err := admin.For(s.Client).Publish(ctx, engine.File{Name: arg, Text: b, Beside: lookupInFolder(filepath.Dir(arg))}); err != nil {
+	if _, err := admin.For(s.Client).Publish(ctx, procedureFile(arg, text)); err != nil {
 		return "", err
 	}
-	file := source.Read(b).Definition
+
+	// A case opens under the version in force, which would then not be the file that the user named.
+	file := source.Read(text).Definition
 	district, err := s.District(ctx)
-	for _, p := range district.Procedures {
-		if p.Procedure == file.Name && p.Version != file.Version {
-			return "", cli.BadInput("%s is version %d, but the district runs version %d; put the file's version in force first, or name the procedure: %s", arg, file.Version, p.Version, file.Name)
+	for _, inForce := range district.Procedures {
+		if inForce.Procedure == file.Name && inForce.Version != file.Version {
+			return "", cli.BadInput("%s is version %d, but the district runs version %d; put the file's version in force first, or name the procedure: %s",
+				arg, file.Version, inForce.Version, file.Name)
 		}
 	}
 	return file.Name, err
 }
 
-// printRefusal returns an error. With --json, it first prints the document of a refusal.
+// printRefusal returns the error with which a command ends. With --json, it first prints the document of a refusal.
 func (s *session) printRefusal(err error) error {
-	switch refused, ok := errors.AsType[*engine.RefusedError](err); {
-	case ok && s.app.JSON:
+	refused, ok := errors.AsType[*engine.RefusedError](err)
+	if !ok {
+		return err
+	}
+
+	if s.app.JSON {
 		return errors.Join(s.app.PrintJSON(refusedCommand{Error: refused.Detail}), err)
-	case ok && s.isActorUnknown && refused.Refusal.Code == casefile.CodeNotYours:
-		return cli.ErrRejected
+	}
+	if s.isActorUnknown && refused.Refusal.Code == casefile.CodeNotYours {
+		return cli.ErrRejected // the user has been told the real reason already
 	}
 	return err
 }
@@ -101,11 +114,21 @@ func (s *session) printAnswer(ctx context.Context, result engine.Result, err err
 	if err != nil {
 		return s.printRefusal(err)
 	}
-	if zone, err := s.engine.Zone(ctx, result.District); err == nil && !result.Replayed {
-		s.warnIfPast(s.commandAt, result.Entry.At, zone)
-	}
+
+	s.warnIfResultIsPast(ctx, &result)
 	s.warnUnsettled(s.engine.RunOnce(ctx))
 	return s.app.PrintResult(s.Describe(ctx, result))
+}
+
+// warnIfResultIsPast is warnIfPast for the entry of a command. The entry of a retry was made by an earlier run.
+func (s *session) warnIfResultIsPast(ctx context.Context, result *engine.Result) {
+	zone, err := s.engine.Zone(ctx, result.District)
+	if err != nil {
+		return // the command is durable, and must not fail for lack of a warning
+	}
+	if !result.Replayed {
+		s.warnIfPast(s.commandAt, result.Entry.At, zone)
+	}
 }
 
 // refusedCommand is the result of a command that was refused.

@@ -12,48 +12,52 @@ import (
 
 // These commands change what is known about a case, and never move it.
 
-func caseEraseCmd(a *app) *cobra.Command {
-	f := newCommandFlags(engine.Erase)
-	c := &cobra.Command{
+func caseEraseCmd(app *app) *cobra.Command {
+	flags := newCommandFlags(engine.Erase)
+	cmd := &cobra.Command{
 		Use:     "erase CASE FIELD --reason TEXT",
-		Short:   a.Say("Erase a personal value: a field, \"applicant\", or \"reason\" for all reasons and notes"),
-		Example: `  motcua case erase 0001 requester --as minh --reason ` + a.Say("\"At the applicant's request\""),
+		Short:   app.Say("Erase a personal value: a field, \"applicant\", or \"reason\" for all reasons and notes"),
+		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Say("\"At the applicant's request\""),
 		Args:    cobra.ExactArgs(2),
-		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			f.Field = args[1]
-			return f.do(ctx, s, args)
+		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
+			flags.Field = args[1]
+			return flags.do(ctx, s, args)
 		}),
 	}
-	f.addForCase(a, c)
-	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "Give the reason; it is stored permanently, so do not name anyone")
-	return c
+
+	flags.addForCase(app, cmd)
+	app.Flags(cmd).Add(flags.setter(engine.Reason), "--reason TEXT", "Give the reason; it is stored permanently, so do not name anyone")
+	return cmd
 }
 
-func caseAnswerCmd(a *app) *cobra.Command {
+func caseAnswerCmd(app *app) *cobra.Command {
 	var text string
-	f := newCommandFlags(engine.AnswerFinding)
-	c := &cobra.Command{
+	flags := newCommandFlags(engine.AnswerFinding)
+	cmd := &cobra.Command{
 		Use:   "answer CASE [FINDING] --text TEXT",
-		Short: a.Say("Answer a finding with an explanation"),
-		Long: a.Say(`Record an explanation for a case's findings. An officer whom a finding concerns can answer it, and so
+		Short: app.Say("Answer a finding with an explanation"),
+		Long: app.Say(`Record an explanation for a case's findings. An officer whom a finding concerns can answer it, and so
 can the head of a unit that it concerns. One answer covers all findings of the case that concern that
 person, and appears wherever those findings are shown.
 
 Give FINDING only to add to an earlier answer. It is the finding's title, its indicator, or the number
 of a journal entry that it cites. motcua case show lists the findings.`),
-		Example: `  motcua case answer 0001 --as minh --text ` + a.Say("\"The civil register was down\""),
+		Example: `  motcua case answer 0001 --as minh --text ` + app.Say("\"The civil register was down\""),
 		Args:    cobra.RangeArgs(1, 2),
-		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
 			if strings.TrimSpace(text) == "" {
 				return cli.MissingFlag("--text")
 			}
-			if f.Values[engine.Reason] = text; len(args) > 1 {
-				f.Finding = args[1]
+
+			flags.Values[engine.Reason] = text
+			if len(args) > 1 {
+				flags.Finding = args[1]
 			}
-			return f.do(ctx, s, args)
+			return flags.do(ctx, s, args)
 		}),
 	}
-	f.addForCase(a, c)
-	a.Flags(c).Add(&text, "--text TEXT", "Explain what happened (stored outside the journal, so it can be erased)")
-	return c
+
+	flags.addForCase(app, cmd)
+	app.Flags(cmd).Add(&text, "--text TEXT", "Explain what happened (stored outside the journal, so it can be erased)")
+	return cmd
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -11,43 +12,45 @@ import (
 
 // These commands put a mistake right with a new entry.
 
-func caseCorrectCmd(a *app) *cobra.Command {
-	f := newCorrectionFlags(engine.Correct)
-	c := f.verb(a, &cobra.Command{
+func caseCorrectCmd(app *app) *cobra.Command {
+	flags := newCorrectionFlags(engine.Correct)
+	cmd := flags.verb(app, &cobra.Command{
 		Use:   "correct CASE --reason TEXT",
-		Short: a.Say("Correct a field, a document or the time of receipt"),
-		Example: `  motcua case correct 0001 --as diep --set requester=` + a.Say("\"Mary Hall\"") + ` --reason ` + a.Say("\"The name was mistyped\"") + `
-  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + a.Say("\"The wrong file\"") + `
-  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + a.Say("\"Taken on paper in a power cut\""),
+		Short: app.Say("Correct a field, a document or the time of receipt"),
+		Example: `  motcua case correct 0001 --as diep --set requester=` + app.Say("\"Mary Hall\"") +
+			` --reason ` + app.Say("\"The name was mistyped\"") + `
+  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + app.Say("\"The wrong file\"") + `
+  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + app.Say("\"Taken on paper in a power cut\""),
 	})
-	f.addValues(a, c)
-	a.Flags(c).Add(f.parseReceived, "--received TIME", "Record that the case was received on paper at this earlier time, and count its time limits from then")
-	c.MarkFlagsMutuallyExclusive("received", "doc")
-	c.MarkFlagsMutuallyExclusive("received", "on-paper")
-	return c
+
+	flags.addValues(app, cmd)
+	app.Flags(cmd).Add(flags.parseReceived, "--received TIME", "Record that the case was received on paper at this earlier time, and count its time limits from then")
+	cmd.MarkFlagsMutuallyExclusive("received", "doc")
+	cmd.MarkFlagsMutuallyExclusive("received", "on-paper")
+	return cmd
 }
 
-func caseVoidCmd(a *app) *cobra.Command {
-	f := newCorrectionFlags(engine.Void)
-	c := f.verb(a, &cobra.Command{
+func caseVoidCmd(app *app) *cobra.Command {
+	flags := newCorrectionFlags(engine.Void)
+	cmd := flags.verb(app, &cobra.Command{
 		Use:     "void CASE --reason TEXT",
-		Short:   a.Say("Ask to void a case that was entered by mistake or twice"),
-		Example: `  motcua case void 0002 --as diep --duplicate-of 0001 --reason ` + a.Say("\"Entered twice\""),
+		Short:   app.Say("Ask to void a case that was entered by mistake or twice"),
+		Example: `  motcua case void 0002 --as diep --duplicate-of 0001 --reason ` + app.Say("\"Entered twice\""),
 	})
-	a.Flags(c).Add(f.setter(engine.DuplicateOf), "--duplicate-of CASE", "Name the earlier case that CASE duplicates")
-	return c
+	app.Flags(cmd).Add(flags.setter(engine.DuplicateOf), "--duplicate-of CASE", "Name the earlier case that CASE duplicates")
+	return cmd
 }
 
-func caseConfirmCmd(a *app) *cobra.Command {
-	f := newCorrectionFlags(engine.Confirm)
-	c := f.verb(a, &cobra.Command{
+func caseConfirmCmd(app *app) *cobra.Command {
+	flags := newCorrectionFlags(engine.Confirm)
+	cmd := flags.verb(app, &cobra.Command{
 		Use:   "confirm CASE [--decline]",
-		Short: a.Say("Confirm or decline a pending correction, as a head"),
+		Short: app.Say("Confirm or decline a pending correction, as a head"),
 		Example: `  motcua case confirm 0002 --as minh
-  motcua case confirm 0002 --as minh --decline --reason ` + a.Say("\"These are two cases\""),
+  motcua case confirm 0002 --as minh --decline --reason ` + app.Say("\"These are two cases\""),
 	})
-	a.Flags(c).Add(&f.declines, "--decline", "Decline the correction, or withdraw your own request (needs a reason)")
-	return c
+	app.Flags(cmd).Add(&flags.declines, "--decline", "Decline the correction, or withdraw your own request (needs a reason)")
+	return cmd
 }
 
 // correctionFlags are the flags of a command that asks for a correction or answers such a request.
@@ -60,13 +63,15 @@ func newCorrectionFlags(event string) *correctionFlags {
 	return &correctionFlags{commandFlags: newCommandFlags(event)}
 }
 
-// verb completes c, which takes one case, and returns it.
-func (f *correctionFlags) verb(a *app, c *cobra.Command) *cobra.Command {
-	c.Args, c.RunE = cobra.ExactArgs(1), a.update(f.correct)
-	f.addForCase(a, c)
-	f.addReason(a, c)
-	a.Flags(c).Add(&f.isDraft, "--dry-run", "Show what the correction would change, without recording it")
-	return c
+// verb completes cmd, which takes one case, and returns it.
+func (f *correctionFlags) verb(app *app, cmd *cobra.Command) *cobra.Command {
+	cmd.Args = cobra.ExactArgs(1)
+	cmd.RunE = app.update(f.correct)
+
+	f.addForCase(app, cmd)
+	f.addReason(app, cmd)
+	app.Flags(cmd).Add(&f.isDraft, "--dry-run", "Show what the correction would change, without recording it")
+	return cmd
 }
 
 // parseReceived turns a correction of values into the statement of an earlier receipt.
@@ -75,7 +80,7 @@ func (f *correctionFlags) parseReceived(typed string) error {
 	return f.setter(engine.Stated)(typed)
 }
 
-// correct says what the command would do to the case in args[0], and then sends it.
+// correct says what the command would do to the case in args[0], and then sends it, unless --dry-run is given.
 func (f *correctionFlags) correct(ctx context.Context, s *session, args []string) error {
 	if f.declines {
 		f.Event = engine.Decline
@@ -83,16 +88,32 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 	if err := f.complete(ctx, s, args[0]); err != nil {
 		return s.printRefusal(err)
 	}
-	if now, err := s.engine.Now(ctx); err == nil && f.At.After(now) && !f.isDraft {
-		_ = s.engine.Advance(ctx, f.At) // the preview must see what falls due until then; Do reports a real clock
+
+	// The preview must see what falls due until --at. A real clock cannot be moved, which Do reports.
+	if s.isInFuture(ctx, f.At) && !f.isDraft {
+		_ = s.engine.Advance(ctx, f.At)
 	}
 	doc, err := s.Options(ctx, f.ref, engine.Opening{Command: f.Command})
 	if f.isDraft {
 		return s.printRefusal(s.app.PrintResult(doc, err))
 	}
-	if err == nil && doc.Options[0].Possible && doc.Options[0].Preview != nil { // else Do says what is wrong
-		fmt.Fprint(s.app.Err, doc.Options[0].Preview)
+
+	// If the correction is not possible, Do says what is wrong.
+	if err == nil {
+		if option := doc.Options[0]; option.Possible && option.Preview != nil {
+			fmt.Fprint(s.app.Err, option.Preview)
+		}
 	}
+
 	result, err := s.Do(ctx, f.ref, f.Command)
 	return s.printAnswer(ctx, result, err)
+}
+
+// isInFuture reports whether an instant is after the time of the database. It is false if that time cannot be read.
+func (s *session) isInFuture(ctx context.Context, at time.Time) bool {
+	now, err := s.engine.Now(ctx)
+	if err != nil {
+		return false
+	}
+	return at.After(now)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
@@ -15,40 +16,45 @@ import (
 )
 
 // doEach sends the event in the last argument to the cases in the others.
-func (f *commandFlags) doEach(ctx context.Context, s *session, args []string) error {
+func (f *commandFlags) doEach(ctx context.Context, sess *session, args []string) error {
 	typed := args[:len(args)-1]
 	f.move = args[len(args)-1]
-	if err := f.completeForEach(ctx, s, typed); err != nil {
+	if err := f.completeForEach(ctx, sess, typed); err != nil {
 		return err
 	}
-	bar := s.app.Progress(int64(len(typed)), s.app.Say("recording cases"))
+
+	bar := sess.app.Progress(int64(len(typed)), sess.app.Say("recording cases"))
 	batch := engine.Batch{Command: f.Command, Progress: bar.Set}
 	for _, ref := range typed {
 		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: ref})
 	}
-	results, failure := s.DoEach(ctx, batch)
+	results, failure := sess.DoEach(ctx, batch)
 	bar.Done()
 	if failure != nil && len(results) == 0 {
 		return failure
 	}
 
 	doc := batchAnswer{named: len(typed)}
-	for i, r := range results {
-		doc.Cases = append(doc.Cases, newCaseAnswer(typed[i], r, s.app.Lang))
+	for i, result := range results {
+		doc.Cases = append(doc.Cases, newCaseAnswer(typed[i], result, sess.app.Lang))
 	}
+
+	// The batch has stopped part of the way, and the user must learn which cases have changed.
 	if failure != nil {
-		err := s.app.Print(doc)
-		f.adviseAfterFailure(s, typed[len(results)])
+		err := sess.app.Print(doc)
+		f.adviseAfterFailure(sess, typed[len(results)])
 		return errors.Join(failure, err)
 	}
-	s.warnIfBatchIsPast(ctx, results)
-	s.warnUnsettled(s.engine.RunOnce(ctx))
-	if !s.app.JSON {
-		for i, r := range results {
-			s.addDetails(ctx, &doc.Cases[i], r)
+
+	sess.warnIfBatchIsPast(ctx, results)
+	sess.warnUnsettled(sess.engine.RunOnce(ctx))
+	if !sess.app.JSON {
+		for i, result := range results {
+			sess.addDetails(ctx, &doc.Cases[i], result)
 		}
 	}
-	if err := s.app.Print(doc); err != nil {
+
+	if err := sess.app.Print(doc); err != nil {
 		return err
 	}
 	if doc.refused() > 0 {
@@ -59,40 +65,50 @@ func (f *commandFlags) doEach(ctx context.Context, s *session, args []string) er
 
 // completeForEach is complete for several cases. They must be in the district of the first, because an officer's id
 // names somebody else in another district.
-func (f *commandFlags) completeForEach(ctx context.Context, s *session, typed []string) error {
+func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed []string) error {
 	if flag := f.flagForOneCase(); flag != "" {
 		return cli.BadInput("%s applies to a single case; run the command for each case separately", flag)
 	}
-	everywhere := s.Client
+
+	// Note these first, because complete confines the session to the district of the first case.
+	everywhere := sess.Client
 	isDistrictTyped := f.district != ""
-	if err := f.complete(ctx, s, typed[0]); err != nil {
+	first := typed[0]
+	if err := f.complete(ctx, sess, first); err != nil {
 		return err
 	}
-	district, err := s.District(ctx)
+
+	district, err := sess.District(ctx)
 	if err != nil {
 		return err
 	}
 	if district.ContinuedBy != "" && !isDistrictTyped { // the first case is from before a merger
-		s.Client = s.Within(district.ContinuedBy)
+		sess.Client = sess.Within(district.ContinuedBy)
 	}
+
 	scope := engine.Scope{Actor: f.Actor}
 	for _, ref := range typed[1:] {
-		id, err := s.Resolve(ctx, errs.NounCase, scope, ref)
+		id, err := sess.Resolve(ctx, errs.NounCase, scope, ref)
 		if errors.Is(err, engine.ErrNotFound) && !isDistrictTyped {
 			if _, err := everywhere.Resolve(ctx, errs.NounCase, scope, ref); err == nil {
-				return cli.BadInput("cases «%s» and «%s» are in different districts; run the command for each district separately", typed[0], ref)
+				return cli.BadInput("cases «%s» and «%s» are in different districts; run the command for each district separately", first, ref)
 			}
 		}
 		if err != nil {
 			return err
 		}
-		if f.move == f.Event {
+
+		// A move that was typed as a title may be another move in this case.
+		if isTitle := f.move != f.Event; !isTitle {
 			continue
 		}
-		// The move was typed as a title. A case that has no such move refuses the command later.
-		event, err := s.Resolve(ctx, errs.NounMove, engine.Scope{Case: id}, f.move)
-		if err == nil && event != f.Event {
-			return cli.BadInput("«%s» is the move %s in case «%s», but %s in case «%s»; name the move by its id", f.move, f.Event, typed[0], event, ref)
+		event, err := sess.Resolve(ctx, errs.NounMove, engine.Scope{Case: id}, f.move)
+		if err != nil {
+			continue // a case that has no such move refuses the command later
+		}
+		if event != f.Event {
+			return cli.BadInput("«%s» is the move %s in case «%s», but %s in case «%s»; name the move by its id",
+				f.move, f.Event, first, event, ref)
 		}
 	}
 	return nil
@@ -100,11 +116,13 @@ func (f *commandFlags) completeForEach(ctx context.Context, s *session, typed []
 
 // flagForOneCase returns a flag that was given although several cases cannot share it, or "".
 func (f *commandFlags) flagForOneCase() string {
+	// --reason and --received are stored as values too.
 	for name := range f.Values {
 		if name != engine.Reason && name != engine.Stated {
 			return "--set"
 		}
 	}
+
 	_, isStated := f.Values[engine.Stated]
 	switch {
 	case isStated:
@@ -136,17 +154,11 @@ func (f *commandFlags) adviseAfterFailure(s *session, typed string) {
 
 // warnIfBatchIsPast is warnIfPast for the last new entry of a batch.
 func (s *session) warnIfBatchIsPast(ctx context.Context, results []engine.BatchResult) {
-	var last *engine.Result
-	for i, r := range results {
-		if r.Err == nil && !r.Result.Replayed {
-			last = &results[i].Result
+	for _, last := range slices.Backward(results) {
+		if last.Err == nil && !last.Result.Replayed {
+			s.warnIfResultIsPast(ctx, &last.Result)
+			return
 		}
-	}
-	if last == nil {
-		return
-	}
-	if zone, err := s.engine.Zone(ctx, last.District); err == nil {
-		s.warnIfPast(s.commandAt, last.Entry.At, zone)
 	}
 }
 
@@ -193,28 +205,30 @@ func errorCode(err error) casefile.Code {
 
 // addDetails adds to an answer what only its text shows. The command is durable already, so a failure only leaves
 // the details out.
-func (s *session) addDetails(ctx context.Context, a *caseAnswer, r engine.BatchResult) {
-	if refused, ok := errors.AsType[*engine.RefusedError](r.Err); ok {
+func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result engine.BatchResult) {
+	if refused, ok := errors.AsType[*engine.RefusedError](result.Err); ok {
 		s.nameHolder(ctx, refused.Case, refused.Refusal)
-		a.detail = refused.Refusal.Reason.In(s.app.Lang)
+		answer.detail = refused.Refusal.Reason.In(s.app.Lang)
 	}
-	if r.Err != nil {
+	if result.Err != nil {
 		return
 	}
-	after, err := s.Describe(ctx, r.Result)
+
+	after, err := s.Describe(ctx, result.Result)
 	if err != nil {
 		return
 	}
-	a.detail = after.StateTitle
+
+	answer.detail = after.StateTitle
 	if holder := after.Holder; holder != nil {
-		a.detail += " — "
+		answer.detail += " — "
 		if holder.Officer != nil {
-			a.detail += holder.OfficerLabel() + ", "
+			answer.detail += holder.OfficerLabel() + ", "
 		}
-		a.detail += holder.UnitTitle
+		answer.detail += holder.UnitTitle
 	}
 	if after.Warning != nil {
-		a.detail += ". " + *after.Warning
+		answer.detail += ". " + *after.Warning
 	}
 }
 
@@ -230,24 +244,26 @@ func (b batchAnswer) refused() (n int) {
 
 // Text returns one line for each case, and a summary.
 func (b batchAnswer) Text(lang i18n.Lang) string {
-	p := render.NewPrinter(lang)
+	out := render.NewPrinter(lang)
+
 	var rows [][]string
 	replayed := 0
-	for _, a := range b.Cases {
-		status := p.Say("Recorded")
+	for _, answer := range b.Cases {
+		status := out.Say("Recorded")
 		switch {
-		case a.Error != nil:
-			status = p.Say("Not recorded")
-		case a.isReplay:
-			status = p.Say("Already recorded")
+		case answer.Error != nil:
+			status = out.Say("Not recorded")
+		case answer.isReplay:
+			status = out.Say("Already recorded")
 			replayed++
 		}
-		rows = append(rows, []string{a.Case, status, a.detail})
+		rows = append(rows, []string{answer.Case, status, answer.detail})
 	}
-	p.Table("", 3, rows...)
-	p.Line("%s", p.Say("Recorded for %d of %s.", len(b.Cases)-b.refused(), p.Cases(b.named)))
+	out.Table("", 3, rows...)
+
+	out.Line("%s", out.Say("Recorded for %d of %s.", len(b.Cases)-b.refused(), out.Cases(b.named)))
 	if replayed > 0 {
-		p.Line("%s", p.Say("%d {case was|cases were} already recorded by an earlier run, and did not change again.", replayed))
+		out.Line("%s", out.Say("%d {case was|cases were} already recorded by an earlier run, and did not change again.", replayed))
 	}
-	return p.String()
+	return out.String()
 }

@@ -29,56 +29,63 @@ type commandFlags struct {
 
 // newCommandFlags returns the flags of a command with an event, which may be "".
 func newCommandFlags(event string) *commandFlags {
-	return &commandFlags{files: map[string][]string{}, Command: engine.Command{
-		Event: event, Typed: true, ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
-	}}
+	return &commandFlags{
+		Command: engine.Command{
+			Event:      event,
+			Typed:      true,
+			ChildUnits: map[string]string{},
+			Values:     map[string]string{},
+			Documents:  map[string]string{},
+		},
+		files: map[string][]string{},
+	}
 }
 
 // addActor adds the flags that say who acts.
-func (f *commandFlags) addActor(a *app, c *cobra.Command) {
-	p := a.Flags(c)
-	p.Require(&f.Actor, "--as OFFICER", "Act as this officer, as \"applicant\", or as DISTRICT:ID at the desk of another district")
-	p.Add(&f.For, "--for OFFICER", "Act on behalf of an officer on leave, or of \"applicant\"")
-	addDistrictFlag(p, &f.district)
+func (f *commandFlags) addActor(app *app, cmd *cobra.Command) {
+	flags := app.Flags(cmd)
+	flags.Require(&f.Actor, "--as OFFICER", "Act as this officer, as \"applicant\", or as DISTRICT:ID at the desk of another district")
+	flags.Add(&f.For, "--for OFFICER", "Act on behalf of an officer on leave, or of \"applicant\"")
+	addDistrictFlag(flags, &f.district)
 }
 
 // add adds the flags of every command that is sent.
-func (f *commandFlags) add(a *app, c *cobra.Command) {
-	f.addActor(a, c)
-	a.Flags(c).Add(&f.ID, "--id ID", "Set an idempotency key; a retry with the same key returns the first result")
-	addVirtualTimeFlag(a.Flags(c), &f.at)
+func (f *commandFlags) add(app *app, cmd *cobra.Command) {
+	f.addActor(app, cmd)
+	app.Flags(cmd).Add(&f.ID, "--id ID", "Set an idempotency key; a retry with the same key returns the first result")
+	addVirtualTimeFlag(app.Flags(cmd), &f.at)
 }
 
 // addForCase adds the flags of every command that is sent to an existing case.
-func (f *commandFlags) addForCase(a *app, c *cobra.Command) {
-	f.add(a, c)
-	a.Flags(c).Add(&f.Base, "--expect BASE", "Fail if the case has changed since --json printed this \"base\"")
+func (f *commandFlags) addForCase(app *app, cmd *cobra.Command) {
+	f.add(app, cmd)
+	app.Flags(cmd).Add(&f.Base, "--expect BASE", "Fail if the case has changed since --json printed this \"base\"")
 }
 
-func (f *commandFlags) addReason(a *app, c *cobra.Command) {
-	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "Give the reason")
+func (f *commandFlags) addReason(app *app, cmd *cobra.Command) {
+	app.Flags(cmd).Add(f.setter(engine.Reason), "--reason TEXT", "Give the reason")
 }
 
 // addValues adds the flags for fields and documents.
-func (f *commandFlags) addValues(a *app, c *cobra.Command) {
-	p := a.Flags(c)
-	p.Add(f.parseValue, "--set FIELD=VALUE", "Set a field (repeatable)")
-	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "Attach FILE to a document of the case (repeatable; the files keep their order)")
-	p.Add(f.parseOnPaper, "--on-paper DOCUMENT", "Mark a document as received on paper (repeatable)")
+func (f *commandFlags) addValues(app *app, cmd *cobra.Command) {
+	flags := app.Flags(cmd)
+	flags.Add(f.parseValue, "--set FIELD=VALUE", "Set a field (repeatable)")
+	flags.Add(f.parseDocument, "--doc DOCUMENT=FILE", "Attach FILE to a document of the case (repeatable; the files keep their order)")
+	flags.Add(f.parseOnPaper, "--on-paper DOCUMENT", "Mark a document as received on paper (repeatable)")
 }
 
-func (f *commandFlags) addUnit(a *app, c *cobra.Command) {
-	a.Flags(c).Add(f.parseUnit, "--unit UNIT", "Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
+func (f *commandFlags) addUnit(app *app, cmd *cobra.Command) {
+	app.Flags(cmd).Add(f.parseUnit, "--unit UNIT", "Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
 }
 
 // addForAnyEvent adds the flags of a command whose event is an argument. checkEvent refuses those that do not apply.
-func (f *commandFlags) addForAnyEvent(a *app, c *cobra.Command) {
-	f.addValues(a, c)
-	f.addUnit(a, c)
-	p := a.Flags(c)
-	p.Add(&f.ExtraDocuments, "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
-	p.Add(&f.Officer, "--officer OFFICER", "Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
-	p.Add(&f.Answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
+func (f *commandFlags) addForAnyEvent(app *app, cmd *cobra.Command) {
+	f.addValues(app, cmd)
+	f.addUnit(app, cmd)
+	flags := app.Flags(cmd)
+	flags.Add(&f.ExtraDocuments, "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
+	flags.Add(&f.Officer, "--officer OFFICER", "Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
+	flags.Add(&f.Answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
 }
 
 // The built-in events that read --officer, and those that read --answer.
@@ -89,16 +96,20 @@ var (
 
 // checkEvent refuses a flag that the event would ignore. The engine itself refuses needless fields and documents.
 func (f *commandFlags) checkEvent() error {
+	if f.Event == "" { // an opening, or the options of all events
+		return nil
+	}
+
 	isBuiltin := !casefile.BuiltinTitle(f.Event).IsZero()
+	hasNeedlessUnit := f.Unit != "" && f.Event != engine.Forward
+
 	var flag string
 	switch {
-	case f.Event == "": // an opening, or the options of all events
-		return nil
-	case f.Officer != "" && isBuiltin && !slices.Contains(officerEvents, f.Event):
+	case isBuiltin && f.Officer != "" && !slices.Contains(officerEvents, f.Event):
 		flag = "--officer"
 	case f.Answer != 0 && !slices.Contains(answerEvents, f.Event):
 		flag = "--answer"
-	case isBuiltin && (f.Unit != "" && f.Event != engine.Forward || len(f.ChildUnits) > 0):
+	case isBuiltin && (hasNeedlessUnit || len(f.ChildUnits) > 0):
 		flag = "--unit"
 	default:
 		return nil
@@ -122,12 +133,14 @@ func (f *commandFlags) parseUnit(typed string) error {
 
 func (f *commandFlags) parseValue(typed string) error {
 	name, value, ok := strings.Cut(typed, "=")
-	switch _, isRepeated := f.Values[name]; {
-	case !ok || name == "" || isRepeated:
+	_, isRepeated := f.Values[name]
+	if !ok || name == "" || isRepeated {
 		return cli.BadInput("invalid --set %q; expected FIELD=VALUE, once for each field", typed)
-	case name == "lacks":
+	}
+
+	if name == "lacks" { // not a field, but the missing documents in a request for a supplement
 		f.Lacks = append(f.Lacks, strings.Split(value, ",")...)
-	default:
+	} else {
 		f.Values[name] = value
 	}
 	return nil
@@ -149,11 +162,51 @@ func (f *commandFlags) parseOnPaper(name string) error {
 
 // complete finishes the command for a case, or for an opening if typedCase is "". It uploads the files of --doc,
 // confines the session to the command's district, and replaces names with ids.
-func (f *commandFlags) complete(ctx context.Context, s *session, typedCase string) (err error) {
+func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase string) (err error) {
+	if err := f.uploadDocuments(ctx, sess); err != nil {
+		return err
+	}
+
+	// Read --at before any name, because it may bring a scheduled district file into force.
+	if f.At, err = sess.commandTime(ctx, f.at); err != nil {
+		return err
+	}
+
+	if err := sess.within(ctx, &f.district); err != nil {
+		return err
+	}
+	typedDistrict := f.district
+	if typedCase == "" {
+		f.district, err = sess.Resolve(ctx, errs.NounDistrict, engine.Scope{}, "")
+	} else {
+		f.district, f.ref, err = sess.locate(ctx, typedCase, f.Actor)
+	}
+	if err != nil {
+		return err
+	}
+	if err := f.checkActorsDistrict(ctx, sess, typedDistrict); err != nil {
+		return err
+	}
+	sess.Client = sess.Within(f.district)
+
+	// Read --at again, now that the district and its zone are known.
+	if f.At, err = sess.commandTime(ctx, f.at); err != nil {
+		return err
+	}
+
+	if err := f.resolveNames(ctx, sess); err != nil {
+		return err
+	}
+	return f.checkEvent()
+}
+
+// uploadDocuments uploads the files of --doc, and puts the ids of their attachments into the command.
+func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 	for _, name := range slices.Sorted(maps.Keys(f.files)) {
 		if f.Documents[name] == engine.OnPaper {
 			return cli.BadInput("«%s» has both --doc and --on-paper; use one of them", name)
 		}
+
 		var ids []string
 		for _, file := range f.files[name] {
 			attachment, err := f.receiveFile(ctx, s, file)
@@ -164,47 +217,24 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 		}
 		f.Documents[name] = strings.Join(ids, ",")
 	}
-	if f.At, err = s.commandTime(ctx, f.at); err != nil {
-		return err
-	}
-	if err := s.within(ctx, &f.district); err != nil {
-		return err
-	}
-	typedDistrict := f.district
-	if typedCase == "" {
-		f.district, err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, "")
-	} else {
-		f.district, f.ref, err = s.locate(ctx, typedCase, f.Actor)
-	}
-	if err != nil {
-		return err
-	}
-	if err := f.checkActorsDistrict(ctx, s, typedDistrict); err != nil {
-		return err
-	}
-	s.Client = s.Within(f.district)
-	if f.At, err = s.commandTime(ctx, f.at); err != nil { // again, now that the district and its zone are known
-		return err
-	}
-	if err := f.resolveNames(ctx, s); err != nil {
-		return err
-	}
-	return f.checkEvent()
+	return nil
 }
 
-// checkActorsDistrict refuses an officer of the typed district if the case is a request that it sent to another district,
-// where the same id names somebody else.
+// checkActorsDistrict refuses an officer of the typed district if the case is a request that it sent to another
+// district, where the same id names somebody else.
 func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, typedDistrict string) error {
 	if typedDistrict == "" || typedDistrict == f.district {
 		return nil
 	}
+
 	typed, err := s.District(ctx)
 	if err != nil {
 		return err
 	}
-	if slices.Contains(typed.Continues, f.district) || typed.ContinuedBy == f.district {
+	if isSameLineage := slices.Contains(typed.Continues, f.district) || typed.ContinuedBy == f.district; isSameLineage {
 		return nil
 	}
+
 	for _, unit := range typed.Units {
 		if _, isMember := unit.Officers[f.Actor]; isMember {
 			return cli.BadInput("this case is in the district «%s», and not in «%s»; name that district and one of its officers", f.district, typedDistrict)
@@ -213,36 +243,28 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 	return nil
 }
 
-// resolveNames replaces the names in the command with ids. An unknown officer, move or finding stays as it is, because
-// the command may still be a retry, and its refusal may explain more; the nearest names are printed before it.
-func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error) {
+// resolveNames replaces the names in the command with ids.
+func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err error) {
+	// resolve keeps the first error in err, and does nothing after that.
 	resolve := func(noun errs.Noun, typed string) string {
-		if err != nil || noun == errs.NounOfficer && (typed == engine.Applicant || strings.Contains(typed, ":")) { // or an officer of another district
-			return typed
-		}
-		failure := s.resolve(ctx, noun, engine.Scope{Case: f.ref}, &typed)
-		switch unknown, ok := errors.AsType[*engine.Error](failure); {
-		case !ok || unknown.Kind != engine.ErrNotFound || noun == errs.NounUnit:
-			err = failure
-		case noun != errs.NounMove:
-			if noun == errs.NounOfficer && (typed == f.Actor || typed == f.For) && typed != casefile.Parent && typed != casefile.Program {
-				s.isActorUnknown = true
-			}
-			fmt.Fprintln(s.app.Err, unknown.Text().In(s.app.Lang))
-		case !unknown.Hint.IsZero(): // the refusal names the move
-			fmt.Fprintln(s.app.Err, unknown.Hint.In(s.app.Lang))
+		if err == nil {
+			typed, err = f.resolveName(ctx, sess, noun, typed)
 		}
 		return typed
 	}
-	f.Actor, f.For = resolve(errs.NounOfficer, f.Actor), resolve(errs.NounOfficer, f.For)
+
+	f.Actor = resolve(errs.NounOfficer, f.Actor)
+	f.For = resolve(errs.NounOfficer, f.For)
 	f.Unit = resolve(errs.NounUnit, f.Unit)
 	for child, unit := range f.ChildUnits {
-		if !strings.Contains(unit, ":") { // otherwise a unit of another district
+		if isOfOtherDistrict := strings.Contains(unit, ":"); !isOfOtherDistrict {
 			f.ChildUnits[child] = resolve(errs.NounUnit, unit)
 		}
 	}
 	f.Event = cmp.Or(f.Event, resolve(errs.NounMove, f.move))
 	f.Finding = resolve(errs.NounFinding, f.Finding)
+
+	// An assignment accepts --set officer=… in place of --officer.
 	if officer, ok := f.Values["officer"]; ok && f.Event == engine.Assign && f.Officer == "" {
 		f.Officer = officer
 		delete(f.Values, "officer")
@@ -251,14 +273,52 @@ func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error)
 	return err
 }
 
+// resolveName returns the id for a name. An unknown officer, move or finding stays as it is, because the command may
+// still be a retry, and its refusal may explain more. The nearest names are printed before that refusal.
+func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs.Noun, typed string) (string, error) {
+	isOfficer := noun == errs.NounOfficer
+	isOfOtherDistrict := strings.Contains(typed, ":")
+	if isOfficer && (typed == engine.Applicant || isOfOtherDistrict) {
+		return typed, nil
+	}
+
+	err := sess.resolve(ctx, noun, engine.Scope{Case: f.ref}, &typed)
+	if err == nil {
+		return typed, nil
+	}
+	unknown, ok := errors.AsType[*engine.Error](err)
+	if !ok || unknown.Kind != engine.ErrNotFound || noun == errs.NounUnit {
+		return typed, err
+	}
+
+	// The refusal will name an unknown move, so print only the suggestions.
+	if noun == errs.NounMove {
+		if !unknown.Hint.IsZero() {
+			fmt.Fprintln(sess.app.Err, unknown.Hint.In(sess.app.Lang))
+		}
+		return typed, nil
+	}
+
+	isActor := isOfficer && (typed == f.Actor || typed == f.For)
+	isBuiltinActor := typed == casefile.Parent || typed == casefile.Program
+	if isActor && !isBuiltinActor {
+		sess.isActorUnknown = true
+	}
+	fmt.Fprintln(sess.app.Err, unknown.Text().In(sess.app.Lang))
+	return typed, nil
+}
+
+// receiveFile uploads one file. For a draft, it only describes the attachment.
 func (f *commandFlags) receiveFile(ctx context.Context, s *session, name string) (engine.Attachment, error) {
 	file, size, err := cli.OpenFile(name)
 	if err != nil {
 		return engine.Attachment{}, err
 	}
 	defer file.Close()
+
 	bar := s.app.ByteProgress(size, name)
 	defer bar.Done()
+
 	client := s.Client
 	if f.isDraft {
 		client = client.At(wallClock()) // a client for an instant stores nothing

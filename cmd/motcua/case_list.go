@@ -16,36 +16,39 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func caseListCmd(a *app) *cobra.Command {
-	var f listFlags
+func caseListCmd(app *app) *cobra.Command {
+	var flags listFlags
 	var sample sampleFlags
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "list",
-		Short: a.Say("List cases with their holders and deadlines"),
+		Short: app.Say("List cases with their holders and deadlines"),
 		Example: `  motcua case list --overdue
   motcua case list --mine --as nga
   motcua case list --search "nguyen van a"
   motcua case list --open --unit ho-tich --order due --limit 20
-  motcua case list --sample 20 --seed ` + a.Say("\"lottery 03/12: 48213\"") + ` --seal seal.txt`,
+  motcua case list --sample 20 --seed ` + app.Say("\"lottery 03/12: 48213\"") + ` --seal seal.txt`,
 		Args: cobra.NoArgs,
-		PreRunE: func(c *cobra.Command, _ []string) (err error) {
-			if f.isMine && f.viewer == "" {
+		PreRunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if flags.isMine && flags.viewer == "" {
 				return cli.MissingFlag("--as")
 			}
-			if f.Text != "" && !c.Flags().Changed("limit") {
-				f.Limit = searchLimit
+
+			if flags.Text != "" && !cmd.Flags().Changed("limit") {
+				flags.Limit = searchLimit
 			}
-			if f.Order == "" && (f.Open || f.Overdue || f.Circulating) {
-				f.Order = view.ByUrgency
+			if flags.Order == "" && (flags.Open || flags.Overdue || flags.Circulating) {
+				flags.Order = view.ByUrgency
 			}
-			f.Sample, err = sample.parse(c)
+
+			flags.Sample, err = sample.parse(cmd)
 			return err
 		},
-		RunE: a.query(&f.at, f.list),
+		RunE: app.query(&flags.at, flags.list),
 	}
-	f.add(a, c)
-	sample.add(a, c)
-	return c
+
+	flags.add(app, cmd)
+	sample.add(app, cmd)
+	return cmd
 }
 
 // searchLimit is how many cases a search shows without --limit.
@@ -60,12 +63,12 @@ type listFlags struct {
 	dates        engine.DateFilters
 }
 
-func (f *listFlags) list(ctx context.Context, s *session, _ []string) error {
-	if err := s.within(ctx, &f.district); err != nil {
+func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
+	if err := sess.within(ctx, &f.district); err != nil {
 		return err
 	}
 	if f.dates != (engine.DateFilters{}) {
-		zone, err := s.engine.Zone(ctx, f.district)
+		zone, err := sess.engine.Zone(ctx, f.district)
 		if err != nil {
 			return err
 		}
@@ -73,31 +76,36 @@ func (f *listFlags) list(ctx context.Context, s *session, _ []string) error {
 			return err
 		}
 	}
+
 	if f.isMine {
 		f.Mine = f.viewer // the engine then shows what this officer may see
 	} else if f.viewer != "" {
-		if err := s.viewAs(ctx, f.district, f.viewer); err != nil {
+		if err := sess.viewAs(ctx, f.district, f.viewer); err != nil {
 			return err
 		}
 	}
-	doc, err := s.Cases(ctx, f.Query)
+
+	doc, err := sess.Cases(ctx, f.Query)
 	if err != nil {
 		return err
 	}
-	if f.isMine && !s.app.JSON {
-		if err := f.adviseHead(ctx, s); err != nil {
+	if f.isMine && !sess.app.JSON {
+		if err := f.adviseHead(ctx, sess); err != nil {
 			return err
 		}
 	}
+
 	next := doc.Next
-	if next == nil || s.app.JSON {
-		return s.printAsOf(doc, doc.AsOf)
+	if next == nil || sess.app.JSON {
+		return sess.printAsOf(doc, doc.AsOf)
 	}
-	doc.Next = nil // the cursor is printed with its flag instead
-	if err := s.printAsOf(doc, doc.AsOf); err != nil {
+
+	// In the text, the cursor of the next page is printed with its flag instead.
+	doc.Next = nil
+	if err := sess.printAsOf(doc, doc.AsOf); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(s.app.Out, "%s: --after %q\n", s.app.Say("More results"), *next)
+	_, err = fmt.Fprintf(sess.app.Out, "%s: --after %q\n", sess.app.Say("More results"), *next)
 	return err
 }
 
@@ -106,13 +114,18 @@ func (f *listFlags) adviseHead(ctx context.Context, s *session) error {
 	if err := s.viewAs(ctx, f.district, f.viewer); err != nil {
 		return err
 	}
+
 	found, err := s.Cases(ctx, engine.Query{FollowUp: true, Order: view.ByDue})
 	if errors.Is(err, engine.ErrDenied) {
-		return nil
+		return nil // this officer may not follow up findings
 	}
-	if err != nil || len(found.Cases) == 0 {
+	if err != nil {
 		return err
 	}
+	if len(found.Cases) == 0 {
+		return nil
+	}
+
 	var numbers []string
 	for i := range found.Cases {
 		numbers = append(numbers, found.Cases[i].Number)
@@ -121,44 +134,50 @@ func (f *listFlags) adviseHead(ctx context.Context, s *session) error {
 	return nil
 }
 
-func (f *listFlags) add(a *app, c *cobra.Command) {
-	p := a.Flags(c)
-	p.Add(&f.viewer, "--as OFFICER", "Show only the cases and names that this officer may see (default: all)")
-	p.Add(&f.isMine, "--mine", "With --as, show the officer's worklist: cases held, unclaimed, returned to colleagues, covered for others and waiting")
-	p.Add(&f.Text, "--search TEXT", "Search by case number or key, or by the applicant's name, identity number or telephone")
-	p.Add(&f.district, "--district DISTRICT", "Filter by district")
-	p.Add(&f.Procedure, "--procedure PROCEDURE", "Filter by procedure")
-	p.Add(&f.State, "--state STATE", "Filter by state")
-	p.Add(&f.Outcome, "--outcome OUTCOME", "Filter by outcome")
-	p.Add(&f.Unit, "--unit UNIT", "Filter by the unit that holds the case")
-	p.Add(&f.Officer, "--officer OFFICER", "Filter by the officer who holds the case")
-	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "Filter by what the case waits for: applicant, agency, child, date or program")
-	p.Add(&f.Task, "--task TASK", "Filter by the task of a program that the case waits for")
-	p.Add(&f.TakenInBy, "--taken-in-by DISTRICT", "Show only cases that the desk of this district received for another")
-	p.Add(&f.Open, "--open", "Show only open cases")
-	p.Add(&f.Ended, "--ended", "Show only ended cases")
-	p.Add(&f.Overdue, "--overdue", "Show only cases that are overdue or late in a step")
-	p.Add(&f.Suspended, "--suspended", "Show only suspended cases")
-	p.Add(&f.Circulating, "--circulating", "Show only open cases that are in a loop")
-	p.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
-	p.Add(&f.SettledBy, "--settled-by UNIT", "With --settled, show only the results that count for the unit with this id")
-	p.Add(&f.OnTime, "--on-time", "With --settled, show only cases settled on time")
-	p.Add(&f.Late, "--late", "With --settled, show only cases settled late")
-	p.Add(&f.External, "--external", "Show only external cases")
-	p.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")
-	p.Add(&f.dates.DueUntil, "--due-to TIME", "Show only cases due at or before this date or time")
-	p.Add(&f.dates.OpenedFrom, "--opened-from TIME", "Show only cases opened at or after this date or time")
-	p.Add(&f.dates.OpenedUntil, "--opened-to TIME", "Show only cases opened at or before this date or time")
-	p.Add(&f.dates.ChangedFrom, "--changed-from TIME", "Show only cases last changed at or after this date or time")
-	p.Add(&f.dates.ChangedUntil, "--changed-to TIME", "Show only cases last changed at or before this date or time")
-	p.Add((*string)(&f.Order), "--order ORDER", "Sort by urgency, opened, due or changed; prefix a time with - for the latest first")
-	p.Add(&f.Limit, "--limit N", "Show at most N cases; 0 shows all (default: all, or 20 with --search)")
-	p.Add(&f.After, "--after CURSOR", "Continue after the previous page, given its \"next\" value")
-	cli.Complete(c, "order", view.Orders...)
-	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date", "program")
-	c.MarkFlagsMutuallyExclusive("open", "ended")
-	c.MarkFlagsMutuallyExclusive("mine", "search")
-	addAsOfFlag(p, &f.at)
+func (f *listFlags) add(app *app, cmd *cobra.Command) {
+	flags := app.Flags(cmd)
+	flags.Add(&f.viewer, "--as OFFICER", "Show only the cases and names that this officer may see (default: all)")
+	flags.Add(&f.isMine, "--mine", "With --as, show the officer's worklist: cases held, unclaimed, returned to colleagues, covered for others and waiting")
+	flags.Add(&f.Text, "--search TEXT", "Search by case number or key, or by the applicant's name, identity number or telephone")
+
+	flags.Add(&f.district, "--district DISTRICT", "Filter by district")
+	flags.Add(&f.Procedure, "--procedure PROCEDURE", "Filter by procedure")
+	flags.Add(&f.State, "--state STATE", "Filter by state")
+	flags.Add(&f.Outcome, "--outcome OUTCOME", "Filter by outcome")
+	flags.Add(&f.Unit, "--unit UNIT", "Filter by the unit that holds the case")
+	flags.Add(&f.Officer, "--officer OFFICER", "Filter by the officer who holds the case")
+	flags.Add((*string)(&f.WaitsFor), "--waits-for KIND", "Filter by what the case waits for: applicant, agency, child, date or program")
+	flags.Add(&f.Task, "--task TASK", "Filter by the task of a program that the case waits for")
+	flags.Add(&f.TakenInBy, "--taken-in-by DISTRICT", "Show only cases that the desk of this district received for another")
+
+	flags.Add(&f.Open, "--open", "Show only open cases")
+	flags.Add(&f.Ended, "--ended", "Show only ended cases")
+	flags.Add(&f.Overdue, "--overdue", "Show only cases that are overdue or late in a step")
+	flags.Add(&f.Suspended, "--suspended", "Show only suspended cases")
+	flags.Add(&f.Circulating, "--circulating", "Show only open cases that are in a loop")
+
+	flags.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
+	flags.Add(&f.SettledBy, "--settled-by UNIT", "With --settled, show only the results that count for the unit with this id")
+	flags.Add(&f.OnTime, "--on-time", "With --settled, show only cases settled on time")
+	flags.Add(&f.Late, "--late", "With --settled, show only cases settled late")
+	flags.Add(&f.External, "--external", "Show only external cases")
+
+	flags.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")
+	flags.Add(&f.dates.DueUntil, "--due-to TIME", "Show only cases due at or before this date or time")
+	flags.Add(&f.dates.OpenedFrom, "--opened-from TIME", "Show only cases opened at or after this date or time")
+	flags.Add(&f.dates.OpenedUntil, "--opened-to TIME", "Show only cases opened at or before this date or time")
+	flags.Add(&f.dates.ChangedFrom, "--changed-from TIME", "Show only cases last changed at or after this date or time")
+	flags.Add(&f.dates.ChangedUntil, "--changed-to TIME", "Show only cases last changed at or before this date or time")
+
+	flags.Add((*string)(&f.Order), "--order ORDER", "Sort by urgency, opened, due or changed; prefix a time with - for the latest first")
+	flags.Add(&f.Limit, "--limit N", "Show at most N cases; 0 shows all (default: all, or 20 with --search)")
+	flags.Add(&f.After, "--after CURSOR", "Continue after the previous page, given its \"next\" value")
+
+	cli.Complete(cmd, "order", view.Orders...)
+	cli.Complete(cmd, "waits-for", "applicant", "agency", "child", "date", "program")
+	cmd.MarkFlagsMutuallyExclusive("open", "ended")
+	cmd.MarkFlagsMutuallyExclusive("mine", "search")
+	addAsOfFlag(flags, &f.at)
 }
 
 // sampleFlags are the flags with which case list draws a sample.
@@ -167,34 +186,46 @@ type sampleFlags struct {
 	sealFile, upTo string
 }
 
-func (f *sampleFlags) add(a *app, c *cobra.Command) {
-	p := a.Flags(c)
-	p.Add(&f.Size, "--sample N", "Draw a reproducible sample: the N cases with the lowest SHA-256 of the seed, a newline and the case number")
-	p.Add(&f.Seed, "--seed TEXT", "Seed the sample with this text; choose it after the seal was taken")
-	p.Add(&f.sealFile, "--seal FILE", "Draw only from the cases that the seals in this file cover")
-	p.Add(&f.upTo, "--up-to DISTRICT:N,...", "Draw only from the cases opened in the first N entries of each district's log")
-	c.MarkFlagsMutuallyExclusive("seal", "up-to")
-	c.MarkFlagsMutuallyExclusive("sample", "limit")
+func (f *sampleFlags) add(app *app, cmd *cobra.Command) {
+	flags := app.Flags(cmd)
+	flags.Add(&f.Size, "--sample N", "Draw a reproducible sample: the N cases with the lowest SHA-256 of the seed, a newline and the case number")
+	flags.Add(&f.Seed, "--seed TEXT", "Seed the sample with this text; choose it after the seal was taken")
+	flags.Add(&f.sealFile, "--seal FILE", "Draw only from the cases that the seals in this file cover")
+	flags.Add(&f.upTo, "--up-to DISTRICT:N,...", "Draw only from the cases opened in the first N entries of each district's log")
+
+	cmd.MarkFlagsMutuallyExclusive("seal", "up-to")
+	cmd.MarkFlagsMutuallyExclusive("sample", "limit")
 }
 
 // parse returns the sample, or nil if no flag asks for one.
-func (f *sampleFlags) parse(c *cobra.Command) (_ *view.Sampling, err error) {
-	if !slices.ContainsFunc([]string{"sample", "seed", "seal", "up-to"}, c.Flags().Changed) {
+func (f *sampleFlags) parse(cmd *cobra.Command) (_ *view.Sampling, err error) {
+	if !slices.ContainsFunc([]string{"sample", "seed", "seal", "up-to"}, cmd.Flags().Changed) {
 		return nil, nil
 	}
-	if f.UpTo, err = view.ParsePositions(f.upTo); err != nil || f.sealFile == "" {
-		return &f.Sampling, err
+
+	if f.UpTo, err = view.ParsePositions(f.upTo); err != nil {
+		return nil, err
 	}
+	if f.sealFile == "" {
+		return &f.Sampling, nil
+	}
+
 	text, err := os.ReadFile(f.sealFile)
 	if err != nil {
 		return nil, cli.ReadError(f.sealFile, err)
 	}
 	seals, err := seal.ParseAll(string(text))
-	if err != nil || len(seals) == 0 {
-		return nil, cli.BadInput("%q is not a file of seals", f.sealFile)
+	if err != nil {
+		return nil, notSealsError(f.sealFile)
 	}
+	if len(seals) == 0 {
+		return nil, notSealsError(f.sealFile)
+	}
+
 	for _, s := range seals {
 		f.Seals = append(f.Seals, s.Checkpoint)
 	}
 	return &f.Sampling, nil
 }
+
+func notSealsError(file string) error { return cli.BadInput("%q is not a file of seals", file) }

@@ -10,58 +10,61 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-func caseMigrateCmd(a *app) *cobra.Command {
-	var m engine.Migration
+func caseMigrateCmd(app *app) *cobra.Command {
+	var migration engine.Migration
 	var from, to, district, at string
 	open := func(ctx context.Context) (*session, error) {
-		if m.Apply {
-			return a.openForUpdate(ctx, cli.Existing)
+		if migration.Apply {
+			return app.openForUpdate(ctx, cli.Existing)
 		}
-		return a.open(ctx, a.DB, cli.ReadOnly)
+		return app.open(ctx, app.DB, cli.ReadOnly)
 	}
-	c := &cobra.Command{
+
+	cmd := &cobra.Command{
 		Use:   "migrate PROCEDURE --from VERSION --to VERSION --reason TEXT",
-		Short: a.Say("Migrate open cases from a faulty version of a procedure"),
-		Long: a.Say(`Migrate open cases from a faulty version of a procedure to the version in force in their district.
+		Short: app.Say("Migrate open cases from a faulty version of a procedure"),
+		Long: app.Say(`Migrate open cases from a faulty version of a procedure to the version in force in their district.
 Without --apply, the command only lists the cases.
 
 Each case keeps its step and its holder. Running time limits are recalculated from their start, but an
 overdue case stays overdue. A case that does not fit the new version is listed with the reason, and
 keeps its version. It is safe to run the command again, including after an interruption.`),
-		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + a.Say("\"the limit was mistyped\""),
+		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + app.Say("\"the limit was mistyped\""),
 		Args:    cobra.ExactArgs(1),
 		RunE: withSession(open, func(ctx context.Context, s *session, args []string) (err error) {
-			if m.From, err = parseVersion(from); err != nil {
+			if migration.From, err = parseVersion(from); err != nil {
 				return err
 			}
-			if m.To, err = parseVersion(to); err != nil {
+			if migration.To, err = parseVersion(to); err != nil {
 				return err
 			}
-			if m.Procedure, err = s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, args[0]); err != nil {
+			if migration.Procedure, err = s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, args[0]); err != nil {
 				return err
 			}
-			return s.migrateCases(ctx, m, district, at)
+			return s.migrateCases(ctx, migration, district, at)
 		}),
 	}
-	f := a.Flags(c)
-	f.Require(&from, "--from VERSION", "Migrate the open cases of this version")
-	f.Require(&to, "--to VERSION", "Migrate the cases to this version, which must be in force")
-	f.Require(&m.Reason, "--reason TEXT", "Record this reason in each case")
-	f.Add(&m.States, "--state OLD=NEW", "Map a state to its new name; an empty NEW waives a step that a case has not reached")
-	f.Add(&m.Apply, "--apply", "Record the migration; without this flag, nothing changes")
-	f.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
-	f.Add(&m.By, "--as OFFICER", "Record this administrator as the author, written like tinh:lan if there are several districts (default: the operator)")
-	f.Add(&at, "--at TIME", "With --apply, migrate at this time (virtual clock only)")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Require(&from, "--from VERSION", "Migrate the open cases of this version")
+	flags.Require(&to, "--to VERSION", "Migrate the cases to this version, which must be in force")
+	flags.Require(&migration.Reason, "--reason TEXT", "Record this reason in each case")
+	flags.Add(&migration.States, "--state OLD=NEW", "Map a state to its new name; an empty NEW waives a step that a case has not reached")
+	flags.Add(&migration.Apply, "--apply", "Record the migration; without this flag, nothing changes")
+	flags.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
+	flags.Add(&migration.By, "--as OFFICER", "Record this administrator as the author, written like tinh:lan if there are several districts (default: the operator)")
+	flags.Add(&at, "--at TIME", "With --apply, migrate at this time (virtual clock only)")
+	return cmd
 }
 
-// migrateCases runs a migration and prints it. Cases that stay are no failure, but districts that did not answer are.
-func (s *session) migrateCases(ctx context.Context, m engine.Migration, district, at string) error {
-	if at != "" && !m.Apply {
+// migrateCases runs a migration and prints it. Cases that keep their version are no failure, but districts that did not
+// answer are.
+func (s *session) migrateCases(ctx context.Context, migration engine.Migration, district, at string) error {
+	if at != "" && !migration.Apply {
 		return cli.BadInput("--at needs --apply")
 	}
-	err := s.advanceTo(ctx, at)
-	if err != nil {
+
+	if err := s.advanceTo(ctx, at); err != nil {
 		return err
 	}
 	if district != "" {
@@ -69,13 +72,15 @@ func (s *session) migrateCases(ctx context.Context, m engine.Migration, district
 			return err
 		}
 	}
+
 	bar := s.app.Progress(-1, s.app.Say("migrating cases"))
-	m.Progress = bar.Set
-	doc, err := s.Migrate(ctx, m)
+	migration.Progress = bar.Set
+	doc, err := s.Migrate(ctx, migration)
 	bar.Done()
 	if err := s.app.PrintResult(doc, err); err != nil {
 		return err
 	}
+
 	if doc.DryRun && doc.Migrated > 0 {
 		s.advise("Add --apply to migrate them.")
 	}

@@ -12,28 +12,30 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-func caseShowCmd(a *app) *cobra.Command {
-	var q caseQuery
+func caseShowCmd(app *app) *cobra.Command {
+	var query caseQuery
 	var person string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "show CASE",
-		Short: a.Say("Show a case: its holder, duty, deadline, next moves and history"),
+		Short: app.Say("Show a case: its holder, duty, deadline, next moves and history"),
 		Example: `  motcua case show 0001
   motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
-		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
+		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
 			isApplicant := person == engine.Applicant
 			if !isApplicant {
-				q.viewer = person
+				query.viewer = person
 			}
-			ref, err := q.resolve(ctx, s, args[0])
+			ref, err := query.resolve(ctx, s, args[0])
 			if err != nil {
 				return err
 			}
+
 			doc, err := s.Case(ctx, ref)
 			if err != nil {
 				return err
 			}
+
 			if isApplicant && doc.External == nil {
 				theirs, err := s.Options(ctx, ref, engine.Opening{Command: engine.Command{Actor: engine.Applicant}})
 				if err != nil {
@@ -44,21 +46,22 @@ func caseShowCmd(a *app) *cobra.Command {
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
-	q.add(a, c)
-	a.Flags(c).Add(&person, "--as OFFICER", "Show only what this officer, or \"applicant\", may read and do (default: everything)")
-	return c
+
+	query.add(app, cmd)
+	app.Flags(cmd).Add(&person, "--as OFFICER", "Show only what this officer, or \"applicant\", may read and do (default: everything)")
+	return cmd
 }
 
-func caseDueCmd(a *app) *cobra.Command {
-	var q caseQuery
+func caseDueCmd(app *app) *cobra.Command {
+	var query caseQuery
 	var clock string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "due CASE",
-		Short:   a.Say("Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
+		Short:   app.Say("Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
 		Example: "  motcua case due 0001 --clock legal",
 		Args:    cobra.ExactArgs(1),
-		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
-			ref, err := q.resolve(ctx, s, args[0])
+		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
+			ref, err := query.resolve(ctx, s, args[0])
 			if err != nil {
 				return err
 			}
@@ -69,21 +72,22 @@ func caseDueCmd(a *app) *cobra.Command {
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
-	q.add(a, c)
-	a.Flags(c).Add(&clock, "--clock CLOCK", "Explain only this case clock; \"visit\" is the limit of the current step")
-	return c
+
+	query.add(app, cmd)
+	app.Flags(cmd).Add(&clock, "--clock CLOCK", "Explain only this case clock; \"visit\" is the limit of the current step")
+	return cmd
 }
 
-func caseDocumentCmd(a *app) *cobra.Command {
-	var q caseQuery
+func caseDocumentCmd(app *app) *cobra.Command {
+	var query caseQuery
 	var out string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "document CASE DOCUMENT [--out FILE]",
-		Short:   a.Say("Download the attachment of a document"),
+		Short:   app.Say("Download the attachment of a document"),
 		Example: "  motcua case document 0001 declaration --out declaration.pdf\n  motcua case document 0001 card.2 --out back.jpg",
 		Args:    cobra.ExactArgs(2),
-		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
-			ref, err := q.resolve(ctx, s, args[0])
+		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
+			ref, err := query.resolve(ctx, s, args[0])
 			if err != nil {
 				return err
 			}
@@ -92,8 +96,9 @@ func caseDocumentCmd(a *app) *cobra.Command {
 				return err
 			}
 			defer attachment.Close()
+
 			if out == "" || out == "-" {
-				_, err := io.Copy(a.Out, attachment)
+				_, err := io.Copy(app.Out, attachment)
 				return err
 			}
 			return cli.WriteFile(out, func(w io.Writer) error {
@@ -102,9 +107,10 @@ func caseDocumentCmd(a *app) *cobra.Command {
 			})
 		}),
 	}
-	q.add(a, c)
-	a.Flags(c).Add(&out, "--out FILE", "Write to FILE instead of standard output")
-	return c
+
+	query.add(app, cmd)
+	app.Flags(cmd).Add(&out, "--out FILE", "Write to FILE instead of standard output")
+	return cmd
 }
 
 // caseQuery holds the flags of a query about one case.
@@ -114,12 +120,12 @@ type caseQuery struct {
 	entry        int    // a sequence number in the case's journal; 0 means none
 }
 
-func (q *caseQuery) add(a *app, c *cobra.Command) {
-	f := a.Flags(c)
-	addAsOfFlag(f, &q.at)
-	f.Range(&q.entry, 1, cli.Unlimited, "--entry N", "Answer as of entry N of the case's journal")
-	f.Add(&q.district, "--district DISTRICT", "Look for the case in this district")
-	c.MarkFlagsMutuallyExclusive("at", "entry")
+func (q *caseQuery) add(app *app, cmd *cobra.Command) {
+	flags := app.Flags(cmd)
+	addAsOfFlag(flags, &q.at)
+	flags.Range(&q.entry, 1, cli.Unlimited, "--entry N", "Answer as of entry N of the case's journal")
+	flags.Add(&q.district, "--district DISTRICT", "Look for the case in this district")
+	cmd.MarkFlagsMutuallyExclusive("at", "entry")
 }
 
 // resolve makes the session ask as the flags say, and returns the ref of the case that the user typed.
@@ -127,19 +133,39 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 	if err := s.within(ctx, &q.district); err != nil {
 		return "", err
 	}
-	if ref = typed; q.viewer != "" {
-		var district, id string
-		if district, id, err = s.locate(ctx, typed, q.viewer); err == nil {
-			if strings.Contains(q.viewer, ":") { // another district's desk cannot look up the end of a number
-				ref = id
-			}
-			err = s.viewAs(ctx, district, q.viewer)
-		} else if errors.Is(err, engine.ErrNotFound) && s.viewAs(ctx, q.district, q.viewer) == nil {
-			err = nil // an auditor of another district may still find it
+
+	ref = typed
+	if q.viewer != "" {
+		if ref, err = q.switchToViewer(ctx, s, typed); err != nil {
+			return "", err
 		}
 	}
+
 	if q.entry > 0 {
-		s.Client, s.isPast = s.AtEntry(ref, int64(q.entry)), true
+		s.Client = s.AtEntry(ref, int64(q.entry))
+		s.isPast = true
 	}
-	return ref, err
+	return ref, nil
+}
+
+// switchToViewer makes the session ask as the officer of --as, and returns a ref by which they can find the case.
+func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string) (ref string, err error) {
+	district, id, err := s.locate(ctx, typed, q.viewer)
+	if errors.Is(err, engine.ErrNotFound) {
+		// An auditor of another district may still find the case.
+		if err := s.viewAs(ctx, q.district, q.viewer); err == nil {
+			return typed, nil
+		}
+	}
+	if err != nil {
+		return "", err
+	}
+
+	if err := s.viewAs(ctx, district, q.viewer); err != nil {
+		return "", err
+	}
+	if strings.Contains(q.viewer, ":") { // another district's desk cannot look up the end of a number
+		return id, nil
+	}
+	return typed, nil
 }

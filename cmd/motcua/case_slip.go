@@ -12,20 +12,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func caseSlipCmd(a *app) *cobra.Command {
-	var q caseQuery
+func caseSlipCmd(app *app) *cobra.Command {
+	var query caseQuery
 	var out, server string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "slip CASE [KIND]",
-		Short: a.Say("Print a case's receipt or another slip"),
-		Long: a.Say(`Print the contents of a case's latest slip. KIND is receipt (the default), supplement_request, refusal,
+		Short: app.Say("Print a case's receipt or another slip"),
+		Long: app.Say(`Print the contents of a case's latest slip. KIND is receipt (the default), supplement_request, refusal,
 apology, stop_notice or control_sheet.
 
 With --out, the command writes the official form as a web page that you can print from a browser. In
 Viet Nam the forms are always in Vietnamese.`),
 		Example: "  motcua case slip 0001\n  motcua case slip 0001 receipt --out receipt.html --server https://motcua.phuong.example",
 		Args:    cobra.RangeArgs(1, 2),
-		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
+		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
 			kind := view.SlipReceipt
 			if len(args) > 1 {
 				kind = view.SlipKind(args[1])
@@ -33,19 +33,25 @@ Viet Nam the forms are always in Vietnamese.`),
 			if kind == view.SlipRegister {
 				return cli.BadInput("the register is not the slip of one case; print it from the reception page")
 			}
-			ref, err := q.resolve(ctx, s, args[0])
+
+			ref, err := query.resolve(ctx, s, args[0])
 			if err != nil {
 				return err
 			}
 			slip, err := s.Slip(ctx, engine.SlipQuery{Kind: kind, Case: ref})
-			if err != nil || out == "" {
-				return a.PrintResult(slip, err)
+			if err != nil {
+				return err
+			}
+
+			if out == "" {
+				return app.Print(slip)
 			}
 			return cli.WriteFile(out, func(w io.Writer) error { return webui.RenderSlip(w, &slip, server) })
 		}),
 	}
-	q.add(a, c)
-	a.Flags(c).Add(&out, "--out FILE", "Write the form to FILE, in HTML")
-	a.Flags(c).Add(&server, "--server URL", "Add a QR code to the receipt that links to the status page on this server")
-	return c
+
+	query.add(app, cmd)
+	app.Flags(cmd).Add(&out, "--out FILE", "Write the form to FILE, in HTML")
+	app.Flags(cmd).Add(&server, "--server URL", "Add a QR code to the receipt that links to the status page on this server")
+	return cmd
 }

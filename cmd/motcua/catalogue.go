@@ -10,21 +10,23 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
-func catalogueCmd(a *app) *cobra.Command {
-	return cli.Group("catalogue", a.Say("List, compare, publish and adopt the procedures that all districts share"),
-		catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueAdoptCmd(a), catalogueVerifyCmd(a))
+func catalogueCmd(app *app) *cobra.Command {
+	return cli.Group("catalogue", app.Say("List, compare, publish and adopt the procedures that all districts share"),
+		catalogueListCmd(app), catalogueDiffCmd(app), catalogueCoverageCmd(app),
+		cataloguePublishCmd(app), catalogueAdoptCmd(app), catalogueVerifyCmd(app))
 }
 
-func catalogueListCmd(a *app) *cobra.Command {
+func catalogueListCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "list",
-		Short: a.Say("List the published versions and the districts that run them"),
+		Short: app.Say("List the published versions and the districts that run them"),
 		Args:  cobra.NoArgs,
-		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, _ []string) error {
-			return a.PrintResult(s.Procedures(ctx))
+		RunE: withSession(app.openCatalogue, func(ctx context.Context, s *session, _ []string) error {
+			return app.PrintResult(s.Procedures(ctx))
 		}),
 	}
 }
@@ -34,69 +36,92 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 	if !a.IsStoreMissing(ctx) {
 		return a.open(ctx, a.DB, cli.ReadOnly)
 	}
+
 	var files []engine.File
 	for _, name := range procedures.Names() {
-		b, _ := procedures.Load(name) // a shipped name is known
-		files = append(files, engine.File{Name: name, Text: b})
+		text, _ := procedures.Load(name) // a shipped name is known
+		files = append(files, engine.File{Name: name, Text: text})
 	}
+
 	s, err := a.openInMemory(ctx)
 	if err != nil {
-		return s, err
+		return nil, err
 	}
 	_, err = admin.For(s.Client).Publish(ctx, files...)
 	return s, err
 }
 
-func catalogueCoverageCmd(a *app) *cobra.Command {
+func catalogueCoverageCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "coverage",
-		Short: a.Say("Show each district's versions, on-time rates and scheduled changes"),
+		Short: app.Say("Show each district's versions, on-time rates and scheduled changes"),
 		Args:  cobra.NoArgs,
-		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
+		RunE: app.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			doc, err := admin.For(s.Client).Coverage(ctx)
 			if err != nil {
-				return a.PrintResult(doc, err)
+				return err
 			}
+
 			if len(doc.Districts) == 0 {
 				defer s.advise("Load one with motcua district load.")
 			}
-			return a.PrintResult(doc, err)
+			return app.Print(doc)
 		}),
 	}
 }
 
-func catalogueVerifyCmd(a *app) *cobra.Command {
+func catalogueVerifyCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "verify DATABASE...",
-		Short:   a.Say("Check that databases or backups have the same catalogue; exit 1 if not"),
+		Short:   app.Say("Check that databases or backups have the same catalogue; exit 1 if not"),
 		Example: "  motcua catalogue verify motcua.db backup.db",
 		Args:    cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, names []string) error {
-			doc := render.Verification{Divergences: []render.Divergence{}}
-			for _, name := range names {
-				s, err := a.open(c.Context(), name, cli.ReadOnly)
-				if err != nil {
-					return err
-				}
-				all, err := s.Procedures(c.Context())
-				for i := 0; err == nil && i < len(all.Procedures); i++ { // only compiling a version shows that it is intact
-					_, err = s.Procedure(c.Context(), all.Procedures[i].Procedure, all.Procedures[i].Version)
-				}
-				s.close()
-				switch {
-				case errors.Is(err, engine.ErrCorrupt):
-					doc.AddUnreadable(cli.Redact(name), err)
-				case err != nil:
-					return err
-				default:
-					doc.Add(cli.Redact(name), all)
-				}
-			}
-			doc.Compare(a.Lang)
-			if err := a.Print(doc); err != nil || len(doc.Divergences) == 0 {
-				return err
-			}
-			return cli.ErrRejected
-		},
+		RunE:    func(cmd *cobra.Command, names []string) error { return app.verifyCatalogues(cmd.Context(), names) },
 	}
+}
+
+// verifyCatalogues compares the catalogues of some databases. A corrupt catalogue is part of the result, not an error.
+func (a *app) verifyCatalogues(ctx context.Context, databases []string) error {
+	doc := render.Verification{Divergences: []render.Divergence{}}
+	for _, db := range databases {
+		s, err := a.open(ctx, db, cli.ReadOnly)
+		if err != nil {
+			return err
+		}
+		catalogue, err := s.intactCatalogue(ctx)
+		s.close()
+
+		switch {
+		case errors.Is(err, engine.ErrCorrupt):
+			doc.AddUnreadable(cli.Redact(db), err)
+		case err != nil:
+			return err
+		default:
+			doc.Add(cli.Redact(db), catalogue)
+		}
+	}
+	doc.Compare(a.Lang)
+
+	if err := a.Print(doc); err != nil {
+		return err
+	}
+	if len(doc.Divergences) > 0 {
+		return cli.ErrRejected
+	}
+	return nil
+}
+
+// intactCatalogue lists the published versions. It compiles each, because only that shows that a version is intact.
+func (s *session) intactCatalogue(ctx context.Context) (view.Catalogue, error) {
+	catalogue, err := s.Procedures(ctx)
+	if err != nil {
+		return view.Catalogue{}, err
+	}
+
+	for _, listed := range catalogue.Procedures {
+		if _, err := s.Procedure(ctx, listed.Procedure, listed.Version); err != nil {
+			return view.Catalogue{}, err
+		}
+	}
+	return catalogue, nil
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,12 +18,18 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func catalogueDiffCmd(a *app) *cobra.Command {
-	var district, first, last string
-	c := &cobra.Command{
+// catalogueDiff is `motcua catalogue diff`. Its flags select the recorded cases to which the new limits are applied.
+type catalogueDiff struct {
+	district    string
+	first, last string // dates, as they were typed
+}
+
+func catalogueDiffCmd(app *app) *cobra.Command {
+	diff := &catalogueDiff{}
+	cmd := &cobra.Command{
 		Use:   "diff FILE|NAME[@VERSION] [FILE|NAME[@VERSION]]",
-		Short: a.Say("Describe the differences between two versions of a procedure"),
-		Long: a.Say(`Compare two versions of a procedure. A NAME without a version means the latest published version.
+		Short: app.Say("Describe the differences between two versions of a procedure"),
+		Long: app.Say(`Compare two versions of a procedure. A NAME without a version means the latest published version.
 With a single FILE, the command shows what publishing the file would change. With a single NAME, it
 shows what the latest version changed.
 
@@ -32,45 +37,60 @@ If the rules differ, the command also applies the time limits of the second vers
 cases. It reports how many cases would have been late, and at which step.`),
 		Example: "  motcua catalogue diff birth-registration\n  motcua catalogue diff birth-registration@1 new.yaml",
 		Args:    cobra.RangeArgs(1, 2),
-		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, args []string) error {
-			to, err := s.findVersion(ctx, args[len(args)-1])
-			if err != nil {
-				return err
-			}
-			var from view.Procedure
-			if len(args) == 1 {
-				from, err = s.earlierVersion(ctx, to.VersionRef, isPath(args[0]))
-			} else {
-				from, err = s.findVersion(ctx, args[0])
-			}
-			if err != nil {
-				return err
-			}
-			doc := render.NewProcedureDiff(from, to, a.Lang)
-			var o admin.LookBackOptions
-			local := s.zoneOf(ctx, nil)
-			if o.From, err = parseOptionalDate(first, local); err != nil {
-				return a.PrintResult(doc, err)
-			}
-			if o.To, err = parseOptionalDate(last, local); err != nil {
-				return a.PrintResult(doc, err)
-			}
-			if district != "" {
-				if err := s.within(ctx, &district); err != nil {
-					return a.PrintResult(doc, err)
-				}
-			}
-			if doc.From != nil && !doc.SameRules {
-				doc.LookBack, err = s.lookBack(ctx, args[len(args)-1], to.File, o)
-			}
-			return a.PrintResult(doc, err)
-		}),
+		RunE:    withSession(app.openCatalogue, diff.run),
 	}
-	f := a.Flags(c)
-	f.Add(&district, "--district DISTRICT", "Count only the cases of this district")
-	f.Add(&first, "--from DATE", "Count the cases opened on or after this date (default: the last 90 days)")
-	f.Add(&last, "--to DATE", "Count the cases opened on or before this date (default: today)")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&diff.district, "--district DISTRICT", "Count only the cases of this district")
+	flags.Add(&diff.first, "--from DATE", "Count the cases opened on or after this date (default: the last 90 days)")
+	flags.Add(&diff.last, "--to DATE", "Count the cases opened on or before this date (default: today)")
+	return cmd
+}
+
+func (d *catalogueDiff) run(ctx context.Context, sess *session, args []string) error {
+	toArg := args[len(args)-1]
+	to, err := sess.findVersion(ctx, toArg)
+	if err != nil {
+		return err
+	}
+
+	var from view.Procedure
+	if len(args) == 1 {
+		from, err = sess.earlierVersion(ctx, to.VersionRef, isPath(toArg))
+	} else {
+		from, err = sess.findVersion(ctx, args[0])
+	}
+	if err != nil {
+		return err
+	}
+	doc := render.NewProcedureDiff(from, to, sess.app.Lang)
+
+	options, err := d.selectCases(ctx, sess)
+	if err != nil {
+		return err
+	}
+	if rulesDiffer := doc.From != nil && !doc.SameRules; rulesDiffer {
+		if doc.LookBack, err = sess.lookBack(ctx, toArg, to.File, options); err != nil {
+			return err
+		}
+	}
+	return sess.app.Print(doc)
+}
+
+// selectCases returns the period of --from and --to, and confines the session to --district.
+func (d *catalogueDiff) selectCases(ctx context.Context, s *session) (options admin.LookBackOptions, err error) {
+	local := s.zoneOf(ctx, nil)
+	if options.From, err = parseOptionalDate(d.first, local); err != nil {
+		return options, err
+	}
+	if options.To, err = parseOptionalDate(d.last, local); err != nil {
+		return options, err
+	}
+
+	if d.district == "" {
+		return options, nil
+	}
+	return options, s.within(ctx, &d.district)
 }
 
 // parseOptionalDate parses a date in the order of a zone. It returns 0 for "".
@@ -82,15 +102,21 @@ func parseOptionalDate(typed string, local calendar.Zone) (calendar.Date, error)
 	return date, nil
 }
 
-// lookBack counts the limits of a version over the recorded cases. text is its file, and arg what the user called it.
-// The result is nil if there is no district.
-func (s *session) lookBack(ctx context.Context, arg string, text []byte, o admin.LookBackOptions) (*admin.LookBack, error) {
+// lookBack applies the time limits of a version to the recorded cases. text is its file, and arg what the user called
+// it. The result is nil if there is no district.
+func (s *session) lookBack(
+	ctx context.Context, arg string, text []byte, options admin.LookBackOptions,
+) (*admin.LookBack, error) {
 	bar := s.app.Progress(-1, s.app.Say("counting cases"))
 	defer bar.Done()
-	o.Progress = bar.Set
-	doc, err := admin.For(s.Client).LookBack(ctx, engine.File{Name: arg, Text: text, Beside: lookupInFolder(filepath.Dir(arg))}, o)
-	if err != nil || doc.Districts+len(doc.Missing) == 0 {
+	options.Progress = bar.Set
+
+	doc, err := admin.For(s.Client).LookBack(ctx, procedureFile(arg, text), options)
+	if err != nil {
 		return nil, err
+	}
+	if doc.Districts == 0 && len(doc.Missing) == 0 {
+		return nil, nil
 	}
 	return &doc, nil
 }
@@ -114,29 +140,35 @@ func (s *session) earlierVersion(ctx context.Context, of view.VersionRef, isDraf
 // ones.
 func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, error) {
 	name, number, _ := strings.Cut(arg, "@")
-	version, err := parseVersion(number)
-	if number != "" && err != nil {
-		return view.Procedure{}, err
+	version := 0 // the latest
+	if number != "" {
+		var err error
+		if version, err = parseVersion(number); err != nil {
+			return view.Procedure{}, err
+		}
 	}
+
 	if !isPath(arg) {
-		p, err := s.publishedVersion(ctx, name, version)
+		published, err := s.publishedVersion(ctx, name, version)
 		if err == nil {
-			return p, nil
+			return published, nil
 		}
 		if !slices.Contains(procedures.Names(), name) {
 			return view.Procedure{}, err
 		}
 	}
-	r, err := readProcedure(name)
+
+	parsed, err := readProcedure(name)
 	if err != nil {
 		return view.Procedure{}, err
 	}
-	if version > 0 && r.machine.Version != version {
+	if version > 0 && parsed.machine.Version != version {
 		return view.Procedure{}, cli.BadInput("%[1]s has no version %[2]s", name, number)
 	}
-	p := view.NewProcedure(r.machine, r.definition)
-	p.File = r.text
-	return p, nil
+
+	found := view.NewProcedure(parsed.machine, parsed.definition)
+	found.File = parsed.text
+	return found, nil
 }
 
 func (s *session) publishedVersion(ctx context.Context, name string, version int) (view.Procedure, error) {
@@ -147,11 +179,19 @@ func (s *session) publishedVersion(ctx context.Context, name string, version int
 	return s.Procedure(ctx, id, version)
 }
 
-// parseVersion parses the number of a version. It returns 0 with an error.
+// parseVersion parses the number of a version.
 func parseVersion(number string) (int, error) {
-	version, err := strconv.Atoi(number)
-	if err != nil || version < 1 {
-		return 0, cli.BadInput("invalid version %q; expected a number from 1", number)
+	if version, ok := parsePositive(number); ok {
+		return version, nil
 	}
-	return version, nil
+	return 0, cli.BadInput("invalid version %q; expected a number from 1", number)
+}
+
+// parsePositive parses a whole number, and reports whether it is at least 1.
+func parsePositive(typed string) (n int, ok bool) {
+	n, err := strconv.Atoi(typed)
+	if err != nil {
+		return 0, false
+	}
+	return n, n > 0
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -12,17 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-func cataloguePublishCmd(a *app) *cobra.Command {
+func cataloguePublishCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish FOLDER",
-		Short: a.Say("Publish the procedures in a folder; if any has errors, none is published"),
+		Short: app.Say("Publish the procedures in a folder; if any has errors, none is published"),
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
 			files, err := catalogueFiles(args[0])
 			if err != nil {
 				return err
 			}
-			return a.createOrUpdate(c.Context(), func(ctx context.Context, s *session) error {
+			return app.createOrUpdate(cmd.Context(), func(ctx context.Context, s *session) error {
 				doc, err := admin.For(s.Client).Publish(ctx, files...)
 				s.warn(doc.Warnings)
 				return s.app.PrintResult(doc, err)
@@ -33,19 +32,21 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 
 // catalogueFiles reads the procedure files of a folder.
 func catalogueFiles(folder string) ([]engine.File, error) {
-	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
+	if !isFolder(folder) {
 		return nil, cli.BadInput("no such folder: %q", folder)
 	}
+
 	var files []engine.File
 	for _, path := range yamlFiles(folder) {
-		b, err := cli.ReadFile(path)
+		text, err := cli.ReadFile(path)
 		if err != nil {
 			return nil, err
 		}
-		if source.KindOf(b) == source.KindProcedure {
-			files = append(files, engine.File{Name: path, Text: b, IsNational: true})
+		if source.KindOf(text) == source.KindProcedure {
+			files = append(files, engine.File{Name: path, Text: text, IsNational: true})
 		}
 	}
+
 	if len(files) == 0 {
 		return nil, cli.BadInput("no procedure files in %q", folder)
 	}
@@ -55,16 +56,17 @@ func catalogueFiles(folder string) ([]engine.File, error) {
 // procedurePaths replaces each folder among some paths with its procedure files.
 func procedurePaths(args []string) (paths []string, err error) {
 	for _, arg := range args {
-		if info, err := os.Stat(arg); err != nil || !info.IsDir() {
+		if !isFolder(arg) {
 			paths = append(paths, arg)
 			continue
 		}
+
 		files, err := catalogueFiles(arg)
 		if err != nil {
 			return nil, err
 		}
-		for _, f := range files {
-			paths = append(paths, f.Name)
+		for _, file := range files {
+			paths = append(paths, file.Name)
 		}
 	}
 	return paths, nil

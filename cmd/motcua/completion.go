@@ -39,31 +39,39 @@ var completions = map[string]func(d *view.District, titles map[string]string){
 // anyProcedure is the placeholder for a file or the name of a shipped procedure.
 const anyProcedure = "FILE|PROCEDURE"
 
-// addCompletions lets the shell complete the flags and arguments of c and of the commands below it.
-func (a *app) addCompletions(c *cobra.Command) {
-	for _, sub := range c.Commands() {
+// addCompletions lets the shell complete the flags and arguments of cmd and of the commands below it.
+func (a *app) addCompletions(cmd *cobra.Command) {
+	for _, sub := range cmd.Commands() {
 		a.addCompletions(sub)
 	}
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if placeholder := cli.Placeholder(f); completions[placeholder] != nil || placeholder == anyProcedure {
-			_ = c.RegisterFlagCompletionFunc(f.Name, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
-				return a.complete(c, placeholder)
-			}) // fails only if the flag has its own completion
+
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		placeholder := cli.Placeholder(flag)
+		if completions[placeholder] == nil && placeholder != anyProcedure {
+			return
 		}
+		complete := func(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+			return a.complete(cmd, placeholder)
+		}
+		_ = cmd.RegisterFlagCompletionFunc(flag.Name, complete) // fails only if the flag has its own completion
 	})
-	if placeholders := strings.Fields(c.Use)[1:]; len(placeholders) > 0 && c.ValidArgsFunction == nil {
-		c.ValidArgsFunction = func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-			if len(args) >= len(placeholders) {
-				return nil, cobra.ShellCompDirectiveDefault
-			}
-			return a.complete(c, strings.Trim(placeholders[len(args)], "[]"))
+
+	// The usage line names the arguments after the command, as in "show [DISTRICT]".
+	placeholders := strings.Fields(cmd.Use)[1:]
+	if len(placeholders) == 0 || cmd.ValidArgsFunction != nil {
+		return
+	}
+	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+		if len(args) >= len(placeholders) {
+			return nil, cobra.ShellCompDirectiveDefault
 		}
+		return a.complete(cmd, strings.Trim(placeholders[len(args)], "[]"))
 	}
 }
 
 // complete returns the values of a placeholder, in the district of --district if the command has that flag. Where there
 // are none, for example without a database, the shell completes file names.
-func (a *app) complete(c *cobra.Command, placeholder string) (values []string, _ cobra.ShellCompDirective) {
+func (a *app) complete(cmd *cobra.Command, placeholder string) (values []string, _ cobra.ShellCompDirective) {
 	if placeholder == anyProcedure {
 		return procedures.Names(), cobra.ShellCompDirectiveDefault
 	}
@@ -71,14 +79,18 @@ func (a *app) complete(c *cobra.Command, placeholder string) (values []string, _
 	if collect == nil {
 		return nil, cobra.ShellCompDirectiveDefault
 	}
-	s, err := a.tryOpen(c.Context(), a.DB, cli.ReadOnly)
+
+	ctx := cmd.Context()
+	s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly)
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveDefault
 	}
 	defer s.close()
-	district, _ := c.Flags().GetString("district")
-	_ = s.within(c.Context(), &district) // an unknown district narrows nothing
-	doc, _ := s.Districts(c.Context())
+
+	district, _ := cmd.Flags().GetString("district")
+	_ = s.within(ctx, &district) // an unknown district narrows nothing
+	doc, _ := s.Districts(ctx)
+
 	titles := map[string]string{}
 	for i := range doc.Districts {
 		collect(&doc.Districts[i], titles)

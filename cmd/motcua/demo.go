@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -25,12 +27,12 @@ type demo struct {
 	keep             bool // --db was given
 }
 
-func demoCmd(a *app) *cobra.Command {
-	d := &demo{app: a, seed: 1, districts: 3, weeks: 6}
-	c := &cobra.Command{
+func demoCmd(app *app) *cobra.Command {
+	demo := &demo{app: app, seed: 1, districts: 3, weeks: 6}
+	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: a.Say("Simulate a few weeks of work in a small city"),
-		Long: a.Say(`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
+		Short: app.Say("Simulate a few weeks of work in a small city"),
+		Long: app.Say(`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
 summary begins with one case that was passed round: who holds it, and where the time was lost. The
 figures of each district follow. The same seed gives the same output. All names are invented.
 
@@ -41,20 +43,23 @@ There are three sample districts. Further districts are copies of them. If you a
 remaining samples only answer requests from the others.`),
 		Example: "  motcua demo\n  motcua demo --seed 7 --db city.db\n  motcua demo --seed 7 --db postgres://motcua@localhost/city",
 		Args:    cobra.NoArgs,
-		RunE:    cli.Interruptible(d.run),
+		RunE:    cli.Interruptible(demo.run),
 	}
-	f := a.Flags(c)
-	f.Add(&d.seed, "--seed N", "Seed the simulation with N")
-	f.Range(&d.districts, 1, 200, "--districts N", "Simulate N districts")
-	f.Range(&d.weeks, 1, 52, "--weeks N", "Simulate N weeks")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&demo.seed, "--seed N", "Seed the simulation with N")
+	flags.Range(&demo.districts, 1, 200, "--districts N", "Simulate N districts")
+	flags.Range(&demo.weeks, 1, 52, "--weeks N", "Simulate N weeks")
+	return cmd
 }
 
-func (d *demo) run(c *cobra.Command, _ []string) (err error) {
-	ctx := c.Context()
+func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
+	ctx := cmd.Context()
+	d.keep = cmd.Flags().Changed("db")
+
 	var st store.Store = memory.New(memory.Config{Virtual: true})
 	var attachments store.Attachments
-	if d.keep = c.Flags().Changed("db"); d.keep {
+	if d.keep {
 		if attachments, err = d.Attachments(d.DB); err != nil {
 			return err
 		}
@@ -63,72 +68,109 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 		}
 	}
 	defer st.Close()
+
 	files, err := city.SampleDistricts(d.districts)
 	if err != nil {
 		return err
 	}
+
 	bar := d.Progress(int64(7*d.weeks), d.Say("Simulating"))
 	defer bar.Done()
-	town, err := city.New(ctx, city.Config{Store: st, Attachments: attachments, Seed: d.seed, Weeks: d.weeks, Rate: city.DemoRate, Progress: bar.Set}, files)
+	config := city.Config{
+		Store:       st,
+		Attachments: attachments,
+		Seed:        d.seed,
+		Weeks:       d.weeks,
+		Rate:        city.DemoRate,
+		Progress:    bar.Set,
+	}
+	town, err := city.New(ctx, config, files)
 	if err != nil {
 		return err
 	}
+
 	town.StoryAt = town.End()
 	stats, err := town.Run(ctx)
-	if bar.Done(); err != nil {
-		return err
-	}
-	operator := town.Engine.Operator().In(d.Lang)
-	summary, err := report.For(operator).Overview(ctx, report.OverviewQuery{})
+	bar.Done()
 	if err != nil {
 		return err
 	}
-	if err := addCensus(ctx, operator, &summary); err != nil {
+
+	doc, err := d.summarise(ctx, town.Engine.Operator().In(d.Lang), st, stats)
+	if err != nil {
 		return err
 	}
-	summary.Districts = slices.DeleteFunc(summary.Districts, func(c report.DistrictCount) bool { return c.District == procedures.CityOffices })
-	doc := render.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: summary, ActiveDistricts: d.districts}
+	if err := d.Print(doc); err != nil {
+		return err
+	}
+	if !d.JSON {
+		d.printNextSteps(doc.Story)
+	}
+	return nil
+}
+
+// summarise describes the city after the simulation.
+func (d *demo) summarise(
+	ctx context.Context, operator *engine.Client, st store.Store, stats city.Stats,
+) (render.Demo, error) {
+	overview, err := report.For(operator).Overview(ctx, report.OverviewQuery{})
+	if err != nil {
+		return render.Demo{}, err
+	}
+	if err := addCensus(ctx, operator, &overview); err != nil {
+		return render.Demo{}, err
+	}
+	overview.Districts = slices.DeleteFunc(overview.Districts, func(count report.DistrictCount) bool {
+		return count.District == procedures.CityOffices // it runs no procedures
+	})
+
+	doc := render.Demo{
+		Seed:            d.seed,
+		Weeks:           d.weeks,
+		From:            city.Start,
+		Accepted:        stats.Accepted,
+		City:            overview,
+		ActiveDistricts: d.districts,
+	}
 	doc.SetRefusals(stats.Refused)
-	doc.Story, err = city.ChooseStory(ctx, operator)
-	if err != nil {
-		return err
-	}
-	logs, err := st.Districts(ctx)
-	if err != nil {
-		return err
-	}
-	for _, log := range logs {
-		doc.Entries += int(log.Log)
-	}
 	if d.keep {
 		doc.DB = new(cli.Redact(d.DB))
 	}
-	if err := d.Print(doc); err != nil || d.JSON {
-		return err
+
+	if doc.Story, err = city.ChooseStory(ctx, operator); err != nil {
+		return render.Demo{}, err
 	}
-	d.printNextSteps(doc.Story)
-	return nil
+
+	districts, err := st.Districts(ctx)
+	if err != nil {
+		return render.Demo{}, err
+	}
+	for _, district := range districts {
+		doc.Entries += int(district.Log)
+	}
+	return doc, nil
 }
 
 // printNextSteps suggests commands to try. They go to standard error, so that standard output does not depend on where
 // the city is kept.
 func (d *demo) printNextSteps(story *render.Story) {
-	a, dbFlag := d.app, " --db city.db"
+	var dbFlag string
 	switch {
-	case !d.keep:
-		fmt.Fprintf(a.Err, "\n%s\n  motcua demo --seed %d%s\n", a.Say("Try next:"), d.seed, dbFlag)
-	case cli.IsPostgres(a.DB): // the address may contain a password
-		dbFlag = ""
-		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Try next, with MOTCUA_DB set to that URL:"))
+	case !d.keep: // the city must first be simulated again, into a file
+		dbFlag = " --db city.db"
+		fmt.Fprintf(d.Err, "\n%s\n  motcua demo --seed %d%s\n", d.Say("Try next:"), d.seed, dbFlag)
+	case cli.IsPostgres(d.DB): // the address may contain a password
+		fmt.Fprintf(d.Err, "\n%s\n", d.Say("Try next, with MOTCUA_DB set to that URL:"))
 	default:
-		dbFlag = " --db " + shellQuote(a.DB)
-		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Try next:"))
+		dbFlag = " --db " + shellQuote(d.DB)
+		fmt.Fprintf(d.Err, "\n%s\n", d.Say("Try next:"))
 	}
-	fmt.Fprintf(a.Err, "  motcua case list --overdue%s\n", dbFlag)
+
+	fmt.Fprintf(d.Err, "  motcua case list --overdue%s\n", dbFlag)
 	if story != nil {
-		fmt.Fprintf(a.Err, "  motcua case show %s%s\n", story.Number, dbFlag)
+		fmt.Fprintf(d.Err, "  motcua case show %s%s\n", story.Number, dbFlag)
 	}
-	fmt.Fprintf(a.Err, "  motcua audit replay%s\n", dbFlag)
+	fmt.Fprintf(d.Err, "  motcua audit replay%s\n", dbFlag)
 }
 
 // shellQuote quotes a file name if a shell needs that.

@@ -16,22 +16,25 @@ import (
 const maxCensusCases = 50_000
 
 // addCensus adds to an overview what only the cases themselves tell: the counts by state, and all overdue
-// cases. It lists every case of the overview's districts.
-func addCensus(ctx context.Context, c *engine.Client, city *report.City) error {
+// cases. It lists every case of the overview's districts, so it leaves a large city as it is.
+func addCensus(ctx context.Context, operator *engine.Client, city *report.City) error {
 	if city.Cases+city.Behind > maxCensusCases {
 		return nil
 	}
+
 	city.Cases = 0
 	city.Children = new(0)
 	city.States = []report.StateCount{}
 	city.Overdue = []view.OverdueCase{}
+
 	for i := range city.Districts {
 		district := &city.Districts[i]
-		client := c.Within(district.District)
+		client := operator.Within(district.District)
 		all, err := client.Cases(ctx, engine.Query{Own: true})
 		if err != nil {
 			return err
 		}
+
 		countStoredCases(district, all.Cases)
 		city.Cases += district.Cases
 		city.States = append(city.States, countStates(district.District, all.Cases)...)
@@ -40,6 +43,7 @@ func addCensus(ctx context.Context, c *engine.Client, city *report.City) error {
 				*city.Children++
 			}
 		}
+
 		overdue, err := client.Cases(ctx, engine.Query{Own: true, Open: true, Overdue: true, Details: true})
 		if err != nil {
 			return err
@@ -48,7 +52,9 @@ func addCensus(ctx context.Context, c *engine.Client, city *report.City) error {
 			city.Overdue = append(city.Overdue, *listed.Delay)
 		}
 	}
-	slices.SortStableFunc(city.Overdue, func(a, b view.OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
+
+	mostOverdueFirst := func(a, b view.OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) }
+	slices.SortStableFunc(city.Overdue, mostOverdueFirst)
 	return nil
 }
 
@@ -69,10 +75,16 @@ func countStoredCases(district *report.DistrictCount, cases []view.ListedCase) {
 			working++
 		}
 	}
-	district.Working, district.Waiting, district.Suspended = &working, &waiting, &suspended
+
 	district.Cases = len(cases)
+	district.Working = &working
+	district.Waiting = &waiting
+	district.Suspended = &suspended
 	district.Open = working + waiting + suspended
-	district.Done, district.Refused, district.Withdrawn = ended[procedure.Done], ended[procedure.Refused], ended[procedure.Withdrawn]
+
+	district.Done = ended[procedure.Done]
+	district.Refused = ended[procedure.Refused]
+	district.Withdrawn = ended[procedure.Withdrawn]
 	district.Other = district.Cases - district.Open - district.Done - district.Refused - district.Withdrawn
 }
 
@@ -83,13 +95,23 @@ func countStates(district string, cases []view.ListedCase) []report.StateCount {
 		key := [2]string{c.Procedure, c.State}
 		count, ok := counts[key]
 		if !ok {
-			count = report.StateCount{District: district, Procedure: c.Procedure, ProcedureTitle: c.Title, State: c.State, Title: c.StateTitle, Outcome: c.Outcome}
+			count = report.StateCount{
+				District:       district,
+				Procedure:      c.Procedure,
+				ProcedureTitle: c.Title,
+				State:          c.State,
+				Title:          c.StateTitle,
+				Outcome:        c.Outcome,
+			}
 		}
-		if count.Cases++; c.Overdue {
+
+		count.Cases++
+		if c.Overdue {
 			count.Overdue++
 		}
 		counts[key] = count
 	}
+
 	return slices.SortedFunc(maps.Values(counts), func(a, b report.StateCount) int {
 		return cmp.Or(cmp.Compare(a.Procedure, b.Procedure), cmp.Compare(a.State, b.State))
 	})

@@ -11,24 +11,26 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-func districtCmd(a *app) *cobra.Command {
-	return cli.Group("district", a.Say("Load and inspect districts: units, officers, roles and calendars"),
-		districtLoadCmd(a), districtExportCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtCancelCmd(a), districtEraseCmd(a), districtNewCmd(a))
+func districtCmd(app *app) *cobra.Command {
+	return cli.Group("district", app.Say("Load and inspect districts: units, officers, roles and calendars"),
+		districtLoadCmd(app), districtExportCmd(app), districtShowCmd(app), districtHistoryCmd(app),
+		districtCancelCmd(app), districtEraseCmd(app), districtNewCmd(app))
 }
 
-func districtShowCmd(a *app) *cobra.Command {
+func districtShowCmd(app *app) *cobra.Command {
 	var at string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "show [DISTRICT]",
-		Short:   a.Say("Show a district's units, officers, roles and calendar"),
+		Short:   app.Say("Show a district's units, officers, roles and calendar"),
 		Example: "  motcua district show phuong-hoan-kiem",
 		Args:    cobra.MaximumNArgs(1),
-		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
+		RunE: app.query(&at, func(ctx context.Context, s *session, names []string) error {
 			for i := range names {
 				if err := s.within(ctx, &names[i]); err != nil {
 					return err
 				}
 			}
+
 			doc, err := s.Districts(ctx)
 			if err != nil {
 				return err
@@ -36,75 +38,78 @@ func districtShowCmd(a *app) *cobra.Command {
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
-	addAsOfFlag(a.Flags(c), &at)
-	return c
+
+	addAsOfFlag(app.Flags(cmd), &at)
+	return cmd
 }
 
-func districtHistoryCmd(a *app) *cobra.Command {
+func districtHistoryCmd(app *app) *cobra.Command {
 	var at string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "history DISTRICT",
-		Short: a.Say("Show a district's configuration history: who changed what, and when"),
+		Short: app.Say("Show a district's configuration history: who changed what, and when"),
 		Args:  cobra.ExactArgs(1),
-		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
+		RunE: app.query(&at, func(ctx context.Context, s *session, names []string) error {
 			if err := s.within(ctx, &names[0]); err != nil {
 				return err
 			}
-			return a.PrintResult(admin.For(s.Client).DistrictHistory(ctx))
+			return app.PrintResult(admin.For(s.Client).DistrictHistory(ctx))
 		}),
 	}
-	addAsOfFlag(a.Flags(c), &at)
-	return c
+
+	addAsOfFlag(app.Flags(cmd), &at)
+	return cmd
 }
 
-func districtExportCmd(a *app) *cobra.Command {
+func districtExportCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "export DISTRICT",
-		Short:   a.Say("Print a district's current file, which you can edit and load again"),
+		Short:   app.Say("Print a district's current file, which you can edit and load again"),
 		Example: "  motcua district export phuong-hoan-kiem > ward.yaml",
 		Args:    cobra.ExactArgs(1),
-		RunE: a.query(new(string), func(ctx context.Context, s *session, args []string) error {
+		RunE: app.query(new(string), func(ctx context.Context, s *session, args []string) error {
 			if err := s.within(ctx, &args[0]); err != nil {
 				return err
 			}
-			return a.PrintResult(admin.For(s.Client).DistrictFile(ctx))
+			return app.PrintResult(admin.For(s.Client).DistrictFile(ctx))
 		}),
 	}
 }
 
-func districtCancelCmd(a *app) *cobra.Command {
+func districtCancelCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cancel DISTRICT ID",
-		Short: a.Say("Cancel a scheduled change; district history shows its id"),
+		Short: app.Say("Cancel a scheduled change; district history shows its id"),
 		Args:  cobra.ExactArgs(2),
-		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
 			if err := s.within(ctx, &args[0]); err != nil {
 				return err
 			}
 			if err := admin.For(s.Client).CancelPlan(ctx, args[1]); err != nil {
 				return err
 			}
-			return a.PrintResult(s.Districts(ctx))
+			return app.PrintResult(s.Districts(ctx))
 		}),
 	}
 }
 
-func districtEraseCmd(a *app) *cobra.Command {
+func districtEraseCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "erase DISTRICT OFFICER",
-		Short: a.Say("Erase an officer's name and login; journals keep only the id"),
+		Short: app.Say("Erase an officer's name and login; journals keep only the id"),
 		Args:  cobra.ExactArgs(2),
-		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
 			if err := s.within(ctx, &args[0]); err != nil {
 				return err
 			}
 			if err := s.resolve(ctx, errs.NounOfficer, engine.Scope{}, &args[1]); err != nil {
 				return err
 			}
+
 			if err := admin.For(s.Client).ForgetOfficer(ctx, args[1]); err != nil {
 				return err
 			}
-			return a.PrintResult(s.Districts(ctx))
+			return app.PrintResult(s.Districts(ctx))
 		}),
 	}
 }

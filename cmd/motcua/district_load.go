@@ -24,39 +24,45 @@ type districtLoad struct {
 	districts, procedures []engine.File
 }
 
-func districtLoadCmd(a *app) *cobra.Command {
-	l := &districtLoad{}
-	c := &cobra.Command{
+func districtLoadCmd(app *app) *cobra.Command {
+	load := &districtLoad{}
+	cmd := &cobra.Command{
 		Use:   "load FILE|FOLDER|NAME...",
-		Short: a.Say("Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
+		Short: app.Say("Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
 		Example: `  motcua district load phuong-hoan-kiem
   motcua district load ward.yaml --on 2027-07-01`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			if err := l.readFiles(withFoldersExpanded(args)); err != nil {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := load.readFiles(withFoldersExpanded(args)); err != nil {
 				return err
 			}
-			if l.DryRun && l.at != "" {
+			if load.DryRun && load.at != "" {
 				return cli.BadInput("--dry-run does not move the clock; leave out --at")
 			}
-			return a.createOrUpdate(c.Context(), l.run)
+			return app.createOrUpdate(cmd.Context(), load.run)
 		},
 	}
-	f := a.Flags(c)
-	f.Add(&l.By, "--as OFFICER", "Record this officer as the author (default: the command line)")
-	f.Add(&l.on, "--on DATE", "Schedule the file to take effect on this date, such as 2026-07-01")
-	f.Add(&l.DryRun, "--dry-run", "Show what the file would change and which open cases it affects, without recording it")
-	f.Add(&l.at, "--at TIME", "Record the change at this time (virtual clock only)")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&load.By, "--as OFFICER", "Record this officer as the author (default: the command line)")
+	flags.Add(&load.on, "--on DATE", "Schedule the file to take effect on this date, such as 2026-07-01")
+	flags.Add(&load.DryRun, "--dry-run", "Show what the file would change and which open cases it affects, without recording it")
+	flags.Add(&load.at, "--at TIME", "Record the change at this time (virtual clock only)")
+	return cmd
 }
 
 // withFoldersExpanded replaces each folder among the arguments with its district files, if it has any.
 func withFoldersExpanded(args []string) (files []string) {
+	isOtherKind := func(path string) bool {
+		text, err := cli.ReadFile(path)
+		if err != nil {
+			return false // the error is reported when the file is read again
+		}
+		return source.KindOf(text) != source.KindDistrict
+	}
+
 	for _, arg := range args {
-		inside := slices.DeleteFunc(yamlFiles(arg), func(path string) bool {
-			b, err := cli.ReadFile(path)
-			return err == nil && source.KindOf(b) != source.KindDistrict // an error is reported when it is read again
-		})
+		inside := slices.DeleteFunc(yamlFiles(arg), isOtherKind)
 		if len(inside) == 0 {
 			inside = []string{arg}
 		}
@@ -67,26 +73,31 @@ func withFoldersExpanded(args []string) (files []string) {
 
 // readFiles reads all districts, and the procedures given with them, so that a missing file changes nothing.
 func (l *districtLoad) readFiles(args []string) error {
-	var known []string // folders
-	var folders []source.Lookup
-	beside := func(name string) ([]byte, error) { return firstOf(folders...)(name) } // in the folders of all files
+	// A file may refer to a file in the folder of any argument, so beside reads lookups only when it is called.
+	var folders []string
+	var lookups []source.Lookup
+	beside := func(name string) ([]byte, error) { return firstOf(lookups...)(name) }
+
 	for _, arg := range args {
-		b, err := procedures.District(arg)
+		read := procedures.District // a sample
 		if isPath(arg) {
-			if dir := filepath.Dir(arg); !slices.Contains(known, dir) {
-				known = append(known, dir)
-				folders = append(folders, lookupInFolder(dir))
+			read = cli.ReadFile
+			if folder := filepath.Dir(arg); !slices.Contains(folders, folder) {
+				folders = append(folders, folder)
+				lookups = append(lookups, lookupInFolder(folder))
 			}
-			b, err = cli.ReadFile(arg)
 		}
+		text, err := read(arg)
 		if err != nil {
 			return err
 		}
-		if file := (engine.File{Name: arg, Text: b, Beside: beside}); source.DeclaresProcedure(b) {
+
+		file := engine.File{Name: arg, Text: text, Beside: beside}
+		if source.DeclaresProcedure(text) {
 			l.procedures = append(l.procedures, file)
 		} else {
 			l.districts = append(l.districts, file)
-			l.Alongside = append(l.Alongside, source.District(arg, b).District) // the files may refer to each other
+			l.Alongside = append(l.Alongside, source.District(arg, text).District) // the files may refer to each other
 		}
 	}
 	return nil
@@ -95,70 +106,92 @@ func (l *districtLoad) readFiles(args []string) error {
 // zoneOf returns the local time of the first district file, or else of the session. Faults are left to the load.
 func (s *session) zoneOf(ctx context.Context, districts []engine.File) calendar.Zone {
 	for _, file := range districts {
-		f := source.District(file.Name, file.Text).File
-		if f == nil {
+		parsed := source.District(file.Name, file.Text).File
+		if parsed == nil {
 			continue
 		}
-		cal, err := procedures.Calendar(f.Calendar)
-		if file.Beside != nil {
-			if b, missing := file.Beside(f.Calendar); missing == nil && source.KindOf(b) == source.KindCalendar {
-				cal, err = source.Calendar(f.Calendar, b)
-			}
-		}
-		if err == nil {
+		if cal, err := calendarBeside(file, parsed.Calendar); err == nil {
 			return cal.Zone()
 		}
 	}
+
 	zone, _ := s.engine.Zone(ctx, s.home)
 	return zone
 }
 
-func (l *districtLoad) run(ctx context.Context, s *session) (err error) {
-	if l.On, err = parseOptionalDate(l.on, s.zoneOf(ctx, l.districts)); err != nil {
+// calendarBeside returns the calendar that a district file names: a file next to it, or else a shipped calendar.
+func calendarBeside(district engine.File, name string) (*calendar.Calendar, error) {
+	if district.Beside == nil {
+		return procedures.Calendar(name)
+	}
+
+	if text, err := district.Beside(name); err == nil {
+		if source.KindOf(text) == source.KindCalendar {
+			return source.Calendar(name, text)
+		}
+	}
+	return procedures.Calendar(name)
+}
+
+// run publishes the procedures, and then loads the districts one by one. It stops at the first that fails.
+func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
+	if l.On, err = parseOptionalDate(l.on, sess.zoneOf(ctx, l.districts)); err != nil {
 		return err
 	}
-	if err := s.advanceTo(ctx, l.at, l.districts...); err != nil {
+	if err := sess.advanceTo(ctx, l.at, l.districts...); err != nil {
 		return err
 	}
+
 	if len(l.procedures) > 0 && !l.DryRun { // a dry run finds them beside the file
-		if _, err := admin.For(s.Client).Publish(ctx, l.procedures...); err != nil {
+		if _, err := admin.For(sess.Client).Publish(ctx, l.procedures...); err != nil {
 			return err
 		}
 	}
+
 	doc := admin.LoadResult{Districts: []admin.LoadedDistrict{}}
 	for _, file := range l.districts {
 		options := l.LoadOptions
 		if !isPath(file.Name) { // a sample names other samples, and is meant to be tried alone
 			options.Alongside = slices.Concat(options.Alongside, procedures.Districts())
 		}
-		result, err := admin.For(s.Client).LoadDistrict(ctx, file, options)
+		result, err := admin.For(sess.Client).LoadDistrict(ctx, file, options)
 		if err != nil {
 			return err
 		}
-		if s.warn(result.Districts[0].Warnings); !s.app.JSON {
-			result.Districts[0].Warnings = nil // they are printed already
+
+		loaded := &result.Districts[0]
+		sess.warn(loaded.Warnings)
+		if !sess.app.JSON {
+			loaded.Warnings = nil // they are printed already
 		}
 		doc.Districts = append(doc.Districts, result.Districts...)
 	}
+
 	if slices.ContainsFunc(doc.Districts, func(d admin.LoadedDistrict) bool { return d.IsEarly }) {
-		defer s.advise("To load a file for a later date, use --on DATE.")
+		defer sess.advise("To load a file for a later date, use --on DATE.")
 	}
-	return s.app.Print(doc)
+	return sess.app.Print(doc)
 }
 
-// advanceTo moves a virtual clock to the time that was typed, if any.
+// advanceTo moves a virtual clock to the time that was typed, if any. That is read in the local time of the district
+// files, or else of the session.
 func (s *session) advanceTo(ctx context.Context, typed string, districts ...engine.File) error {
 	if typed == "" {
 		return nil
 	}
+
 	zone := s.zoneOf(ctx, districts)
 	at, err := view.ParseInstant(typed, zone)
 	if err != nil {
 		return err
 	}
-	if health, err := s.engine.Health(ctx); err == nil && health.IsVirtual {
-		now, _ := s.engine.Now(ctx) // Advance reports a failure
-		s.warnIfPast(at, now, zone)
+
+	// The errors here concern only the warning. Advance reports a failure, and a real clock.
+	if health, err := s.engine.Health(ctx); err == nil {
+		if health.IsVirtual {
+			now, _ := s.engine.Now(ctx)
+			s.warnIfPast(at, now, zone)
+		}
 	}
 	return s.engine.Advance(ctx, at)
 }

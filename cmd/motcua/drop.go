@@ -27,39 +27,56 @@ func init() {
 
 // runWithoutVerb handles a start without a command. Lists and folders that were dropped on the program's icon open as a
 // page in the browser. A double click starts the server, and in a terminal the program prints its help.
-func (a *app) runWithoutVerb(c *cobra.Command, names []string) error {
+func (a *app) runWithoutVerb(cmd *cobra.Command, names []string) error {
 	// Finder starts a program by its absolute path, which people rarely type.
-	clicked := mousetrap.StartedByExplorer() || runtime.GOOS == "darwin" && filepath.IsAbs(os.Args[0])
-	switch {
-	case len(names) == 0 && !clicked:
-		return c.Help()
-	case len(names) == 0:
-		return a.serveOnClick(c.Context())
-	default:
-		err := a.showInBrowser(names)
-		if err == nil || !clicked {
-			return err
+	startedByFinder := runtime.GOOS == "darwin" && filepath.IsAbs(os.Args[0])
+	clicked := mousetrap.StartedByExplorer() || startedByFinder
+
+	if len(names) == 0 {
+		if clicked {
+			return a.serveOnClick(cmd.Context())
 		}
-		a.PrintError(err) // and prompt, because the window closes when the program exits
+		return cmd.Help()
 	}
+
+	err := a.showInBrowser(names)
+	if err == nil {
+		return nil
+	}
+	if !clicked {
+		return err
+	}
+
+	// The window closes when the program exits, so keep it open for the user to read the error.
+	a.PrintError(err)
 	return a.promptForFiles()
 }
 
-// serveOnClick is `motcua serve` for somebody who has no shell. The window also takes dragged lists, and stays open after an error.
+// serveOnClick is `motcua serve` for somebody who has no shell. The window also takes dragged lists, and stays open
+// after an error.
 func (a *app) serveOnClick(ctx context.Context) error {
-	if self, err := os.Executable(); err == nil && !filepath.IsAbs(a.DB) && !cli.IsPostgres(a.DB) {
-		a.DB = filepath.Join(filepath.Dir(self), a.DB) // Finder starts a program in the home folder
+	// Keep the database next to the program, because Finder starts a program in the home folder.
+	if isRelativeFile := !filepath.IsAbs(a.DB) && !cli.IsPostgres(a.DB); isRelativeFile {
+		if self, err := os.Executable(); err == nil {
+			a.DB = filepath.Join(filepath.Dir(self), a.DB)
+		}
 	}
-	prompted := make(chan error, 1)
-	prompt := sync.OnceFunc(func() { go func() { prompted <- a.promptForFiles() }() })
-	s := &serve{app: a, onClickedStart: prompt}
-	c := s.command()
-	c.SetContext(ctx)
-	if err := s.run(c, nil); err != nil {
+
+	// The prompt starts when the server runs, or when it fails. Both can happen, but only one
+	// goroutine may read the input.
+	promptEnded := make(chan error, 1)
+	startPrompt := sync.OnceFunc(func() {
+		go func() { promptEnded <- a.promptForFiles() }()
+	})
+
+	server := &serve{app: a, onClickedStart: startPrompt}
+	cmd := server.command()
+	cmd.SetContext(ctx)
+	if err := server.run(cmd, nil); err != nil {
 		a.PrintError(err)
-		fmt.Fprintln(a.Err, a.Say("If motcua is running in another window, open"), "http://"+s.Listen)
-		prompt()
-		return <-prompted
+		fmt.Fprintln(a.Err, a.Say("If motcua is running in another window, open"), "http://"+server.Listen)
+		startPrompt()
+		return <-promptEnded
 	}
 	return nil
 }
@@ -73,6 +90,7 @@ func (a *app) promptForFiles() error {
 		if !lines.Scan() {
 			return lines.Err()
 		}
+
 		var names []string
 		if name := unquotePath(lines.Text()); name != "" {
 			names = []string{name}
@@ -86,10 +104,12 @@ func (a *app) promptForFiles() error {
 // unquotePath removes the quotes or backslashes that a terminal adds to a dragged file name.
 func unquotePath(line string) string {
 	name := strings.TrimSpace(line)
-	if n := len(name); n > 1 && name[0] == name[n-1] && (name[0] == '"' || name[0] == '\'') {
-		return name[1 : n-1]
+	last := len(name) - 1
+	if isQuoted := last > 0 && name[0] == name[last] && (name[0] == '"' || name[0] == '\''); isQuoted {
+		return name[1:last]
 	}
-	if _, err := os.Stat(name); err == nil || runtime.GOOS == "windows" {
+
+	if runtime.GOOS == "windows" || pathExists(name) { // any backslashes are part of the path
 		return name
 	}
 	return regexp.MustCompile(`\\(.)`).ReplaceAllString(name, "$1")
@@ -107,20 +127,25 @@ func existingPaths(c *cobra.Command, names []string) error {
 
 // showInBrowser opens the daily report for the lists, or a page that explains why they cannot be read.
 func (a *app) showInBrowser(names []string) error {
+	reader := &listReader{app: a}
+	daily, readErr := reader.readDailyReport(names, "")
+	unreadable, isUnreadable := errors.AsType[*listfile.FileError](readErr)
+
 	var page bytes.Buffer
 	var err error
-	m, readErr := (&listReader{app: a}).readDailyReport(names, "")
-	switch file, isUnreadable := errors.AsType[*listfile.FileError](readErr); {
+	switch {
 	case readErr == nil:
-		err = webui.RenderDailyReport(&page, m, a.Lang)
+		err = webui.RenderDailyReport(&page, daily, a.Lang)
 	case isUnreadable:
-		err = webui.RenderUnreadable(&page, webui.UnreadableFile{File: file.File, Columns: file.Columns(), Reason: file.Reason()}, a.Lang)
+		file := webui.UnreadableFile{File: unreadable.File, Columns: unreadable.Columns(), Reason: unreadable.Reason()}
+		err = webui.RenderUnreadable(&page, file, a.Lang)
 	default:
 		return readErr
 	}
 	if err != nil {
 		return err
 	}
+
 	if err := a.OpenBrowser("today.html", page.Bytes()); err != nil {
 		return cli.Failed(err, "cannot open the browser")
 	}

@@ -11,9 +11,9 @@ import (
 )
 
 // eventLogCmd groups the commands for event logs of other systems.
-func eventLogCmd(a *app) *cobra.Command {
-	return cli.Group("eventlog", a.Say("Analyse and check event logs of other systems"),
-		logAnalyseCmd(a), logCheckCmd(a))
+func eventLogCmd(app *app) *cobra.Command {
+	return cli.Group("eventlog", app.Say("Analyse and check event logs of other systems"),
+		logAnalyseCmd(app), logCheckCmd(app))
 }
 
 // readLog calls read with the content of a log while a bar shows the progress. It adds the file's name to errors.
@@ -23,10 +23,15 @@ func (a *app) readLog(file, activity string, read func(io.Reader) error) error {
 		return err
 	}
 	defer in.Close()
+
 	bar := a.ByteProgress(size, activity)
 	defer bar.Done()
 	err = read(bar.Reader(in))
-	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal || err == nil {
+	if err == nil {
+		return nil
+	}
+
+	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal {
 		return err
 	}
 	if translated, ok := errors.AsType[i18n.Error](err); ok {

@@ -19,13 +19,15 @@ type logAnalyse struct {
 	mapFile, casesFile, findingsFile     string
 }
 
-func logAnalyseCmd(a *app) *cobra.Command {
-	l := &logAnalyse{app: a, missing: "skip", order: "time", indicators: "logs"}
-	l.MinEdge, l.Top = 1, 10
+func logAnalyseCmd(app *app) *cobra.Command {
+	analyse := &logAnalyse{app: app, missing: "skip", order: "time", indicators: "logs"}
+	analyse.MinEdge = 1
+	analyse.Top = 10
+
 	cmd := &cobra.Command{
 		Use:   "analyse FILE",
-		Short: a.Say("Measure loops and waiting times in an event log"),
-		Long: a.Say(`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
+		Short: app.Say("Measure loops and waiting times in an event log"),
+		Long: app.Say(`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
 XES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.
 
 Events are sorted by time, and ties keep their order in the file. Consecutive events of one unit form a
@@ -38,30 +40,34 @@ detectors (ping-pong, cycle, hot-potato and idle), and writes each finding with 
 		Example: "  motcua eventlog analyse receipt.xes.gz --unit org:group --unit org:resource --missing own\n" +
 			"  motcua eventlog analyse cases.csv --case-column id --activity step --time-column at --unit office --cases out.csv",
 		Args:    cobra.ExactArgs(1),
-		PreRunE: l.completeRequest,
-		RunE:    l.run,
+		PreRunE: analyse.completeRequest,
+		RunE:    analyse.run,
 	}
-	fl := a.Flags(cmd)
-	fl.Add(&l.UnitNames, "--unit KEY", "Read units from this attribute, or by this rule of the mapping file (repeatable)")
-	fl.Add(&l.ActorKey, "--actor KEY", "Also measure by person, read from this attribute")
-	fl.Add(&l.ActivityKey, "--activity KEY", "Read activities from this attribute (default: concept:name)")
-	fl.Add(&l.Repeats, "--lifecycle VALUE", "Count repeated activities only for this lifecycle transition")
-	fl.Choice(&l.missing, "--missing skip|break|own", "Skip events without a unit, break the sequence at them, or treat them as their own unit")
-	fl.Choice(&l.order, "--order file|time", "Take events in the order of the file or of time")
-	fl.Range(&l.MinEdge, 1, cli.Unlimited, "--min-edge N", "When looking for cycles, ignore pairs of units with fewer than N handovers")
-	fl.Add(&l.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the mapping's, or weekdays)")
-	fl.Add(&l.Only, "--case CASE", "Show only this case, visit by visit")
-	fl.Add(&l.Only, "--thread CASE", "Draw the path of this case through the units as SVG")
+
+	flags := app.Flags(cmd)
+	flags.Add(&analyse.UnitNames, "--unit KEY", "Read units from this attribute, or by this rule of the mapping file (repeatable)")
+	flags.Add(&analyse.ActorKey, "--actor KEY", "Also measure by person, read from this attribute")
+	flags.Add(&analyse.ActivityKey, "--activity KEY", "Read activities from this attribute (default: concept:name)")
+	flags.Add(&analyse.Repeats, "--lifecycle VALUE", "Count repeated activities only for this lifecycle transition")
+	flags.Choice(&analyse.missing, "--missing skip|break|own", "Skip events without a unit, break the sequence at them, or treat them as their own unit")
+	flags.Choice(&analyse.order, "--order file|time", "Take events in the order of the file or of time")
+	flags.Range(&analyse.MinEdge, 1, cli.Unlimited, "--min-edge N", "When looking for cycles, ignore pairs of units with fewer than N handovers")
+	flags.Add(&analyse.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the mapping's, or weekdays)")
+
+	flags.Add(&analyse.Only, "--case CASE", "Show only this case, visit by visit")
+	flags.Add(&analyse.Only, "--thread CASE", "Draw the path of this case through the units as SVG")
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
-	fl.Range(&l.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
-	fl.Add(&l.CaseColumn, "--case-column COLUMN", "Read cases from this CSV column (default: case:concept:name) or OCEL object type (default: case, or the only one)")
-	fl.Add(&l.TimeColumn, "--time-column COLUMN", "Read times from this CSV column, as UTC unless they have an offset (default: time:timestamp)")
-	fl.Add(&l.StartColumn, "--start-column COLUMN", "Read start times from this CSV column, so that each row gives a start and a completion")
-	fl.Add(l.parseTimeFormat, "--time-format FORMAT", "Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
-	fl.Add(&l.mapFile, "--map FILE", "Read further options from this mapping file")
-	fl.Add(&l.casesFile, "--cases FILE", "Write a CSV file with one row for each case and unit rule")
-	fl.Add(&l.findingsFile, "--findings FILE", "Write findings to FILE as JSON lines")
-	fl.Add(&l.indicators, "--indicators NAME|FILE", "Use this indicator framework for --findings")
+	flags.Range(&analyse.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
+
+	flags.Add(&analyse.CaseColumn, "--case-column COLUMN", "Read cases from this CSV column (default: case:concept:name) or OCEL object type (default: case, or the only one)")
+	flags.Add(&analyse.TimeColumn, "--time-column COLUMN", "Read times from this CSV column, as UTC unless they have an offset (default: time:timestamp)")
+	flags.Add(&analyse.StartColumn, "--start-column COLUMN", "Read start times from this CSV column, so that each row gives a start and a completion")
+	flags.Add(analyse.parseTimeFormat, "--time-format FORMAT", "Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
+
+	flags.Add(&analyse.mapFile, "--map FILE", "Read further options from this mapping file")
+	flags.Add(&analyse.casesFile, "--cases FILE", "Write a CSV file with one row for each case and unit rule")
+	flags.Add(&analyse.findingsFile, "--findings FILE", "Write findings to FILE as JSON lines")
+	flags.Add(&analyse.indicators, "--indicators NAME|FILE", "Use this indicator framework for --findings")
 	return cmd
 }
 
@@ -75,22 +81,26 @@ func (l *logAnalyse) parseTimeFormat(typed string) error {
 	return nil
 }
 
-// completeRequest fills in what the flags name but do not hold.
-func (l *logAnalyse) completeRequest(c *cobra.Command, args []string) (err error) {
-	if l.JSON && c.Flags().Changed("thread") {
+// completeRequest fills in the parts of the request that must be parsed or read from files.
+func (l *logAnalyse) completeRequest(cmd *cobra.Command, args []string) (err error) {
+	if l.JSON && cmd.Flags().Changed("thread") {
 		return cli.BadInput("--thread draws a picture and cannot be used with --json; use --case with --json instead")
 	}
-	l.File, l.FileOrder = args[0], l.order == "file"
-	l.Missing = map[string]eventlog.MissingPolicy{"skip": eventlog.SkipMissing, "break": eventlog.BreakAtMissing, "own": eventlog.MissingAsUnit}[l.missing]
+
+	l.File = args[0]
+	l.FileOrder = l.order == "file"
+	l.Missing = missingPolicies[l.missing]
+
 	if l.mapFile != "" {
-		b, err := cli.ReadFile(l.mapFile)
+		text, err := cli.ReadFile(l.mapFile)
 		if err != nil {
 			return err
 		}
-		if l.Mapping, err = eventlog.ParseAnalysisMapping(l.mapFile, b); err != nil {
+		if l.Mapping, err = eventlog.ParseAnalysisMapping(l.mapFile, text); err != nil {
 			return err
 		}
 	}
+
 	if l.Calendar, err = l.Mapping.LoadCalendar(l.calendar, loadCalendar); err != nil {
 		return err
 	}
@@ -100,7 +110,14 @@ func (l *logAnalyse) completeRequest(c *cobra.Command, args []string) (err error
 	return err
 }
 
-func (l *logAnalyse) run(c *cobra.Command, _ []string) (err error) {
+// missingPolicies has the values of --missing.
+var missingPolicies = map[string]eventlog.MissingPolicy{
+	"skip":  eventlog.SkipMissing,
+	"break": eventlog.BreakAtMissing,
+	"own":   eventlog.MissingAsUnit,
+}
+
+func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 	var page eventlog.AnalysisPage
 	if l.findingsFile == "" {
 		page, err = l.analyse()
@@ -115,13 +132,15 @@ func (l *logAnalyse) run(c *cobra.Command, _ []string) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if unreadable := page.Times.First; unreadable != nil {
 		fmt.Fprintln(l.Err, l.File+": "+unreadable.Text().In(l.Lang))
 	}
 	for _, column := range page.UnusedTimes {
 		fmt.Fprintln(l.Err, l.Say("Warning: the column %q holds times but was not used. If each row has a start and an end, name them with --start-column and --time-column.", column))
 	}
-	if !c.Flags().Changed("thread") {
+
+	if !cmd.Flags().Changed("thread") {
 		return l.Print(page)
 	}
 	svg, err := l.DrawThread(page, l.Lang)
@@ -144,12 +163,19 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 			return cli.WriteError(l.casesFile, table.AddRow(rule, row))
 		}
 	}
+
 	err = l.readLog(l.File, l.Say("Reading the log"), func(in io.Reader) (err error) {
 		page, err = l.Analyse(in)
 		return err
 	})
-	if err != nil || table == nil {
+	if err != nil {
 		return page, err
 	}
-	return page, cli.WriteFile(l.casesFile, func(w io.Writer) error { return cli.WriteError(l.casesFile, table.Write(w, page.Figures)) })
+
+	if table == nil {
+		return page, nil
+	}
+	return page, cli.WriteFile(l.casesFile, func(w io.Writer) error {
+		return cli.WriteError(l.casesFile, table.Write(w, page.Figures))
+	})
 }

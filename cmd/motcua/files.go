@@ -21,7 +21,23 @@ import (
 
 func isFile(path string) bool {
 	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
+	if err != nil {
+		return false
+	}
+	return info.Mode().IsRegular()
+}
+
+func isFolder(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil {
+		return false
+	}
+	return info.IsDir()
+}
+
+func pathExists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // isPath reports whether an argument refers to a file and not to a name.
@@ -55,11 +71,20 @@ func lookupInFolder(folder string) source.Lookup {
 func lookupInFiles(names ...string) source.Lookup {
 	return engine.LookupIn(func(yield func(engine.File) bool) {
 		for _, name := range names {
-			if b, err := os.ReadFile(name); err == nil && !yield(engine.File{Name: name, Text: b}) {
+			text, err := os.ReadFile(name)
+			if err != nil {
+				continue
+			}
+			if !yield(engine.File{Name: name, Text: text}) {
 				return
 			}
 		}
 	})
+}
+
+// procedureFile returns a procedure for the engine, which looks up the procedures that it refers to in its folder.
+func procedureFile(path string, text []byte) engine.File {
+	return engine.File{Name: path, Text: text, Beside: lookupInFolder(filepath.Dir(path))}
 }
 
 // parsedProcedure is the result of reading a procedure. The machine is nil if the definition has errors.
@@ -73,69 +98,76 @@ type parsedProcedure struct {
 // readProcedureFile reads a procedure. The procedures that it refers to are looked up in its folder, then in given,
 // then in the shipped catalogue.
 func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, error) {
-	b, err := cli.ReadFile(file)
+	text, err := cli.ReadFile(file)
 	if err != nil {
 		return parsedProcedure{}, err
 	}
-	r := parsedProcedure{text: b}
-	r.machine, r.definition, r.faults = source.Procedure(file, b, firstOf(lookupInFolder(filepath.Dir(file)), firstOf(given...), procedures.Load))
-	return r, nil
+
+	lookup := firstOf(lookupInFolder(filepath.Dir(file)), firstOf(given...), procedures.Load)
+	parsed := parsedProcedure{text: text}
+	parsed.machine, parsed.definition, parsed.faults = source.Procedure(file, text, lookup)
+	return parsed, nil
 }
 
 // readProcedure reads a file, or the shipped procedure of that name. The error lists all faults of the definition.
-func readProcedure(arg string) (r parsedProcedure, err error) {
-	switch b, notShipped := procedures.Load(arg); {
-	case notShipped == nil && !isFile(arg):
-		r.text = b
-		r.machine, r.definition, r.faults = source.Procedure(arg+".yaml", b, procedures.Load)
+func readProcedure(arg string) (parsed parsedProcedure, err error) {
+	shipped, errNotShipped := procedures.Load(arg)
+	switch {
+	case errNotShipped == nil && !isFile(arg):
+		parsed.text = shipped
+		parsed.machine, parsed.definition, parsed.faults = source.Procedure(arg+".yaml", shipped, procedures.Load)
 	case isPath(arg):
-		if r, err = readProcedureFile(arg); err != nil {
-			return r, err
+		if parsed, err = readProcedureFile(arg); err != nil {
+			return parsed, err
 		}
 	default:
-		return r, notShipped
+		return parsed, errNotShipped
 	}
-	if r.machine == nil {
-		return r, r.faults.Err()
+
+	if parsed.machine == nil {
+		return parsed, parsed.faults.Err()
 	}
-	return r, nil
+	return parsed, nil
 }
 
 // loadCalendar returns the shipped calendar of that name, or else reads the name as a file.
 func loadCalendar(name string) (*calendar.Calendar, error) {
-	c, err := procedures.Calendar(name)
-	if _, isUnknown := errors.AsType[*procedures.UnknownError](err); !isUnknown {
-		return c, err
+	shipped, shippedErr := procedures.Calendar(name)
+	if _, isUnknown := errors.AsType[*procedures.UnknownError](shippedErr); !isUnknown {
+		return shipped, shippedErr
 	}
-	b, readErr := cli.ReadFile(name)
-	if errors.Is(readErr, fs.ErrNotExist) || name == "" {
+
+	text, err := cli.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) || name == "" {
+		return nil, shippedErr // there is no such file either, so report an unknown name
+	}
+	if err != nil {
 		return nil, err
 	}
-	if readErr != nil {
-		return nil, readErr
-	}
-	return source.Calendar(name, b)
+	return source.Calendar(name, text)
 }
 
 // loadIndicators returns the shipped framework of that name, or else reads the name as a file.
 func loadIndicators(name string) (*finding.Framework, error) {
-	f, err := report.Framework(name)
+	shipped, err := report.Framework(name)
 	if !errors.Is(err, engine.ErrNotFound) {
-		return f, err
+		return shipped, err
 	}
-	b, err := cli.ReadFile(name)
+
+	text, err := cli.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
-	return report.ReadFramework(name, b)
+	return report.ReadFramework(name, text)
 }
 
-// firstOf returns a lookup that tries each lookup in turn.
+// firstOf returns a lookup that tries each lookup in turn, until one has a text. It ignores the errors of the others.
 func firstOf(lookups ...source.Lookup) source.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, lookup := range lookups {
-			if b, err := lookup(name); b != nil {
-				return b, err
+			text, err := lookup(name)
+			if text != nil {
+				return text, err
 			}
 		}
 		return nil, os.ErrNotExist

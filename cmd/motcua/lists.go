@@ -31,6 +31,7 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 	if err != nil {
 		return nil, err
 	}
+
 	var at time.Time
 	day, isDate := calendar.ParseTypedDate(now)
 	if isDate {
@@ -41,6 +42,7 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 		}
 		day = cal.DateOf(at)
 	}
+
 	folder, err := r.read(names, day)
 	if err != nil {
 		return nil, err
@@ -56,11 +58,12 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 // error. Without names it reads the sample.
 func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.Folder, err error) {
 	corrections := listfile.Corrections{}
-	for _, c := range r.columns {
-		if err := corrections.Add(c); err != nil {
+	for _, column := range r.columns {
+		if err := corrections.Add(column); err != nil {
 			return nil, err
 		}
 	}
+
 	if len(names) == 0 {
 		folder, err = listfile.Sample()
 	} else {
@@ -69,6 +72,8 @@ func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.F
 	if folder == nil {
 		return nil, err
 	}
+
+	// A folder can come with an error. Its explanation and its notes are printed then too.
 	if r.explain {
 		out := r.Out
 		if r.JSON || r.isOutputReserved {
@@ -76,12 +81,13 @@ func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.F
 		}
 		fmt.Fprintln(out, folder.Explain(r.Lang))
 	}
-	for _, n := range folder.Notes(err) {
-		fmt.Fprintf(r.Err, "motcua: %s\n", n.In(r.Lang))
+	for _, note := range folder.Notes(err) {
+		fmt.Fprintf(r.Err, "motcua: %s\n", note.In(r.Lang))
 	}
 	if err != nil {
 		return folder, err
 	}
+
 	if len(corrections) > 0 {
 		r.saveCorrections(corrections, names)
 	}

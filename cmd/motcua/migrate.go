@@ -10,12 +10,12 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-func migrateCmd(a *app) *cobra.Command {
+func migrateCmd(app *app) *cobra.Command {
 	var virtual bool
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "migrate",
-		Short: a.Say("Create or upgrade a database"),
-		Long: a.Say(`Create a database, or upgrade its schema to this version of motcua.
+		Short: app.Say("Create or upgrade a database"),
+		Long: app.Say(`Create a database, or upgrade its schema to this version of motcua.
 
 On PostgreSQL, use the URL of the database's owner. The tables are created in the schema motcua. Other
 commands then work as the role motcua_app, which can only read tables and call functions. If the owner
@@ -28,12 +28,13 @@ district. Stop the servers before you do this for the first time.
 If the URL contains a password, put it in MOTCUA_DB. Other users of the machine can see a command line.`),
 		Example: "  motcua migrate --db motcua.db\n  motcua migrate --db postgres://motcua@localhost/motcua",
 		Args:    cobra.NoArgs,
-		RunE:    func(c *cobra.Command, _ []string) error { return a.migrate(c.Context(), virtual) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return app.migrate(cmd.Context(), virtual) },
 	}
-	a.Flags(c).Add(&virtual, "--virtual-clock", "Create the database with a clock that moves only with --at")
-	return c
+	app.Flags(cmd).Add(&virtual, "--virtual-clock", "Create the database with a clock that moves only with --at")
+	return cmd
 }
 
+// migrate creates or upgrades --db, and describes it. With virtual, a new database gets a virtual clock.
 func (a *app) migrate(ctx context.Context, virtual bool) error {
 	created := a.IsStoreMissing(ctx)
 	st, err := a.OpenStore(ctx, a.DB, cli.Migrate, virtual)
@@ -41,6 +42,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 		return err
 	}
 	defer st.Close()
+
 	now, isVirtual, err := st.Now(ctx)
 	if err != nil {
 		return cli.Failed(err, "cannot read the database's clock")
@@ -49,15 +51,22 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	if isVirtual {
 		doc.Now = &now
 	}
+
 	if server, ok := st.(*postgres.Store); ok {
 		warnings, err := server.Warnings(ctx)
 		if err != nil {
 			return cli.Failed(err, "cannot read the server's settings")
 		}
+
 		doc.Warnings = []render.ServerSetting{}
-		for _, s := range warnings {
+		for _, setting := range warnings {
 			doc.Warnings = append(doc.Warnings, render.ServerSetting{
-				Setting: s.Name, Value: s.Value, Wanted: s.Wanted, Reason: s.Why.In(a.Lang), Message: s.Text(), IsAlarm: s.Alarm,
+				Setting: setting.Name,
+				Value:   setting.Value,
+				Wanted:  setting.Wanted,
+				Reason:  setting.Why.In(a.Lang),
+				Message: setting.Text(),
+				IsAlarm: setting.Alarm,
 			})
 		}
 	}

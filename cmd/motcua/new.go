@@ -20,89 +20,113 @@ import (
 
 var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
+// skeletonFunc returns the text of a new file, and the command to suggest next, to which the file's name is appended.
+type skeletonFunc func(name string) (text []byte, next string, err error)
+
+// starterFunc is a [skeletonFunc] for a file that depends on the country, which the name of a calendar tells. isPlain
+// asks for a file in English that has nothing of Viet Nam.
+type starterFunc func(name, calendar string, isPlain bool) (text []byte, next string, err error)
+
 // procedureNewCmd writes a commented procedure that passes lint.
-func procedureNewCmd(a *app) *cobra.Command {
-	return a.newStarterVerb(a.Say("Create NAME.yaml with a starter procedure"),
+func procedureNewCmd(app *app) *cobra.Command {
+	return app.newStarterVerb(app.Say("Create NAME.yaml with a starter procedure"),
 		func(name, _ string, isPlain bool) ([]byte, string, error) {
 			if isPlain {
 				return procedures.PlainSkeleton(name), "procedure lint ", nil
 			}
-			return procedures.Skeleton(name, a.Lang), "procedure lint ", nil
+			return procedures.Skeleton(name, app.Lang), "procedure lint ", nil
 		})
 }
 
 // calendarNewCmd writes a calendar of two years with the holidays of Viet Nam, or of ten without any for another zone.
-func calendarNewCmd(a *app) *cobra.Command {
-	first, zone := wallClock().Year(), ""
-	c := a.newFileCommand(a.Say("Create NAME.yaml with a starter working calendar"),
-		func(name string) ([]byte, string, error) {
-			text, err := procedures.CalendarSkeleton(name, a.Lang, first)
+func calendarNewCmd(app *app) *cobra.Command {
+	firstYear := wallClock().Year()
+	var zone string
+	skeleton := func(name string) ([]byte, string, error) {
+		next := fmt.Sprintf("calendar show %d --calendar ", firstYear)
+		if zone != "" && zone != "Asia/Ho_Chi_Minh" {
+			text, err := procedures.ZonedCalendarSkeleton(name, app.Lang, firstYear, zone)
 			if err != nil {
-				err = cli.BadInput("the holidays of %d and the following year are not known", first)
+				return nil, "", cli.BadInput("there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, firstYear)
 			}
-			if zone != "" && zone != "Asia/Ho_Chi_Minh" {
-				if text, err = procedures.ZonedCalendarSkeleton(name, a.Lang, first, zone); err != nil {
-					err = cli.BadInput("there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, first)
-				}
-			}
-			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
-		})
-	a.Flags(c).Add(&first, "--from YEAR", "Start with this year; the calendar covers two years, or ten with --zone")
-	a.Flags(c).Add(&zone, "--zone ZONE", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
-	return c
+			return text, next, nil
+		}
+
+		text, err := procedures.CalendarSkeleton(name, app.Lang, firstYear)
+		if err != nil {
+			return nil, "", cli.BadInput("the holidays of %d and the following year are not known", firstYear)
+		}
+		return text, next, nil
+	}
+
+	cmd := app.newFileCommand(app.Say("Create NAME.yaml with a starter working calendar"), skeleton)
+	app.Flags(cmd).Add(&firstYear, "--from YEAR", "Start with this year; the calendar covers two years, or ten with --zone")
+	app.Flags(cmd).Add(&zone, "--zone ZONE", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
+	return cmd
 }
 
-// districtNewCmd writes a small district that uses the procedures and the calendar in the current folder. Without them it
-// uses certified copies and the national calendar.
-func districtNewCmd(a *app) *cobra.Command {
-	return a.newStarterVerb(a.Say("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
+// districtNewCmd writes a small district that uses the procedures and the calendar in the current folder. Without them
+// it uses certified copies and the national calendar.
+func districtNewCmd(app *app) *cobra.Command {
+	return app.newStarterVerb(app.Say("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
 		func(name, calendar string, isPlain bool) ([]byte, string, error) {
-			var runs []*procedure.Definition
-			for _, file := range yamlFiles(".") {
-				b, _ := os.ReadFile(file) // an unreadable file is no procedure
-				if d, _, faults := source.Parse(file, b); faults.Err() == nil && d.Name != "" {
-					runs = append(runs, d)
-				}
+			definitions := proceduresInFolder()
+			if !isPlain {
+				return procedures.DistrictSkeleton(name, app.Lang, calendar, definitions...), "district load ", nil
 			}
-			switch {
-			case !isPlain:
-				return procedures.DistrictSkeleton(name, a.Lang, calendar, runs...), "district load ", nil
-			case len(runs) == 0:
+
+			if len(definitions) == 0 {
 				return nil, "", cli.BadInput("this folder has no procedure, and the built-in procedures are Vietnamese; create one with motcua procedure new")
 			}
-			return procedures.PlainDistrictSkeleton(name, calendar, runs...), "district load ", nil
+			return procedures.PlainDistrictSkeleton(name, calendar, definitions...), "district load ", nil
 		})
 }
 
-// newStarterVerb is newFileCommand for a file that depends on the country. That is told by a calendar, whose name skeleton
-// gets. isPlain asks for a starter in English that has nothing of Viet Nam.
-func (a *app) newStarterVerb(short string, skeleton func(name, calendar string, isPlain bool) ([]byte, string, error)) *cobra.Command {
+// proceduresInFolder returns the procedures in the current folder that parse without errors.
+func proceduresInFolder() (found []*procedure.Definition) {
+	for _, file := range yamlFiles(".") {
+		text, _ := os.ReadFile(file) // an unreadable file is no procedure
+		definition, _, faults := source.Parse(file, text)
+		if faults.Err() == nil && definition.Name != "" {
+			found = append(found, definition)
+		}
+	}
+	return found
+}
+
+// newStarterVerb is newFileCommand for a file that depends on the country.
+func (a *app) newStarterVerb(short string, starter starterFunc) *cobra.Command {
 	var chosen string
-	c := a.newFileCommand(short, func(name string) ([]byte, string, error) {
+	cmd := a.newFileCommand(short, func(name string) ([]byte, string, error) {
 		cal, err := loadCalendar(cmp.Or(chosen, calendarInFolder(), "vietnam"))
 		if err != nil {
 			return nil, "", err
 		}
-		return skeleton(name, cal.Name(), a.Lang.Known() != i18n.VI && !cal.Zone().IsVietnam())
+		isPlain := a.Lang.Known() != i18n.VI && !cal.Zone().IsVietnam()
+		return starter(name, cal.Name(), isPlain)
 	})
-	a.Flags(c).Add(&chosen, "--calendar NAME|FILE", "Write the file for the country of this calendar, such as england (default: the calendar in this folder, or vietnam)")
-	return c
+
+	a.Flags(cmd).Add(&chosen, "--calendar NAME|FILE", "Write the file for the country of this calendar, such as england (default: the calendar in this folder, or vietnam)")
+	return cmd
 }
 
 // calendarInFolder returns the file of a calendar that a district file in the current folder can name, or "".
 func calendarInFolder() (found string) {
 	for _, file := range yamlFiles(".") {
-		b, _ := os.ReadFile(file) // an unreadable file is no calendar
-		if c, err := source.Calendar(file, b); err == nil && c.Name()+".yaml" == file {
+		text, _ := os.ReadFile(file) // an unreadable file is no calendar
+		cal, err := source.Calendar(file, text)
+		if err != nil {
+			continue
+		}
+		if file == cal.Name()+".yaml" {
 			found = file
 		}
 	}
 	return found
 }
 
-// newFileCommand builds the command `new` of a noun. The function skeleton returns the file's text and the command to suggest
-// next.
-func (a *app) newFileCommand(short string, skeleton func(name string) (text []byte, next string, err error)) *cobra.Command {
+// newFileCommand builds the command `new` of a noun, which writes the file that skeleton returns.
+func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command {
 	return &cobra.Command{
 		Use:   "new NAME",
 		Short: short,
@@ -112,6 +136,7 @@ func (a *app) newFileCommand(short string, skeleton func(name string) (text []by
 			if !validName.MatchString(name) || len(name) > 64 {
 				return cli.BadInput("invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
 			}
+
 			text, next, err := skeleton(name)
 			if err != nil {
 				return err
@@ -120,6 +145,7 @@ func (a *app) newFileCommand(short string, skeleton func(name string) (text []by
 			if err := writeNew(file, text); err != nil {
 				return err
 			}
+
 			message := a.Say("wrote ") + file + a.Say("; next: motcua ") + next + file
 			return a.PrintEither(map[string]string{"file": file}, message+"\n")
 		},
@@ -135,7 +161,7 @@ func writeNew(file string, text []byte) error {
 	if err != nil {
 		return cli.WriteError(file, err)
 	}
+
 	_, err = f.Write(text)
-	err = errors.Join(err, f.Close())
-	return cli.WriteError(file, err)
+	return cli.WriteError(file, errors.Join(err, f.Close()))
 }

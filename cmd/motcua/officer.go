@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"net/url"
 
 	"github.com/spf13/cobra"
 
@@ -10,34 +9,35 @@ import (
 	"github.com/motcua/motcua/engine/signin"
 )
 
-func officerCmd(a *app) *cobra.Command {
-	return cli.Group("officer", a.Say("Invite officers and choose their notifications"),
-		officerInviteCmd(a), officerNotificationsCmd(a))
+func officerCmd(app *app) *cobra.Command {
+	return cli.Group("officer", app.Say("Invite officers and choose their notifications"),
+		officerInviteCmd(app), officerNotificationsCmd(app))
 }
 
-func officerInviteCmd(a *app) *cobra.Command {
+func officerInviteCmd(app *app) *cobra.Command {
 	var officer officerFlags
 	server := "http://127.0.0.1:8080"
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "invite",
-		Short: a.Say("Create a link for an officer to set their password"),
-		Long: a.Say(`Print a link with which an officer sets their own password. The link works once and expires after three
+		Short: app.Say("Create a link for an officer to set their password"),
+		Long: app.Say(`Print a link with which an officer sets their own password. The link works once and expires after three
 days. Create a new link if the officer forgets the password or loses their phone.
 
 Heads of units, auditors and administrators also need an authenticator app on their phone.`),
 		Example: "  motcua officer invite --as an --server https://motcua.phuong.example",
 		Args:    cobra.NoArgs,
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, access *signin.Client, _ []string) error {
-			if address, err := url.Parse(server); err != nil || address.Host == "" {
+		RunE: app.withAccess(cli.Existing, func(ctx context.Context, s *session, access *signin.Client, _ []string) error {
+			if parseServerURL(server) == nil {
 				return cli.BadInput("--server must be a URL like https://motcua.ward.example")
 			}
 			if err := officer.resolve(ctx, s); err != nil {
 				return err
 			}
-			return a.PrintResult(access.Invite(ctx, officer.district, officer.as, server))
+			return app.PrintResult(access.Invite(ctx, officer.district, officer.as, server))
 		}),
 	}
-	officer.add(a, c)
-	a.Flags(c).Add(&server, "--server URL", "Use this server address in the link")
-	return c
+
+	officer.add(app, cmd)
+	app.Flags(cmd).Add(&server, "--server URL", "Use this server address in the link")
+	return cmd
 }

@@ -12,29 +12,33 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func officerNotificationsCmd(a *app) *cobra.Command {
+func officerNotificationsCmd(app *app) *cobra.Command {
 	var officer officerFlags
-	var topics, language, phone *string
-	c := &cobra.Command{
+	var topics, language, phone *string // nil unless the flag is given
+	cmd := &cobra.Command{
 		Use:   "notifications",
-		Short: a.Say("Show or change the notifications that an officer receives"),
-		Long: a.Say(`Show or change which notifications an officer receives. Officers can also change these settings in the
+		Short: app.Say("Show or change the notifications that an officer receives"),
+		Long: app.Say(`Show or change which notifications an officer receives. Officers can also change these settings in the
 web pages.
 
 The server sends notifications only if it runs with --smtp or --notification-gateway. An officer's
 e-mail address is set in the district file.`),
 		Example: "  motcua officer notifications --as an\n  motcua officer notifications --as an --topics digest,reminder --write-in en",
 		Args:    cobra.NoArgs,
-		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
+		RunE: app.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &officer.district); err != nil {
 				return err
 			}
 			doc, err := notification.For(s.Client).Settings(ctx, officer.as)
+			if err != nil {
+				return err
+			}
+			if topics == nil && language == nil && phone == nil {
+				return app.Print(doc)
+			}
+
 			if topics != nil {
-				doc.Topics = nil
-				for topic := range strings.FieldsSeq(strings.ReplaceAll(*topics, ",", " ")) {
-					doc.Topics = append(doc.Topics, view.Topic(topic))
-				}
+				doc.Topics = parseTopics(*topics)
 			}
 			if language != nil {
 				doc.Language = i18n.Lang(*language)
@@ -42,22 +46,22 @@ e-mail address is set in the district file.`),
 			if phone != nil {
 				doc.Phone = *phone
 			}
-			if err != nil {
-				return err
-			}
-			if topics != nil || language != nil || phone != nil {
-				doc, err = notification.For(s.Client).SetSettings(ctx, doc)
-			}
-			if err != nil {
-				return err
-			}
-			return a.Print(doc)
+			return app.PrintResult(notification.For(s.Client).SetSettings(ctx, doc))
 		}),
 	}
-	officer.add(a, c)
-	f := a.Flags(c)
-	f.Add(&topics, "--topics KIND,...", "Send only these topics: reminder, returned, due, digest, late; \"\" for none")
-	f.Add(&language, "--write-in "+cli.LanguageChoices(), "Write notifications in this language")
-	f.Add(&phone, "--phone VALUE", "Send to this number by chat or SMS instead of e-mail; \"\" removes it")
-	return c
+
+	officer.add(app, cmd)
+	flags := app.Flags(cmd)
+	flags.Add(&topics, "--topics KIND,...", "Send only these topics: reminder, returned, due, digest, late; \"\" for none")
+	flags.Add(&language, "--write-in "+cli.LanguageChoices(), "Write notifications in this language")
+	flags.Add(&phone, "--phone VALUE", "Send to this number by chat or SMS instead of e-mail; \"\" removes it")
+	return cmd
+}
+
+// parseTopics parses a list of topics with commas or spaces between them.
+func parseTopics(typed string) (topics []view.Topic) {
+	for topic := range strings.FieldsSeq(strings.ReplaceAll(typed, ",", " ")) {
+		topics = append(topics, view.Topic(topic))
+	}
+	return topics
 }

@@ -18,162 +18,185 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func procedureCmd(a *app) *cobra.Command {
-	return cli.Group("procedure", a.Say("Check, show, draw and create procedure files"),
-		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a), procedureImportCmd(a), procedureSchemaCmd(a))
+func procedureCmd(app *app) *cobra.Command {
+	return cli.Group("procedure", app.Say("Check, show, draw and create procedure files"),
+		procedureLintCmd(app), procedureShowCmd(app), procedureGraphCmd(app),
+		procedureNewCmd(app), procedureImportCmd(app), procedureSchemaCmd(app))
 }
 
 // languageTopic is `motcua help language`.
-func languageTopic(a *app) *cobra.Command {
+func languageTopic(app *app) *cobra.Command {
+	withoutFences := strings.NewReplacer("```yaml\n", "", "```\n", "")
 	return &cobra.Command{
 		Use:   "language",
-		Short: a.Say("Reference for procedure files: every key, condition and check"),
-		Long:  a.Say("english_reference::%s", strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(procedures.Reference())),
+		Short: app.Say("Reference for procedure files: every key, condition and check"),
+		Long:  app.Say("english_reference::%s", withoutFences.Replace(procedures.Reference())),
 	}
 }
 
-func procedureSchemaCmd(a *app) *cobra.Command {
+func procedureSchemaCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "schema",
-		Short:   a.Say("Print the JSON Schema of procedure files, for editors"),
+		Short:   app.Say("Print the JSON Schema of procedure files, for editors"),
 		Example: "  motcua procedure schema > procedure.schema.json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			schema := procedures.Schema()
-			return a.PrintEither(json.RawMessage(schema), string(schema))
+			return app.PrintEither(json.RawMessage(schema), string(schema))
 		},
 	}
 }
 
-// findProcedure is [session.findVersion] for a command that needs no database, so one that cannot be read counts as none.
-// The note is that of [session.versionNote].
-func (a *app) findProcedure(ctx context.Context, arg string) (p view.Procedure, note string, err error) {
+// findProcedure is [session.findVersion] for a command that needs no database, so one that cannot be read counts as
+// none. The note is that of [session.versionNote].
+func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedure, note string, err error) {
 	if !isPath(arg) {
 		if s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly); err == nil {
 			defer s.close()
-			if p, err = s.findVersion(ctx, arg); err != nil {
-				return p, "", err
+			if found, err = s.findVersion(ctx, arg); err != nil {
+				return found, "", err
 			}
-			return p, s.versionNote(ctx, p), nil
+			return found, s.versionNote(ctx, found), nil
 		}
 	}
-	r, err := readProcedure(arg)
+
+	parsed, err := readProcedure(arg)
 	if err != nil {
-		return p, "", err
+		return found, "", err
 	}
-	return view.NewProcedure(r.machine, r.definition), "", nil
+	return view.NewProcedure(parsed.machine, parsed.definition), "", nil
 }
 
-// versionNote returns lines for standard error if a published version is withdrawn, or if only other versions are in force.
-func (s *session) versionNote(ctx context.Context, p view.Procedure) (note string) {
+// versionNote returns lines for standard error if a published version is withdrawn, or if only other versions are in
+// force.
+func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note string) {
 	if s.app.JSON {
 		return ""
 	}
+
 	all, _ := s.Procedures(ctx) // the procedure is shown even without its note
-	i := slices.IndexFunc(all.Procedures, func(v view.CatalogueVersion) bool { return v.Procedure == p.Procedure && v.Version == p.Version })
-	if i < 0 || len(all.Procedures[i].Districts) > 0 {
+	i := slices.IndexFunc(all.Procedures, func(listed view.CatalogueVersion) bool {
+		return listed.Procedure == shown.Procedure && listed.Version == shown.Version
+	})
+	if i < 0 {
+		return "" // it is shipped, but not published
+	}
+	listed := all.Procedures[i]
+	if isInForce := len(listed.Districts) > 0; isInForce {
 		return ""
 	}
-	if all.Procedures[i].IsWithdrawn {
-		note = s.app.Say("Version %d is withdrawn.\n", p.Version)
+
+	if listed.IsWithdrawn {
+		note = s.app.Say("Version %d is withdrawn.\n", shown.Version)
 	}
-	if usual := all.Usual()[p.Procedure]; len(usual.Districts) > 0 {
+	if usual := all.Usual()[shown.Procedure]; len(usual.Districts) > 0 {
 		note += s.app.Say("This is version %d; the version in force is %s@%d.\n",
-			p.Version, p.Procedure, usual.Version)
+			shown.Version, shown.Procedure, usual.Version)
 	}
 	return note
 }
 
-func procedureShowCmd(a *app) *cobra.Command {
+func procedureShowCmd(app *app) *cobra.Command {
 	expanded := false
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "show FILE|PROCEDURE",
-		Short:   a.Say("Show a procedure"),
+		Short:   app.Say("Show a procedure"),
 		Example: "  motcua procedure show birth-registration",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			p, note, err := a.findProcedure(c.Context(), args[0])
+		RunE: func(cmd *cobra.Command, args []string) error {
+			found, note, err := app.findProcedure(cmd.Context(), args[0])
 			if err != nil {
 				return err
 			}
-			defer fmt.Fprint(a.Err, note)
+			defer fmt.Fprint(app.Err, note)
+
 			if expanded {
-				text := string(source.Format(p.Definition))
-				return a.PrintEither(map[string]string{"procedure": p.Machine.Name, "expanded": text}, text)
+				text := string(source.Format(found.Definition))
+				return app.PrintEither(map[string]string{"procedure": found.Machine.Name, "expanded": text}, text)
 			}
-			return a.Print(p)
+			return app.Print(found)
 		},
 	}
-	a.Flags(c).Add(&expanded, "--expanded", "Print the full definition, including everything that its template adds")
-	return c
+
+	app.Flags(cmd).Add(&expanded, "--expanded", "Print the full definition, including everything that its template adds")
+	return cmd
 }
 
-func procedureGraphCmd(a *app) *cobra.Command {
+func procedureGraphCmd(app *app) *cobra.Command {
 	format := "mermaid"
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "graph FILE|PROCEDURE",
-		Short:   a.Say("Draw a procedure as a diagram"),
+		Short:   app.Say("Draw a procedure as a diagram"),
 		Example: "  motcua procedure graph birth-registration --format dot | dot -Tsvg > birth.svg",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			p, note, err := a.findProcedure(c.Context(), args[0])
+		RunE: func(cmd *cobra.Command, args []string) error {
+			found, note, err := app.findProcedure(cmd.Context(), args[0])
 			if err != nil {
 				return err
 			}
-			defer fmt.Fprint(a.Err, note)
+			defer fmt.Fprint(app.Err, note)
+
 			var picture string
 			switch format {
 			case "dot":
-				picture = p.Machine.DOT(a.Lang)
+				picture = found.Machine.DOT(app.Lang)
 			case "bpmn":
-				picture = bpmn.Draw(p.Machine, p.Definition, a.Lang)
+				picture = bpmn.Draw(found.Machine, found.Definition, app.Lang)
 			default:
-				picture = p.Machine.Mermaid(a.Lang)
+				picture = found.Machine.Mermaid(app.Lang)
 			}
-			return a.PrintEither(map[string]string{"procedure": p.Machine.Name, "format": format, "graph": picture}, picture)
+			doc := map[string]string{"procedure": found.Machine.Name, "format": format, "graph": picture}
+			return app.PrintEither(doc, picture)
 		},
 	}
-	a.Flags(c).Choice(&format, "--format mermaid|dot|bpmn", "Write the diagram in this format")
-	return c
+
+	app.Flags(cmd).Choice(&format, "--format mermaid|dot|bpmn", "Write the diagram in this format")
+	return cmd
 }
 
 // procedureLintCmd prints all faults of each file. It exits with 2 for an error, and with 1 for a warning under
 // --strict.
-func procedureLintCmd(a *app) *cobra.Command {
+func procedureLintCmd(app *app) *cobra.Command {
 	strict := false
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "lint FILE|FOLDER...",
-		Short:   a.Say("Check procedure files and report all errors and warnings"),
+		Short:   app.Say("Check procedure files and report all errors and warnings"),
 		Example: "  motcua procedure lint permit.yaml --strict",
 		Args:    cobra.MinimumNArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			files, err := procedurePaths(args)
-			if err != nil {
-				return err
-			}
-			lint := admin.Lint{}
-			others := lookupInFiles(files...)
-			for _, file := range files {
-				r, err := readProcedureFile(file, others)
-				if unreadable, ok := errors.AsType[*cli.ExitError](err); ok {
-					a.PrintError(err)
-					lint.AddUnreadable(file, unreadable.Message)
-					continue
-				}
-				lint.Add(file, r.machine, r.definition, r.faults)
-			}
-			if err := a.Print(lint); err != nil {
-				return err
-			}
-			switch {
-			case lint.Errors > 0:
-				return cli.ErrBadInput
-			case strict && lint.Warnings > 0:
-				return cli.ErrRejected
-			}
-			return nil
-		},
+		RunE:    func(_ *cobra.Command, args []string) error { return app.lintProcedures(args, strict) },
 	}
-	a.Flags(c).Add(&strict, "--strict", "Exit with status 1 if there are warnings")
-	return c
+
+	app.Flags(cmd).Add(&strict, "--strict", "Exit with status 1 if there are warnings")
+	return cmd
+}
+
+// lintProcedures checks the procedures in some files and folders. An unreadable file does not stop the others.
+func (a *app) lintProcedures(args []string, strict bool) error {
+	files, err := procedurePaths(args)
+	if err != nil {
+		return err
+	}
+
+	lint := admin.Lint{}
+	others := lookupInFiles(files...) // the files may refer to each other
+	for _, file := range files {
+		parsed, err := readProcedureFile(file, others)
+		if unreadable, ok := errors.AsType[*cli.ExitError](err); ok {
+			a.PrintError(err)
+			lint.AddUnreadable(file, unreadable.Message)
+			continue
+		}
+		lint.Add(file, parsed.machine, parsed.definition, parsed.faults)
+	}
+
+	if err := a.Print(lint); err != nil {
+		return err
+	}
+	switch {
+	case lint.Errors > 0:
+		return cli.ErrBadInput
+	case strict && lint.Warnings > 0:
+		return cli.ErrRejected
+	}
+	return nil
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -14,71 +13,84 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
+// procedureImport is `motcua procedure import`.
+type procedureImport struct {
+	*app
+	options annex.Options
+	from    string // options.From, as it was typed
+	folder  string
+}
+
 // procedureImportCmd writes a short file for each table of an annex. It exits with 2 if no table became a procedure.
-func procedureImportCmd(a *app) *cobra.Command {
-	folder := ""
-	from := ""
-	o := annex.Options{}
-	c := &cobra.Command{
+func procedureImportCmd(app *app) *cobra.Command {
+	importer := &procedureImport{app: app}
+	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: a.Say("Convert the annex of a decision into procedure files"),
-		Long: a.Say(`Convert the annex of a decision (.docx, .xlsx, .csv or text) into procedure files, one for each table.
+		Short: app.Say("Convert the annex of a decision into procedure files"),
+		Long: app.Say(`Convert the annex of a decision (.docx, .xlsx, .csv or text) into procedure files, one for each table.
 
 If there is a database, a table with the same code and level as a published procedure becomes that
 procedure's next version. Wordings that were confirmed earlier keep their roles.`),
 		//i18n:keep sample
 		Example: `  motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01`,
 		Args:    cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) (err error) {
-			if o.From, err = parseOptionalDate(from, calendar.Vietnam.Zone()); err != nil { // as the decision writes it
-				return err
-			}
-			if o.Level != "" && o.Level != "commune" && o.Level != "province" {
-				return cli.BadInput("invalid level %q; write commune or province", o.Level)
-			}
-			in, _, err := a.OpenInput(args[0])
-			if err != nil {
-				return err
-			}
-			defer in.Close()
-			content, err := io.ReadAll(io.LimitReader(in, annex.MaxFile+1))
-			if err != nil {
-				return cli.ReadError(args[0], err)
-			}
-			if o.Catalogue, err = a.annexCatalogue(c.Context()); err != nil {
-				return err
-			}
-			o.Lang = a.Lang
-			report, err := annex.Read(content, o)
-			if err != nil {
-				return cli.ReadError(args[0], err)
-			}
-			if err := report.Save(folder); err != nil {
-				return cli.WriteError(folder, err)
-			}
-			if err := a.Print(report); err != nil {
-				return err
-			}
-			if len(report.Procedures) == 0 {
-				return cli.ErrBadInput
-			}
-			if report.Decision == "" && !a.JSON {
-				fmt.Fprintln(a.Err, a.Say("The annex does not name its decision; give it with --decision."))
-			}
-			if slices.ContainsFunc(report.Procedures, func(p annex.Procedure) bool { return p.NeedsBody }) && !a.JSON {
-				fmt.Fprintln(a.Err, a.Say("Some tables do not say which division or department acts; give it with --body."))
-			}
-			return nil
-		},
+		RunE:    importer.run,
 	}
-	f := a.Flags(c)
-	f.Add(&o.Decision, "--decision NUMBER", "Give the number and date of the decision (default: read from the annex)")
-	f.Add(&from, "--from DATE", "Give the date on which the decision takes effect")
-	f.Add(&o.Level, "--level LEVEL", "Use this level, commune or province, for tables that state none")
+
+	flags := app.Flags(cmd)
+	flags.Add(&importer.options.Decision, "--decision NUMBER", "Give the number and date of the decision (default: read from the annex)")
+	flags.Add(&importer.from, "--from DATE", "Give the date on which the decision takes effect")
+	flags.Add(&importer.options.Level, "--level LEVEL", "Use this level, commune or province, for tables that state none")
 	//i18n:keep sample
-	f.Add(&o.Body, "--body NAME", "Use this responsible body for tables that name none, such as «Sở Y tế»")
-	f.Require(&folder, "--out FOLDER", "Write the files to this folder; existing files are not overwritten")
-	return c
+	flags.Add(&importer.options.Body, "--body NAME", "Use this responsible body for tables that name none, such as «Sở Y tế»")
+	flags.Require(&importer.folder, "--out FOLDER", "Write the files to this folder; existing files are not overwritten")
+	return cmd
+}
+
+func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
+	options := p.options
+	options.Lang = p.Lang
+	if options.From, err = parseOptionalDate(p.from, calendar.Vietnam.Zone()); err != nil { // as the decision writes it
+		return err
+	}
+	if options.Level != "" && options.Level != "commune" && options.Level != "province" {
+		return cli.BadInput("invalid level %q; write commune or province", options.Level)
+	}
+
+	file := args[0]
+	content, err := p.readAtMost(file, annex.MaxFile+1) // one byte more shows that the file is too large
+	if err != nil {
+		return err
+	}
+	if options.Catalogue, err = p.annexCatalogue(cmd.Context()); err != nil {
+		return err
+	}
+
+	report, err := annex.Read(content, options)
+	if err != nil {
+		return cli.ReadError(file, err)
+	}
+	if err := report.Save(p.folder); err != nil {
+		return cli.WriteError(p.folder, err)
+	}
+
+	if err := p.Print(report); err != nil {
+		return err
+	}
+	if len(report.Procedures) == 0 {
+		return cli.ErrBadInput
+	}
+	if p.JSON {
+		return nil
+	}
+
+	if report.Decision == "" {
+		fmt.Fprintln(p.Err, p.Say("The annex does not name its decision; give it with --decision."))
+	}
+	if slices.ContainsFunc(report.Procedures, func(imported annex.Procedure) bool { return imported.NeedsBody }) {
+		fmt.Fprintln(p.Err, p.Say("Some tables do not say which division or department acts; give it with --body."))
+	}
+	return nil
 }
 
 // annexCatalogue reads the catalogue of --db. Without a database, the catalogue is empty.
@@ -86,11 +98,13 @@ func (a *app) annexCatalogue(ctx context.Context) (annex.Catalogue, error) {
 	if a.IsStoreMissing(ctx) {
 		return annex.Catalogue{}, nil
 	}
+
 	s, err := a.open(ctx, a.DB, cli.ReadOnly)
 	if err != nil {
 		return annex.Catalogue{}, err
 	}
 	defer s.close()
+
 	coverage, err := admin.For(s.Client).Coverage(ctx)
 	if err != nil {
 		return annex.Catalogue{}, err

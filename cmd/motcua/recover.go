@@ -13,18 +13,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func recoverCmd(a *app) *cobra.Command {
-	return cli.Group("recover", a.Say("Resume work after a restore, a rollback or a jump of the system clock"),
-		recoverApproveCmd(a), recoverSnapshotCmd(a), recoverClockCmd(a))
+func recoverCmd(app *app) *cobra.Command {
+	return cli.Group("recover", app.Say("Resume work after a restore, a rollback or a jump of the system clock"),
+		recoverApproveCmd(app), recoverSnapshotCmd(app), recoverClockCmd(app))
 }
 
-func recoverApproveCmd(a *app) *cobra.Command {
+func recoverApproveCmd(app *app) *cobra.Command {
 	var district string
 	var dryRun bool
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "approve",
-		Short: a.Say("Approve a restored database, so that it sends messages and accepts tokens"),
-		Long: a.Say(`Approve a database that was restored, moved or rolled back. Until then, it sends no messages, deletes no
+		Short: app.Say("Approve a restored database, so that it sends messages and accepts tokens"),
+		Long: app.Say(`Approve a database that was restored, moved or rolled back. Until then, it sends no messages, deletes no
 backups and accepts no API tokens. Officers can sign in and work meanwhile. Never approve a test copy.
 
 First repeat the changes that were lost. Revoke tokens again (token list, token revoke), because the
@@ -35,28 +35,29 @@ After the approval, each applicant with an open case gets one message with its s
 notifications are sent.`),
 		Example: "  motcua recover approve --dry-run\n  motcua recover approve",
 		Args:    cobra.NoArgs,
-		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
+		RunE: app.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
 			if dryRun {
-				return a.PrintResult(admin.For(s.Client).Approval(ctx))
+				return app.PrintResult(admin.For(s.Client).Approval(ctx))
 			}
-			return a.PrintResult(admin.For(s.Client).Approve(ctx, ""))
+			return app.PrintResult(admin.For(s.Client).Approve(ctx, ""))
 		}),
 	}
-	f := a.Flags(c)
-	f.Add(&district, "--district DISTRICT", "Approve only this district")
-	f.Add(&dryRun, "--dry-run", "Show what may have been lost and how many messages would be sent, without approving")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&district, "--district DISTRICT", "Approve only this district")
+	flags.Add(&dryRun, "--dry-run", "Show what may have been lost and how many messages would be sent, without approving")
+	return cmd
 }
 
-func recoverSnapshotCmd(a *app) *cobra.Command {
+func recoverSnapshotCmd(app *app) *cobra.Command {
 	var district string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "snapshot",
-		Short: a.Say("Record that the database was rolled back to a snapshot"),
-		Long: a.Say(`Record that the database was rolled back, and may have lost recent work. motcua detects a restored backup
+		Short: app.Say("Record that the database was rolled back to a snapshot"),
+		Long: app.Say(`Record that the database was rolled back, and may have lost recent work. motcua detects a restored backup
 and a failover, but it cannot detect that a whole disk or virtual machine was rolled back to a snapshot.
 In that case, run this command before you start the server.
 
@@ -64,10 +65,11 @@ Case numbers then get a mark for the rest of the day, so that no number is issue
 sign in again. The database sends no messages and accepts no API tokens until you run
 motcua recover approve.`),
 		Args: cobra.NoArgs,
-		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
+		RunE: app.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
+
 			doc, err := backup.BeginEpoch(ctx, s.engine, district)
 			if err == nil {
 				defer s.adviseOfApproval(ctx)
@@ -75,11 +77,12 @@ motcua recover approve.`),
 			if slices.ContainsFunc(doc.Epochs, view.Epoch.IsReopened) {
 				defer s.adviseOfReopening()
 			}
-			return a.PrintResult(doc, err)
+			return app.PrintResult(doc, err)
 		}),
 	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "Record the rollback only for this district; this also reopens a district after backup --leave")
-	return c
+
+	app.Flags(cmd).Add(&district, "--district DISTRICT", "Record the rollback only for this district; this also reopens a district after backup --leave")
+	return cmd
 }
 
 // adviseOfReopening says what is left to do after a move was called off.
@@ -90,9 +93,14 @@ func (s *session) adviseOfReopening() {
 // adviseOfApproval says what an approval would do, and how to give it, if the database awaits one.
 func (s *session) adviseOfApproval(ctx context.Context) {
 	doc, err := admin.For(s.Client).Approval(ctx)
-	if err != nil || len(doc.Epochs) == 0 { // recover approve reports the error
+	if err != nil {
+		return // recover approve reports the error
+	}
+	if len(doc.Epochs) == 0 {
 		return
 	}
-	text := i18n.T("The database awaits approval with motcua recover approve, or on the Administration page.\n%v\n%v", i18n.Join(doc.Precautions(), " "), doc.Effects())
+
+	precautions := i18n.Join(doc.Precautions(), " ")
+	text := i18n.T("The database awaits approval with motcua recover approve, or on the Administration page.\n%v\n%v", precautions, doc.Effects())
 	s.advise("%s", text)
 }

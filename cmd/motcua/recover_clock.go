@@ -14,11 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 )
 
-func recoverClockCmd(a *app) *cobra.Command {
+func recoverClockCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "clock DATE TIME",
-		Short: a.Say("Confirm the system clock after a jump or a long downtime"),
-		Long: a.Say(`Confirm that the system clock is correct. If the system clock jumps, or after more than ten working days
+		Short: app.Say("Confirm the system clock after a jump or a long downtime"),
+		Long: app.Say(`Confirm that the system clock is correct. If the system clock jumps, or after more than ten working days
 of downtime, motcua rejects commands and fires no timers until you correct or confirm the time.
 
 If the clock is wrong, correct it; you do not need this command. If the clock is right, read the date
@@ -28,28 +28,35 @@ A journal entry with a wrong date cannot be undone, so the command first backs u
 file in the same folder.`),
 		Example: "  motcua recover clock 2027-03-01 08:30",
 		Args:    cobra.RangeArgs(1, 2),
-		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {
-			stated, err := s.parseInstant(ctx, strings.Join(args, " "))
-			if err != nil {
-				return err
-			}
-			doc, err := admin.For(s.Client).ConfirmClock(ctx, stated, func(ctx context.Context) error {
-				if cli.IsPostgres(a.DB) {
-					return nil
-				}
-				file := filepath.Join(filepath.Dir(a.DB), stated.Format(server.BeforeConfirmLayout))
-				_, err := a.Backup(ctx, s.engine, file, backup.Options{})
-				if err != nil {
-					return err
-				}
-				fmt.Fprintln(a.Err, a.Say("Backed up to"), file)
-				return nil
-			})
-			if err != nil {
-				return err
-			}
-			s.warnUnsettled(s.engine.RunOnce(ctx))
-			return a.Print(doc)
-		}),
+		RunE:    app.withStore(cli.Existing, confirmClock),
 	}
+}
+
+// confirmClock confirms the system clock with the date and time in args, and then does the work that is due.
+func confirmClock(ctx context.Context, sess *session, args []string) error {
+	app := sess.app
+	stated, err := sess.parseInstant(ctx, strings.Join(args, " "))
+	if err != nil {
+		return err
+	}
+
+	// A journal entry with a wrong date cannot be undone, so a SQLite database is backed up first.
+	backUp := func(ctx context.Context) error {
+		if cli.IsPostgres(app.DB) {
+			return nil
+		}
+		file := filepath.Join(filepath.Dir(app.DB), stated.Format(server.BeforeConfirmLayout))
+		if _, err := app.Backup(ctx, sess.engine, file, backup.Options{}); err != nil {
+			return err
+		}
+		fmt.Fprintln(app.Err, app.Say("Backed up to"), file)
+		return nil
+	}
+	doc, err := admin.For(sess.Client).ConfirmClock(ctx, stated, backUp)
+	if err != nil {
+		return err
+	}
+
+	sess.warnUnsettled(sess.engine.RunOnce(ctx))
+	return app.Print(doc)
 }

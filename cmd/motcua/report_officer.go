@@ -8,19 +8,19 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func reportOfficerCmd(a *app) *cobra.Command {
+func reportOfficerCmd(app *app) *cobra.Command {
 	var district, officer, month, at string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "officer",
-		Short: a.Say("Show an officer's work log for a month"),
-		Long: a.Say(`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
+		Short: app.Say("Show an officer's work log for a month"),
+		Long: app.Say(`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
 received and the steps that they completed, with the dates on which each arrived, was due and was done.
 
 Steps that were already late on arrival, or that fell due during leave and were late only because of it, are marked.
 Notes, claims and forwards do not count as work.`),
 		Example: "  motcua report officer --as dung --period 2026-12",
 		Args:    cobra.NoArgs,
-		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
+		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
@@ -31,10 +31,11 @@ Notes, claims and forwards do not count as work.`),
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
-	f := a.Flags(c)
-	f.Require(&officer, "--as OFFICER", "List the work of this officer")
-	f.Add(&month, "--period MONTH", "Select the month, such as 2026-12 (default: the current month)")
-	f.Add(&district, "--district DISTRICT", "Filter by district")
-	addAsOfFlag(f, &at)
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Require(&officer, "--as OFFICER", "List the work of this officer")
+	flags.Add(&month, "--period MONTH", "Select the month, such as 2026-12 (default: the current month)")
+	flags.Add(&district, "--district DISTRICT", "Filter by district")
+	addAsOfFlag(flags, &at)
+	return cmd
 }

@@ -9,14 +9,14 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func reportOverviewCmd(a *app) *cobra.Command {
-	var q report.OverviewQuery
+func reportOverviewCmd(app *app) *cobra.Command {
+	var query report.OverviewQuery
 	var district, at string
 	format := "text"
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "overview",
-		Short: a.Say("Show the results of a period by unit or district"),
-		Long: a.Say(`Show the results of a month, quarter or year, as on the overview page: by unit for one district, and by
+		Short: app.Say("Show the results of a period by unit or district"),
+		Long: app.Say(`Show the results of a month, quarter or year, as on the overview page: by unit for one district, and by
 district for several. A late result counts against the unit where the delay arose. Any other result
 counts for the unit that worked on the case longest. The figures include external cases, unless there
 are more than four districts.
@@ -26,26 +26,28 @@ row for each case. To see the cases behind a figure, run motcua case list with -
 or --circulating.`),
 		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
 		Args:    cobra.NoArgs,
-		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
+		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			q.Rows = format == "xlsx"
-			q.Findings = !q.Rows
-			doc, err := report.For(s.Client).Overview(ctx, q)
+
+			query.Rows = format == "xlsx"
+			query.Findings = !query.Rows
+			doc, err := report.For(s.Client).Overview(ctx, query)
 			switch {
 			case err != nil:
 				return err
 			case format == "xlsx":
-				return render.Workbook(a.Out, doc, a.Lang)
+				return render.Workbook(app.Out, doc, app.Lang)
 			}
-			return a.Print(doc)
+			return app.Print(doc)
 		}),
 	}
-	f := a.Flags(c)
-	f.Add(&district, "--district DISTRICT", "Filter by district")
-	f.Add((*string)(&q.Period), "--period PERIOD", "Count this month, quarter or year, such as 2026-11, 2026-Q4 or 2026 (default: the current month)")
-	f.Choice(&format, "--format text|xlsx", "Write text, or a workbook for Excel")
-	addAsOfFlag(f, &at)
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&district, "--district DISTRICT", "Filter by district")
+	flags.Add((*string)(&query.Period), "--period PERIOD", "Count this month, quarter or year, such as 2026-11, 2026-Q4 or 2026 (default: the current month)")
+	flags.Choice(&format, "--format text|xlsx", "Write text, or a workbook for Excel")
+	addAsOfFlag(flags, &at)
+	return cmd
 }

@@ -19,6 +19,7 @@ func (s *session) resolve(ctx context.Context, noun errs.Noun, in engine.Scope, 
 	if *typed == "" {
 		return nil
 	}
+
 	id, err := s.Resolve(ctx, noun, in, *typed)
 	if err != nil {
 		return err
@@ -39,9 +40,11 @@ func (s *session) within(ctx context.Context, typed *string) error {
 
 // setHome makes the session read typed times, and that of its query, in the local time of a district.
 func (s *session) setHome(ctx context.Context, district string) error {
-	if s.home = district; s.asOf == "" {
+	s.home = district
+	if s.asOf == "" {
 		return nil
 	}
+
 	zone, err := s.engine.Zone(ctx, district)
 	if err != nil {
 		return err
@@ -78,26 +81,34 @@ func (s *session) locate(ctx context.Context, typed, actor string) (district, id
 // looked up in that district first, and then in all, because an auditor may belong to another.
 // "district:officer" says where to look.
 func (s *session) viewAs(ctx context.Context, district, typed string) error {
-	operator := s.engine.Operator()
-	who := engine.Identity{Channel: auth.CommandLine}
-	var err error
-	if home, officer, ok := strings.Cut(typed, ":"); ok {
-		typed = officer
-		who.District, err = operator.Resolve(ctx, errs.NounDistrict, engine.Scope{}, home)
-	} else {
-		who.District, err = operator.Within(district).Resolve(ctx, errs.NounDistrict, engine.Scope{Officer: typed}, "")
-		if errors.Is(err, engine.ErrNotFound) && district != "" {
-			who.District, err = operator.Resolve(ctx, errs.NounDistrict, engine.Scope{Officer: typed}, "")
-		}
-	}
+	home, name, err := s.locateOfficer(ctx, district, typed)
 	if err != nil {
 		return err
 	}
-	if who.Officer, err = operator.Within(who.District).Resolve(ctx, errs.NounOfficer, engine.Scope{}, typed); err != nil {
+	officer, err := s.engine.Operator().Within(home).Resolve(ctx, errs.NounOfficer, engine.Scope{}, name)
+	if err != nil {
 		return err
 	}
+
+	who := engine.Identity{District: home, Officer: officer, Channel: auth.CommandLine}
 	s.Client = s.engine.As(who).Within(district).At(s.at)
 	return nil
+}
+
+// locateOfficer returns the district of an officer for [session.viewAs], and their name without any "district:".
+func (s *session) locateOfficer(ctx context.Context, district, typed string) (home, name string, err error) {
+	operator := s.engine.Operator()
+	if typedHome, name, ok := strings.Cut(typed, ":"); ok {
+		home, err = operator.Resolve(ctx, errs.NounDistrict, engine.Scope{}, typedHome)
+		return home, name, err
+	}
+
+	scope := engine.Scope{Officer: typed}
+	home, err = operator.Within(district).Resolve(ctx, errs.NounDistrict, scope, "")
+	if errors.Is(err, engine.ErrNotFound) && district != "" {
+		home, err = operator.Resolve(ctx, errs.NounDistrict, scope, "")
+	}
+	return home, typed, err
 }
 
 // commandTime parses the --at of a command, which is the zero time for "". If a district file is planned by then, it
@@ -106,17 +117,20 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	if typed == "" {
 		return time.Time{}, nil
 	}
+
 	at, err := s.parseInstant(ctx, typed)
 	if err != nil {
 		return at, err
 	}
 	s.commandAt = at
+
 	health, err := s.engine.Health(ctx)
-	day := calendar.DateOf(at.Date())
 	if err != nil {
 		return at.UTC(), err
 	}
-	if health.IsVirtual && slices.ContainsFunc(health.Planned, func(on calendar.Date) bool { return on <= day }) {
+	day := calendar.DateOf(at.Date())
+	isDueByThen := func(planned calendar.Date) bool { return planned <= day }
+	if health.IsVirtual && slices.ContainsFunc(health.Planned, isDueByThen) {
 		s.warnUnsettled(s.engine.Advance(ctx, at))
 	}
 	return at.UTC(), nil

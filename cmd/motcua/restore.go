@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -18,12 +19,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func restoreCmd(a *app) *cobra.Command {
+func restoreCmd(app *app) *cobra.Command {
 	var district string
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "restore FILE",
-		Short: a.Say("Restore a backup, or move a district in from another database"),
-		Long: a.Say(`Restore the backup FILE, and the attachments in the folder next to it, into the new or empty database that
+		Short: app.Say("Restore a backup, or move a district in from another database"),
+		Long: app.Say(`Restore the backup FILE, and the attachments in the folder next to it, into the new or empty database that
 --db names. A restore is atomic and never overwrites data. If it is interrupted, run it again.
 
 With --district, the command restores one district into a database that other districts may be using.
@@ -34,45 +35,69 @@ All users must sign in again. The database sends no messages and accepts no API 
 motcua recover approve.`),
 		Example: "  motcua restore backups/motcua-2026-12-24.db\n  motcua restore move/ward.db --district phuong-hoan-kiem",
 		Args:    cobra.ExactArgs(1),
-		RunE: cli.Interruptible(func(c *cobra.Command, args []string) error {
-			return a.restore(c.Context(), args[0], district)
+		RunE: cli.Interruptible(func(cmd *cobra.Command, args []string) error {
+			return app.restore(cmd.Context(), args[0], district)
 		}),
 	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "Restore only this district")
-	return c
+	app.Flags(cmd).Add(&district, "--district DISTRICT", "Restore only this district")
+	return cmd
 }
 
 // backupPage is the size of a backup's pages, in bytes. SQLite notices a missing page, but fills up a partial one with
 // zeros.
 const backupPage = 4096
 
-// mayShareAttachments reports whether the folder of attachments of --db has files, or is also the default of a database next to
-// it other than the backup. It is false for a bucket.
-func (a *app) mayShareAttachments(backup string) bool {
-	if attachments, _ := os.ReadDir(a.AttachmentPlace(a.DB)); len(attachments) > 0 || a.AttachmentsAt != "" {
-		return len(attachments) > 0
+// checkBackupFile refuses a backup that is missing, empty or cut short.
+func checkBackupFile(file string) error {
+	info, err := os.Stat(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return cli.BadInput("there is no backup %q", cli.Redact(file))
 	}
-	neighbours, _ := os.ReadDir(filepath.Dir(a.AttachmentPlace(a.DB)))
-	return slices.ContainsFunc(neighbours, func(f fs.DirEntry) bool {
-		return filepath.Ext(f.Name()) == ".db" && f.Name() != filepath.Base(a.DB) && f.Name() != filepath.Base(backup)
+	if err != nil {
+		return nil // other problems show when the backup is opened
+	}
+
+	switch {
+	case !info.Mode().IsRegular():
+		return nil
+	case info.Size() == 0:
+		return cli.BadInput("the backup %q is an empty file; copy it again, or use an earlier one", file)
+	case info.Size()%backupPage != 0:
+		return cli.Failed(nil, "%q is cut short, or is not a backup; copy it again, or use an earlier one", file)
+	}
+	return nil
+}
+
+// mayShareAttachments reports whether the folder of attachments of --db has files, or is also the default of a database
+// next to it other than the backup. It is false for a bucket.
+func (a *app) mayShareAttachments(backup string) bool {
+	place := a.AttachmentPlace(a.DB)
+	if attachments, _ := os.ReadDir(place); len(attachments) > 0 {
+		return true
+	}
+	if a.AttachmentsAt != "" {
+		return false
+	}
+
+	neighbours, _ := os.ReadDir(filepath.Dir(place))
+	return slices.ContainsFunc(neighbours, func(neighbour fs.DirEntry) bool {
+		name := neighbour.Name()
+		return filepath.Ext(name) == ".db" && name != filepath.Base(a.DB) && name != filepath.Base(backup)
 	})
 }
 
-// restore checks the backup before it opens --db, so that a mistyped name leaves no database behind.
+// restore restores a backup into --db: one district, or all if district is "". It checks the backup before it opens
+// --db, so that a mistyped name leaves no database behind.
 func (a *app) restore(ctx context.Context, file, district string) error {
-	switch info, err := os.Stat(file); {
-	case errors.Is(err, fs.ErrNotExist):
-		return cli.BadInput("there is no backup %q", cli.Redact(file))
-	case err == nil && info.Mode().IsRegular() && info.Size() == 0:
-		return cli.BadInput("the backup %q is an empty file; copy it again, or use an earlier one", file)
-	case err == nil && info.Mode().IsRegular() && info.Size()%backupPage != 0:
-		return cli.Failed(nil, "%q is cut short, or is not a backup; copy it again, or use an earlier one", file)
+	if err := checkBackupFile(file); err != nil {
+		return err
 	}
 	from, err := a.open(ctx, file, cli.ReadOnly)
 	if err != nil {
 		return err
 	}
 	defer from.close()
+
 	if err := from.within(ctx, &district); err != nil {
 		return err
 	}
@@ -83,24 +108,19 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if health.Backup.ForAudit {
 		return cli.BadInput("%q is an audit copy without personal values, and cannot be restored", file)
 	}
+
 	options := backup.Options{District: district}
 	if options.Attachments, err = a.Attachments(file); err != nil {
 		return err
 	}
-	mayShare := a.mayShareAttachments(file)
-	attachments, err := a.Attachments(a.DB)
+	mayShare := a.mayShareAttachments(file) // asked now, because the restore fills the folder
+
+	to, err := a.openForRestore(ctx, cli.KeepsVirtualClock(health))
 	if err != nil {
 		return err
 	}
-	st, err := a.OpenStore(ctx, a.DB, cli.Create, cli.KeepsVirtualClock(health))
-	if err != nil {
-		return server.AdviseOfDamage(ctx, a.defaultBackups(), a.DB, err)
-	}
-	to, err := a.newSession(ctx, st, attachments)
-	if err != nil {
-		return server.AdviseOfDamage(ctx, a.defaultBackups(), a.DB, err)
-	}
 	defer to.close()
+
 	bar := a.Progress(-1, a.Say("Restoring"))
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 	result, epochs, err := backup.Restore(ctx, to.engine, from.store, options)
@@ -111,27 +131,64 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if err != nil {
 		return err
 	}
+
 	doc := cli.DescribeBackup(ctx, to.engine, a.DB, result)
 	doc.Epochs = epochs
-	defer to.adviseOfApproval(ctx)
-	if mayShare && district == "" && len(epochs) > 0 {
-		defer to.advise("Warning: another database may use the same folder of attachments. If so, an erased attachment disappears from both. A test copy needs its own folder (--attachments).")
+	err = a.Print(doc)
+
+	// The data is restored even if the result could not be printed, so the advice still applies.
+	to.adviseAfterRestore(district, result, epochs)
+	if district == "" {
+		to.warnOfRescuedWork(health.Backup.At)
+		if mayShare && len(epochs) > 0 {
+			to.advise("Warning: another database may use the same folder of attachments. If so, an erased attachment disappears from both. A test copy needs its own folder (--attachments).")
+		}
 	}
-	if rescued, ok := server.FindRescued(a.defaultBackups(), a.DB); ok && district == "" && !health.Backup.At.IsZero() && rescued.At.After(health.Backup.At) {
-		warning := i18n.T("Warning: the restored backup may lack recent work. %v", rescued.Advice(a.DB))
-		defer to.advise("%s", warning)
+	to.adviseOfApproval(ctx)
+	return err
+}
+
+// openForRestore opens --db, which it creates if necessary. With virtual, a new database gets a virtual clock.
+func (a *app) openForRestore(ctx context.Context, virtual bool) (*session, error) {
+	attachments, err := a.Attachments(a.DB)
+	if err != nil {
+		return nil, err
 	}
-	switch {
-	case result.Missing > 0:
-		defer to.advise("To copy the missing attachments, put the backup's folder motcua-attachments next to the file, and run this command again before work continues.")
-	case result.Attachments > 0 && len(epochs) == 0:
-		defer to.advise("The missing attachments have been copied.")
+
+	st, err := a.OpenStore(ctx, a.DB, cli.Create, virtual)
+	if err != nil {
+		return nil, server.AdviseOfDamage(ctx, a.defaultBackups(), a.DB, err)
 	}
+	s, err := a.newSession(ctx, st, attachments)
+	if err != nil {
+		return nil, server.AdviseOfDamage(ctx, a.defaultBackups(), a.DB, err)
+	}
+	return s, nil
+}
+
+// adviseAfterRestore says what is left to do about a district's other database, and about attachments. A restore
+// without epochs is a repeat, which only copies the attachments that were missing.
+func (s *session) adviseAfterRestore(district string, result backup.Result, epochs []view.Epoch) {
 	switch {
 	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):
-		defer to.adviseOfReopening()
+		s.adviseOfReopening()
 	case district != "" && len(epochs) > 0 && epochs[0].IsLoss():
-		defer to.advise("If this district is still active in its old database, both databases will issue the same case numbers; close it there with motcua backup --leave.")
+		s.advise("If this district is still active in its old database, both databases will issue the same case numbers; close it there with motcua backup --leave.")
 	}
-	return a.Print(doc)
+
+	switch {
+	case result.Missing > 0:
+		s.advise("To copy the missing attachments, put the backup's folder motcua-attachments next to the file, and run this command again before work continues.")
+	case result.Attachments > 0 && len(epochs) == 0:
+		s.advise("The missing attachments have been copied.")
+	}
+}
+
+// warnOfRescuedWork warns if a [server.Rescued] file next to --db is newer than the restored backup. backupAt is zero
+// if the source was a live database.
+func (s *session) warnOfRescuedWork(backupAt time.Time) {
+	rescued, ok := server.FindRescued(s.app.defaultBackups(), s.app.DB)
+	if ok && !backupAt.IsZero() && rescued.At.After(backupAt) {
+		s.advise("%s", i18n.T("Warning: the restored backup may lack recent work. %v", rescued.Advice(s.app.DB)))
+	}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"log/slog"
 	"net"
 	"os"
@@ -25,15 +26,15 @@ type serve struct {
 	onClickedStart func()
 }
 
-func serveCmd(a *app) *cobra.Command { return (&serve{app: a}).command() }
+func serveCmd(app *app) *cobra.Command { return (&serve{app: app}).command() }
 
 func (s *serve) command() *cobra.Command {
-	a := s.app
+	app := s.app
 	s.Listen = "127.0.0.1:8080"
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "serve",
-		Short: a.Say("Run the server: web pages, HTTP API and timers"),
-		Long: a.Say(`Run the server on the database that --db names. It serves the web pages and the HTTP API at /api/v1,
+		Short: app.Say("Run the server: web pages, HTTP API and timers"),
+		Long: app.Say(`Run the server on the database that --db names. It serves the web pages and the HTTP API at /api/v1,
 and fires timers. Press Ctrl-C to stop; requests in progress finish first. If the database is empty,
 the server prints a one-time link to the set-up page.
 
@@ -49,92 +50,122 @@ users open.`),
 		Args:    cobra.NoArgs,
 		RunE:    s.run,
 	}
-	f := a.Flags(c)
-	f.Add(&s.Listen, "--listen HOST:PORT", "Listen on this address")
-	f.Add(&s.ManageListen, "--manage-listen HOST:PORT", "Serve /healthz, /readyz and /metrics on this address, without sign-in")
-	f.Add(&s.PublicURL, "--public-url URL", "Set the URL that users open, such as https://motcua.ward.example or https://province.example/motcua")
-	f.Add(&s.HTTPS, "--https HOST:PORT", "Also serve HTTPS on this address, such as :8443, with a certificate that motcua creates or obtains through --acme; off disables it")
-	f.Add(&s.ACME, "--acme letsencrypt|URL", "Get the certificate of --public-url from this ACME authority and accept its terms; the authority must be able to reach port 443")
-	f.Add(&s.Certificates, "--certificates FOLDER", "Keep the certificates of --https in this folder (default: motcua-certificates next to the database)")
-	f.Add(&s.Certificate, "--certificate FILE", "Serve HTTPS with this PEM certificate")
-	f.Add(&s.Key, "--key FILE", "Read the certificate's private key from this PEM file")
-	f.Add(&s.TrustedProxies, "--trusted-proxy ADDRESS,...", "Trust X-Forwarded-For from these addresses or ranges, such as 10.0.0.0/24 (default: this machine)")
-	f.Add(&s.Hosts, "--allow-host NAME,...", "Also accept requests for these host names, such as the server's internal name")
-	f.Add(&s.Origins, "--allow-origin URL,...", "Let pages of these origins call the API with a token (CORS), such as https://portal.example")
-	f.Add(&s.WebhookRanges, "--allow-webhook ADDRESS,...", "Let webhooks reach these internal addresses or ranges, such as 10.0.5.0/24, also over http://")
-	cli.MarkSecret(f.Add(&s.SMTP, "--smtp URL", "Send notifications by e-mail through this server, such as smtp://user:password@mail.ward.example:587; prefer setting MOTCUA_SMTP"))
-	f.Add(&s.From, "--mail-from ADDRESS", "Use this sender address for e-mail")
-	cli.MarkSecret(f.Add(&s.Gateway, "--notification-gateway URL", "Post notifications to this gateway, which sends them by chat or SMS"))
-	cli.MarkSecret(f.Add(&s.Secret, "--notification-secret SECRET", "Sign requests to the gateway with this key, whsec_…; prefer setting MOTCUA_NOTIFICATION_SECRET"))
-	f.Add(&s.adoptAttachments, "--adopt-attachments", "Accept --attachments as the new location of the database's attachments")
-	f.Add(&s.Backups, "--backups FOLDER", "Write a nightly backup to this folder (default for SQLite: backups next to the database)")
-	f.Add(&s.OpenID.Issuer, "--openid-issuer URL", "Sign users in with this OpenID Connect provider; the redirect path is /sign-in/openid/back")
-	f.Add(&s.OpenID.ClientID, "--openid-client ID", "Use this client id at the provider")
-	cli.MarkSecret(f.Add(&s.OpenID.ClientSecret, "--openid-secret SECRET", "Use this client secret; prefer setting MOTCUA_OPENID_SECRET"))
-	f.Add(&s.OpenID.Claim, "--openid-claim NAME", "Match this claim against the logins in district files (default: preferred_username)")
-	f.Add(&s.OpenIDTitle, "--openid-title TEXT", "Label the sign-in button, such as \"Provincial account\"")
-	f.Add(&s.OpenID.AuthURL, "--openid-auth-url URL", "Use this authorisation endpoint if the provider does not publish one")
-	f.Add(&s.OpenID.TokenURL, "--openid-token-url URL", "Use this token endpoint; requires --openid-auth-url")
-	f.Add(&s.OpenID.KeysURL, "--openid-keys-url URL", "Use this endpoint for signing keys; requires --openid-auth-url")
-	f.Add(&s.Systems, "--systems NAME=URL,...", "Link external cases to the systems that manage them, named as in external load --system")
-	f.Add(&s.config, "--config FILE", "Read settings from this YAML file")
-	f.Add(&s.Demo, "--demo", "Serve a live sample city in which you can sign in as anyone (this machine only)")
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&s.Listen, "--listen HOST:PORT", "Listen on this address")
+	flags.Add(&s.ManageListen, "--manage-listen HOST:PORT", "Serve /healthz, /readyz and /metrics on this address, without sign-in")
+	flags.Add(&s.PublicURL, "--public-url URL", "Set the URL that users open, such as https://motcua.ward.example or https://province.example/motcua")
+
+	flags.Add(&s.HTTPS, "--https HOST:PORT", "Also serve HTTPS on this address, such as :8443, with a certificate that motcua creates or obtains through --acme; off disables it")
+	flags.Add(&s.ACME, "--acme letsencrypt|URL", "Get the certificate of --public-url from this ACME authority and accept its terms; the authority must be able to reach port 443")
+	flags.Add(&s.Certificates, "--certificates FOLDER", "Keep the certificates of --https in this folder (default: motcua-certificates next to the database)")
+	flags.Add(&s.Certificate, "--certificate FILE", "Serve HTTPS with this PEM certificate")
+	flags.Add(&s.Key, "--key FILE", "Read the certificate's private key from this PEM file")
+
+	flags.Add(&s.TrustedProxies, "--trusted-proxy ADDRESS,...", "Trust X-Forwarded-For from these addresses or ranges, such as 10.0.0.0/24 (default: this machine)")
+	flags.Add(&s.Hosts, "--allow-host NAME,...", "Also accept requests for these host names, such as the server's internal name")
+	flags.Add(&s.Origins, "--allow-origin URL,...", "Let pages of these origins call the API with a token (CORS), such as https://portal.example")
+	flags.Add(&s.WebhookRanges, "--allow-webhook ADDRESS,...", "Let webhooks reach these internal addresses or ranges, such as 10.0.5.0/24, also over http://")
+
+	cli.MarkSecret(flags.Add(&s.SMTP, "--smtp URL", "Send notifications by e-mail through this server, such as smtp://user:password@mail.ward.example:587; prefer setting MOTCUA_SMTP"))
+	flags.Add(&s.From, "--mail-from ADDRESS", "Use this sender address for e-mail")
+	cli.MarkSecret(flags.Add(&s.Gateway, "--notification-gateway URL", "Post notifications to this gateway, which sends them by chat or SMS"))
+	cli.MarkSecret(flags.Add(&s.Secret, "--notification-secret SECRET", "Sign requests to the gateway with this key, whsec_…; prefer setting MOTCUA_NOTIFICATION_SECRET"))
+
+	flags.Add(&s.adoptAttachments, "--adopt-attachments", "Accept --attachments as the new location of the database's attachments")
+	flags.Add(&s.Backups, "--backups FOLDER", "Write a nightly backup to this folder (default for SQLite: backups next to the database)")
+
+	flags.Add(&s.OpenID.Issuer, "--openid-issuer URL", "Sign users in with this OpenID Connect provider; the redirect path is /sign-in/openid/back")
+	flags.Add(&s.OpenID.ClientID, "--openid-client ID", "Use this client id at the provider")
+	cli.MarkSecret(flags.Add(&s.OpenID.ClientSecret, "--openid-secret SECRET", "Use this client secret; prefer setting MOTCUA_OPENID_SECRET"))
+	flags.Add(&s.OpenID.Claim, "--openid-claim NAME", "Match this claim against the logins in district files (default: preferred_username)")
+	flags.Add(&s.OpenIDTitle, "--openid-title TEXT", "Label the sign-in button, such as \"Provincial account\"")
+	flags.Add(&s.OpenID.AuthURL, "--openid-auth-url URL", "Use this authorisation endpoint if the provider does not publish one")
+	flags.Add(&s.OpenID.TokenURL, "--openid-token-url URL", "Use this token endpoint; requires --openid-auth-url")
+	flags.Add(&s.OpenID.KeysURL, "--openid-keys-url URL", "Use this endpoint for signing keys; requires --openid-auth-url")
+
+	flags.Add(&s.Systems, "--systems NAME=URL,...", "Link external cases to the systems that manage them, named as in external load --system")
+	flags.Add(&s.config, "--config FILE", "Read settings from this YAML file")
+	flags.Add(&s.Demo, "--demo", "Serve a live sample city in which you can sign in as anyone (this machine only)")
+	return cmd
 }
 
-func (s *serve) run(c *cobra.Command, _ []string) error {
-	settings, err := s.LoadSettings(c, s.config, s.Check)
+func (s *serve) run(cmd *cobra.Command, _ []string) error {
+	settings, err := s.LoadSettings(cmd, s.config, s.Check)
 	if err != nil {
 		return err
 	}
-	ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
+
+	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if s.onClickedStart == nil && !s.Demo { // those end with their window
-		signal.Ignore(syscall.SIGHUP) // tools send it after they renew a certificate, which the server reloads by itself
+
+	// Tools send SIGHUP after they renew a certificate, which the server reloads by itself. But
+	// a demo, or a server that was started by a double click, ends with its window.
+	isClicked := s.onClickedStart != nil
+	if !isClicked && !s.Demo {
+		signal.Ignore(syscall.SIGHUP)
 	}
-	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.Listen)
+
+	listener, err := listenTCP(ctx, s.Listen)
 	if err != nil {
-		return cli.Failed(err, "cannot listen on %s", s.Listen)
+		return err
 	}
-	defer l.Close()
-	started := map[string]string{"url": s.URL(l.Addr()), "listen": l.Addr().String()}
+	defer listener.Close()
+	addresses := map[string]string{"url": s.URL(listener.Addr()), "listen": listener.Addr().String()}
+
 	var manage net.Listener
 	if s.ManageListen != "" {
-		if manage, err = (&net.ListenConfig{}).Listen(ctx, "tcp", s.ManageListen); err != nil {
-			return cli.Failed(err, "cannot listen on %s", s.ManageListen)
+		if manage, err = listenTCP(ctx, s.ManageListen); err != nil {
+			return err
 		}
 		defer manage.Close()
-		started["manage_listen"] = manage.Addr().String()
+		addresses["manage_listen"] = manage.Addr().String()
 	}
-	level := slog.LevelError // a clerk reads the window
-	if s.onClickedStart == nil {
+
+	level := slog.LevelError // after a double click, a clerk reads the window
+	if !isClicked {
 		level = slog.LevelInfo
 		s.PrintSettings(s.Err, settings)
 	}
 	log := slog.New(slog.NewJSONHandler(s.Err, &slog.HandlerOptions{Level: level}))
-	https, err := s.listenHTTPS(ctx, c.Flags().Changed("listen"), log)
+
+	https, err := s.listenHTTPS(ctx, cmd.Flags().Changed("listen"), log)
 	if err != nil {
 		return err
 	}
 	if https != nil {
 		defer https.Close()
-		started["https_url"] = strings.TrimSuffix(s.PublicURL, "/")
+		addresses["https_url"] = strings.TrimSuffix(s.PublicURL, "/")
 	}
-	backend, closeBackend, err := s.openBackend(ctx, c.Flags().Changed("db"), cmp.Or(s.PublicURL, started["url"]), log)
+
+	site := cmp.Or(s.PublicURL, addresses["url"])
+	backend, closeBackend, err := s.openBackend(ctx, cmd.Flags().Changed("db"), site, log)
 	if err != nil {
 		return err
 	}
 	defer closeBackend()
+
 	s.Language = s.Lang
 	srv, err := server.New(ctx, s.Settings, backend, log)
 	if err != nil {
 		return err
 	}
 	srv.Manage = manage
+
 	go server.PaceCollector(ctx)
-	s.announce(started, srv.SetupLink)
-	if err := srv.Run(ctx, l); err != nil {
+	s.announce(addresses, srv.SetupLink)
+	if err := srv.Run(ctx, listener); err != nil {
 		return cli.Failed(err, "the server stopped with an error")
 	}
 	return nil
+}
+
+// listenTCP opens an address. Its error is worded for the user.
+func listenTCP(ctx context.Context, address string) (net.Listener, error) {
+	var config net.ListenConfig
+	listener, err := config.Listen(ctx, "tcp", address)
+	if err != nil {
+		return nil, cli.Failed(err, "cannot listen on %s", address)
+	}
+	return listener, nil
 }

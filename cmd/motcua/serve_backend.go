@@ -24,53 +24,94 @@ import (
 
 // openBackend opens the engine to serve, and returns a function that closes it. The sample city of --demo is in memory
 // unless --db was given. Notifications link to site.
-func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *slog.Logger) (b server.Backend, stop func(), err error) {
-	var st store.Store
+func (s *serve) openBackend(
+	ctx context.Context, hasDB bool, site string, log *slog.Logger,
+) (backend server.Backend, stop func(), err error) {
 	attachments, err := s.Attachments(s.DB)
 	if err != nil {
-		return b, nil, err
+		return backend, nil, err
 	}
+
+	var st store.Store
 	switch {
 	case s.Demo && !hasDB:
-		st, attachments = memory.New(memory.Config{Virtual: true}), &memory.Attachments{}
+		st = memory.New(memory.Config{Virtual: true})
+		attachments = &memory.Attachments{}
 	case s.Demo:
 		st, err = s.OpenEmptyStore(ctx, s.DB)
 	default:
 		s.Backups = cmp.Or(s.Backups, s.defaultBackups())
-		if err = s.checkNotLost(ctx, s.Backups); err == nil {
-			st, err = s.OpenStore(ctx, s.DB, cli.Create, false)
-		}
+		st, err = s.openLiveStore(ctx)
 	}
 	if err != nil {
-		return b, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
+		return backend, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
 	}
+
 	var eng *engine.Engine
 	var clock *server.DemoClock
 	stopCity := func() {}
-	notifications, _ := s.Notifications(site) // the settings have been checked
-	background := append(plugins(notifications, s.WebhookSender()), audit.New())
 	if s.Demo {
 		bar := s.Progress(server.DemoWarmUpDays, s.Say("Building the sample city"))
 		clock = &server.DemoClock{}
 		eng, stopCity, err = server.StartDemo(ctx, st, attachments, clock, log, bar.Set)
 		bar.Done()
-	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Attachments: attachments, Language: s.Lang, Log: log, AccessLog: log, Plugins: background}); err == nil {
-		if err = server.CheckNotSetUpAnew(ctx, s.Backups, s.DB, st); err == nil {
-			err = s.checkAttachments(ctx, eng, log)
-		}
+	} else {
+		eng, err = s.openLiveEngine(ctx, st, attachments, site, log)
 	}
 	if err != nil {
 		_ = st.Close() // the first error is the one to report
-		return b, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
+		return backend, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
 	}
-	b = s.newBackend(eng, st)
-	b.DemoClock = clock
-	b.Postgres, _ = st.(*postgres.Store)
-	b.SQLite, _ = st.(*sqlite.Store)
-	if b.Version = thisBuild().Version; !s.Demo {
-		b.Folders = s.folders()
+
+	backend = s.newBackend(eng, st)
+	backend.DemoClock = clock
+	backend.Postgres, _ = st.(*postgres.Store)
+	backend.SQLite, _ = st.(*sqlite.Store)
+	backend.Version = thisBuild().Version
+	if !s.Demo {
+		backend.Folders = s.folders()
 	}
-	return b, func() { stopCity(); _ = st.Close() }, nil
+
+	stop = func() {
+		stopCity()
+		_ = st.Close()
+	}
+	return backend, stop, nil
+}
+
+// openLiveStore opens --db for a server that is not a demo. It creates the database, unless that seems to be lost.
+func (s *serve) openLiveStore(ctx context.Context) (store.Store, error) {
+	if err := s.checkNotLost(ctx, s.Backups); err != nil {
+		return nil, err
+	}
+	return s.OpenStore(ctx, s.DB, cli.Create, false)
+}
+
+// openLiveEngine opens the engine of a server that is not a demo, and checks that the backups and the attachments
+// belong to its database.
+func (s *serve) openLiveEngine(
+	ctx context.Context, st store.Store, attachments store.Attachments, site string, log *slog.Logger,
+) (*engine.Engine, error) {
+	notifications, _ := s.Notifications(site) // the settings have been checked
+	eng, err := openEngine(ctx, engine.Config{
+		Store:       st,
+		Attachments: attachments,
+		Language:    s.Lang,
+		Log:         log,
+		AccessLog:   log,
+		Plugins:     append(plugins(notifications, s.WebhookSender()), audit.New()),
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	if err := server.CheckNotSetUpAnew(ctx, s.Backups, s.DB, st); err != nil {
+		return nil, err
+	}
+	if err := s.checkAttachments(ctx, eng, log); err != nil {
+		return nil, err
+	}
+	return eng, nil
 }
 
 // defaultBackups returns the folder of the nightly backups if none is named, or "" for PostgreSQL.
@@ -81,10 +122,15 @@ func (a *app) defaultBackups() string {
 	return filepath.Join(filepath.Dir(a.DB), "backups")
 }
 
-// checkNotLost refuses to create the file of --db where there are signs that it was lost.
+// checkNotLost refuses to create the file of --db where there are signs that it was lost: it is missing although there
+// are backups, or it is empty.
 func (a *app) checkNotLost(ctx context.Context, backups string) error {
+	if cli.IsPostgres(a.DB) {
+		return nil
+	}
+
 	truncated := cli.CheckNotTruncated(a.DB)
-	if cli.IsPostgres(a.DB) || truncated == nil && !a.IsStoreMissing(ctx) {
+	if truncated == nil && !a.IsStoreMissing(ctx) {
 		return nil
 	}
 	return cmp.Or(server.CheckNoBackups(ctx, backups, a.DB), truncated)
@@ -108,34 +154,52 @@ func (s *serve) folders() map[string]string {
 // attachmentsWait is how long a starting server waits for the folder or bucket of its attachments.
 const attachmentsWait = 5 * time.Second
 
-// checkAttachments refuses to serve with attachments that are not those of the other servers. A SQLite file has no other
-// servers, and may be copied without its attachments. If the place does not answer, the server starts, and raises an alert.
+// checkAttachments refuses to serve with attachments that are not those of the other servers. A SQLite file has no
+// other servers, and may be copied without its attachments. If the place does not answer, the server starts, and raises
+// an alert.
 func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
 	if !cli.IsPostgres(s.DB) {
 		return nil
 	}
+
+	place := s.AttachmentPlace(s.DB)
 	isNewPlace := s.adoptAttachments && errors.Is(admin.CheckAttachments(ctx, eng), engine.ErrInvalid)
-	marked := make(chan error, 1)
-	timeout := time.After(attachmentsWait)
-	if s.adoptAttachments {
-		timeout = nil
-	}
-	go func() { marked <- admin.MarkAttachments(ctx, eng, s.adoptAttachments) }() // a mount that hangs ignores any context
-	var err error
-	select {
-	case err = <-marked:
-	case <-timeout:
-	}
+
+	err := s.markAttachments(ctx, eng)
 	switch {
-	case err == nil && isNewPlace:
-		log.Warn("adopted a new location for attachments, which may lack earlier files; copy them there, check with motcua audit replay, "+
-			"and restart the other servers with this --attachments, because they now refuse uploads", "attachments", s.AttachmentPlace(s.DB))
 	case errors.Is(err, engine.ErrUnavailable) && !s.adoptAttachments:
 		return nil
 	case errors.Is(err, engine.ErrInvalid):
-		return cli.BadInput("the attachments of this database are not in %q; all servers must share one folder or bucket, named with --attachments. If the attachments have moved there, start once with --adopt-attachments", s.AttachmentPlace(s.DB))
+		return cli.BadInput("the attachments of this database are not in %q; all servers must share one folder or bucket, named with --attachments. If the attachments have moved there, start once with --adopt-attachments", place)
+	case err != nil:
+		return err
 	}
-	return err
+
+	if isNewPlace {
+		log.Warn("adopted a new location for attachments, which may lack earlier files; copy them there, check with motcua audit replay, "+
+			"and restart the other servers with this --attachments, because they now refuse uploads", "attachments", place)
+	}
+	return nil
+}
+
+// markAttachments calls [admin.MarkAttachments]. Without --adopt-attachments, it stops waiting after attachmentsWait,
+// and returns nil.
+func (s *serve) markAttachments(ctx context.Context, eng *engine.Engine) error {
+	var timeout <-chan time.Time
+	if !s.adoptAttachments {
+		timeout = time.After(attachmentsWait)
+	}
+
+	// A deadline would not do, because a mount that hangs ignores any context.
+	marked := make(chan error, 1)
+	go func() { marked <- admin.MarkAttachments(ctx, eng, s.adoptAttachments) }()
+
+	select {
+	case err := <-marked:
+		return err
+	case <-timeout:
+		return nil
+	}
 }
 
 // newBackend gives the server the same copies and exports as `backup` and `audit export` write.

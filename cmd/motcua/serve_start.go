@@ -16,57 +16,76 @@ import (
 // listenHTTPS opens the address of --https, or returns nil. A server of which no address is given serves the
 // office's network if it can.
 func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logger) (*server.HTTPSListener, error) {
+	if s.HTTPS == server.Off {
+		return nil, nil
+	}
+
 	isDefault := s.HTTPS == "" && s.ACME == ""
 	switch {
-	case s.HTTPS == server.Off, isDefault && (hasListen || s.Demo || s.PublicURL+s.Certificate != "" || !server.OwnAddress().IsPrivate()):
-		return nil, nil
 	case isDefault:
+		isConfigured := hasListen || s.PublicURL != "" || s.Certificate != ""
+		if isConfigured || s.Demo || !server.OwnAddress().IsPrivate() {
+			return nil, nil
+		}
 		s.HTTPS = ":8443"
-	case s.HTTPS == "":
+	case s.HTTPS == "": // only --acme is given, and the authority must reach this port
 		s.HTTPS = ":443"
 	}
+
 	if s.Certificates == "" {
-		if s.Certificates = "motcua-certificates"; !cli.IsPostgres(s.DB) {
+		s.Certificates = "motcua-certificates"
+		if !cli.IsPostgres(s.DB) {
 			s.Certificates = filepath.Join(filepath.Dir(s.DB), s.Certificates)
 		}
 	}
-	l, err := s.ListenHTTPS(ctx, log)
-	if err == nil {
-		return l, nil
+
+	listener, err := s.ListenHTTPS(ctx, log)
+	if err != nil {
+		err = cli.Failed(err, "cannot serve other machines on %s", s.HTTPS)
+		if isDefault { // nobody asked for HTTPS, and this machine can still be served
+			s.PrintError(err)
+			return nil, nil
+		}
+		return nil, err
 	}
-	if err = cli.Failed(err, "cannot serve other machines on %s", s.HTTPS); isDefault {
-		s.PrintError(err) // this machine can still be served
-		return nil, nil
-	}
-	return nil, err
+	return listener, nil
 }
 
-// announce says where the server is, and opens its set-up on a desktop. A script can wait for the first line. The
-// server runs even if nobody reads it.
-func (s *serve) announce(started map[string]string, setupLink string) {
-	page := strings.TrimSuffix(started["url"], "/")
-	others := started["https_url"]
-	lines := []string{s.Say("Running at ") + started["url"]}
-	if others != "" && others != started["url"] {
-		lines = append(lines, s.Say("Other machines open ")+others)
+// announce says where the server is, and opens its set-up on a desktop. With --json it prints addresses, to which it
+// adds that of the set-up. A script can wait for the first line. The server runs even if nobody reads it.
+func (s *serve) announce(addresses map[string]string, setupLink string) {
+	local := addresses["url"]
+	remote := addresses["https_url"]
+	lines := []string{s.Say("Running at ") + local}
+	if remote != "" && remote != local {
+		lines = append(lines, s.Say("Other machines open ")+remote)
 	}
-	if others != "" && s.ACME == "" {
-		lines = append(lines, s.Say("On each machine, first install the certificate from ")+"http"+strings.TrimPrefix(others, "https")+"/trust")
+	if remote != "" && s.ACME == "" { // browsers do not trust the certificate that motcua creates
+		trustPage := "http" + strings.TrimPrefix(remote, "https") + "/trust"
+		lines = append(lines, s.Say("On each machine, first install the certificate from ")+trustPage)
 	}
-	if path := "/setup?link=" + setupLink; setupLink != "" {
+
+	page := strings.TrimSuffix(local, "/")
+	needsSetup := setupLink != ""
+	if needsSetup {
+		path := "/setup?link=" + setupLink
 		page += path
-		started["setup_url"] = page
+		addresses["setup_url"] = page
 		lines = append(lines, "", s.Say("There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
-		if others != "" && others+path != page && !s.HasDesktop() {
-			lines = append(lines, s.Say("or from another machine:"), "  "+others+path)
+		if remote != "" && remote+path != page && !s.HasDesktop() {
+			lines = append(lines, s.Say("or from another machine:"), "  "+remote+path)
 		}
 	}
-	if s.onClickedStart != nil {
+
+	isClicked := s.onClickedStart != nil
+	if isClicked {
 		lines = append(lines, "", s.Say("Keep this window open: closing it stops motcua."))
 		defer s.onClickedStart()
 	}
-	_ = s.PrintEither(started, strings.Join(lines, "\n")+"\n")
-	if s.onClickedStart != nil || setupLink != "" && !s.JSON && s.HasDesktop() {
+	_ = s.PrintEither(addresses, strings.Join(lines, "\n")+"\n")
+
+	canShowSetup := needsSetup && !s.JSON && s.HasDesktop()
+	if isClicked || canShowSetup {
 		go s.browse(page)
 	}
 }

@@ -103,8 +103,12 @@ func plugins(notifications notification.Config, webhooks webhook.Sender) []engin
 // newSession returns a session over a store, which it closes after an error. attachments may be nil.
 func (a *app) newSession(ctx context.Context, st store.Store, attachments store.Attachments) (*session, error) {
 	eng, err := openEngine(ctx, engine.Config{
-		Store: st, Attachments: attachments, Language: a.Lang, OperatorChannel: auth.CommandLine, OnEpoch: a.warnOfEpoch,
-		Plugins: plugins(notification.Config{}, nil), // a command leaves the sending to the server
+		Store:           st,
+		Attachments:     attachments,
+		Language:        a.Lang,
+		OperatorChannel: auth.CommandLine,
+		OnEpoch:         a.warnOfEpoch,
+		Plugins:         plugins(notification.Config{}, nil), // a command leaves the sending to the server
 	})
 	if err != nil {
 		_ = st.Close() // the first error is the one to report
@@ -120,13 +124,18 @@ func (a *app) warnOfEpoch(e view.Epoch) {
 	}
 }
 
-// open opens a database. If that of --db is lost or damaged, the error names the way out.
+// open opens a database. If that of --db is lost or damaged, the error says how to restore it.
 func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session, error) {
 	s, err := a.tryOpen(ctx, db, mode)
-	if err != nil && db == a.DB {
-		err = cmp.Or(a.checkNotLost(ctx, a.defaultBackups()), server.AdviseOfDamage(ctx, a.defaultBackups(), db, err))
+	if err == nil {
+		return s, nil
 	}
-	return s, err
+	if db != a.DB {
+		return nil, err
+	}
+
+	backups := a.defaultBackups()
+	return nil, cmp.Or(a.checkNotLost(ctx, backups), server.AdviseOfDamage(ctx, backups, db, err))
 }
 
 // tryOpen is open for a caller that can do without the database. It does not search the backups for advice.
@@ -145,14 +154,20 @@ func (a *app) tryOpen(ctx context.Context, db string, mode cli.OpenMode) (*sessi
 // storeZone returns the local time of the first district of --db. It is that of Viet Nam if there is none, or if the
 // database cannot be read.
 func (a *app) storeZone(ctx context.Context) calendar.Zone {
-	if s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly); err == nil {
-		defer s.close()
-		isEmpty, _ := admin.IsEmpty(ctx, s.engine) // if it fails, so does Zone
-		if zone, err := s.engine.Zone(ctx, ""); err == nil && !isEmpty {
-			return zone
-		}
+	s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly)
+	if err != nil {
+		return calendar.Vietnam.Zone()
 	}
-	return calendar.Vietnam.Zone()
+	defer s.close()
+
+	if isEmpty, _ := admin.IsEmpty(ctx, s.engine); isEmpty { // if IsEmpty fails, so does Zone
+		return calendar.Vietnam.Zone()
+	}
+	zone, err := s.engine.Zone(ctx, "")
+	if err != nil {
+		return calendar.Vietnam.Zone()
+	}
+	return zone
 }
 
 // openInMemory opens an empty database that nothing outlives.
@@ -166,7 +181,9 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 	if err != nil {
 		return nil, err
 	}
-	if untrusted, _ := admin.UntrustedClock(ctx, s.engine); untrusted == nil { // else the command itself says so; RunOnce reports any error again
+
+	// If the clock is not trusted, the command itself says so. RunOnce reports any error again.
+	if untrusted, _ := admin.UntrustedClock(ctx, s.engine); untrusted == nil {
 		s.warnUnsettled(s.engine.RunOnce(ctx))
 	}
 	return s, nil
@@ -180,26 +197,31 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 		return nil, err
 	}
 	health, err := s.engine.Health(ctx)
-	if s.asOf = asOf; err == nil {
-		err = s.setHome(ctx, "")
-	}
 	if err != nil {
 		s.close()
 		return nil, err
 	}
+
+	s.asOf = asOf
+	s.isPast = asOf != "" || !health.Backup.At.IsZero()
+	if err := s.setHome(ctx, ""); err != nil {
+		s.close()
+		return nil, err
+	}
+
 	if health.UntrustedClock != nil {
 		fmt.Fprint(a.Err, render.Text(*health.UntrustedClock, a.Lang))
 	}
-	s.isPast = asOf != "" || !health.Backup.At.IsZero()
 	return s, nil
 }
 
-// createOrUpdate makes a change to --db, which it creates if necessary. It first tries the change in memory then, so
-// that a faulty file leaves no database behind.
+// createOrUpdate makes a change to --db, which it creates if necessary. Before it creates the database, it tries the
+// change in memory, so that a faulty file leaves no database behind.
 func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *session) error) error {
 	if err := a.checkNotLost(ctx, a.defaultBackups()); err != nil {
 		return err
 	}
+
 	if a.IsStoreMissing(ctx) {
 		quiet := &app{&cli.App{Out: io.Discard, Err: io.Discard}}
 		trial, err := quiet.openInMemory(ctx)
@@ -210,11 +232,14 @@ func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *
 			return err
 		}
 	}
+
 	s, err := a.openForUpdate(ctx, cli.Create)
 	if err != nil {
 		return err
 	}
 	defer s.close()
+
+	// An empty database next to backups may have taken the place of a lost one.
 	if isEmpty, _ := admin.IsEmpty(ctx, s.engine); isEmpty { // the change reports a failure
 		if err := server.CheckNoBackups(ctx, a.defaultBackups(), a.DB); err != nil {
 			return err

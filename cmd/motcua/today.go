@@ -18,12 +18,12 @@ type today struct {
 	now, format string
 }
 
-func todayCmd(a *app) *cobra.Command {
-	t := &today{listReader: listReader{app: a}, format: "text"}
-	c := &cobra.Command{
+func todayCmd(app *app) *cobra.Command {
+	t := &today{listReader: listReader{app: app}, format: "text"}
+	cmd := &cobra.Command{
 		Use:   "today [FILE|FOLDER...]",
-		Short: a.Say("Show the daily report for case lists exported from other systems"),
-		Long: a.Say(`Show which cases are overdue, which are due and who holds them, using the lists that other systems
+		Short: app.Say("Show the daily report for case lists exported from other systems"),
+		Long: app.Say(`Show which cases are overdue, which are due and who holds them, using the lists that other systems
 export (.xlsx, .xls or .csv). The command needs no database, and no data leaves this machine.
 
 Keep each day's list in the same folder to also see which cases are new, have moved or have stalled.
@@ -34,31 +34,34 @@ Without arguments, the command shows a sample.`),
   motcua today "Danh sách" --column "Hạn xử lý=due"`,
 		RunE: t.run,
 	}
-	f := a.Flags(c)
-	f.Add(&t.now, "--at TIME", "Show the lists as of this time (default: 08:00 on the day of the latest list)")
-	f.Choice(&t.format, "--format text|html|message", "Write text, a web page, or a message for a group chat")
-	t.addFlags(f)
-	return c
+
+	flags := app.Flags(cmd)
+	flags.Add(&t.now, "--at TIME", "Show the lists as of this time (default: 08:00 on the day of the latest list)")
+	flags.Choice(&t.format, "--format text|html|message", "Write text, a web page, or a message for a group chat")
+	t.addFlags(flags)
+	return cmd
 }
 
-func (t *today) run(c *cobra.Command, names []string) error {
-	if t.JSON && c.Flags().Changed("format") {
+func (t *today) run(cmd *cobra.Command, names []string) error {
+	if t.JSON && cmd.Flags().Changed("format") {
 		return cli.BadInput("--json cannot be used with --format")
 	}
+
 	t.isOutputReserved = t.format != "text"
-	m, err := t.readDailyReport(names, t.now)
+	daily, err := t.readDailyReport(names, t.now)
 	if err != nil {
 		return err
 	}
 	if len(names) == 0 && !t.JSON {
 		defer fmt.Fprintln(t.Err, t.Say("This is sample data of an invented ward. To see your own lists, run motcua today FOLDER."))
 	}
+
 	switch t.format {
 	case "html":
-		return webui.RenderDailyReport(t.Out, m, t.Lang)
+		return webui.RenderDailyReport(t.Out, daily, t.Lang)
 	case "message":
-		_, err = io.WriteString(t.Out, render.ChatMessage(view.NewDailyReport(m), t.Lang))
+		_, err = io.WriteString(t.Out, render.ChatMessage(view.NewDailyReport(daily), t.Lang))
 		return err
 	}
-	return t.Print(view.NewDailyReport(m))
+	return t.Print(view.NewDailyReport(daily))
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
@@ -13,12 +12,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func versionCmd(a *app) *cobra.Command {
+func versionCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: a.Say("Print the version of motcua"),
+		Short: app.Say("Print the version of motcua"),
 		Args:  cobra.NoArgs,
-		RunE:  a.printVersion,
+		RunE:  app.printVersion,
 	}
 }
 
@@ -56,28 +55,29 @@ const developmentVersion = "0.4.0 (development)"
 // describeBuild reports what Go recorded in info, which may be nil. `go run` and
 // -buildvcs=false record neither version nor commit, so git is then asked about source.
 func describeBuild(info *debug.BuildInfo, source string) buildInfo {
-	b := buildInfo{Version: developmentVersion, Go: runtime.Version()}
+	build := buildInfo{Version: developmentVersion, Go: runtime.Version()}
 	if info != nil {
-		if v := info.Main.Version; v != "" && v != "(devel)" {
-			b.Version = v
+		if version := info.Main.Version; version != "" && version != "(devel)" {
+			build.Version = version
 		}
-		for _, s := range info.Settings {
-			switch s.Key {
+		for _, setting := range info.Settings {
+			switch setting.Key {
 			case "vcs.revision":
-				b.Revision = s.Value
+				build.Revision = setting.Value
 			case "vcs.modified":
-				b.Modified = s.Value == "true"
+				build.Modified = setting.Value == "true"
 			}
 		}
 	}
-	if b.Version == developmentVersion && b.Revision == "" {
+
+	if build.Version == developmentVersion && build.Revision == "" {
 		if revision, modified, ok := readCheckout(source); ok {
-			b.Revision = revision
-			b.Modified = modified
-			b.Checkout = source
+			build.Revision = revision
+			build.Modified = modified
+			build.Checkout = source
 		}
 	}
-	return b
+	return build
 }
 
 // sourceFolder returns the module's folder on the machine that built the binary. The path is
@@ -89,15 +89,19 @@ func sourceFolder() string {
 
 // readCheckout asks git about a folder. ok is false unless it is the top of a checkout.
 func readCheckout(folder string) (revision string, modified, ok bool) {
-	if _, err := os.Stat(filepath.Join(folder, ".git")); err != nil || !filepath.IsAbs(folder) {
+	if !filepath.IsAbs(folder) || !pathExists(filepath.Join(folder, ".git")) {
 		return "", false, false
 	}
+
 	head, err := exec.Command("git", "-C", folder, "rev-parse", "HEAD").Output()
 	if err != nil {
 		return "", false, false
 	}
 	changes, err := exec.Command("git", "-C", folder, "--no-optional-locks", "status", "--porcelain").Output()
-	return strings.TrimSpace(string(head)), len(changes) > 0, err == nil
+	if err != nil {
+		return "", false, false
+	}
+	return strings.TrimSpace(string(head)), len(changes) > 0, true
 }
 
 // line returns b as one line, in the language that say chooses.
@@ -106,6 +110,7 @@ func (b buildInfo) line(say func(msg i18n.Msg, args ...any) string) string {
 	if b.Modified {
 		commit += say(", modified")
 	}
+
 	what := b.Version
 	switch {
 	case b.Checkout != "":
