@@ -24,9 +24,11 @@ func (c *call) createToken(in *struct {
 }) (doc view.Token, err error) {
 	account := c.Access.As(c.caller, c.lang)
 	life := time.Duration(in.Body.Days) * 24 * time.Hour
+
 	if s := in.Body.Service; s != nil {
 		return account.NewServiceToken(c.ctx(), in.Body.District, auth.Service(*s), life)
 	}
+
 	if in.Body.District != "" {
 		return doc, c.invalid("body.district", "goes only with service")
 	}
@@ -69,6 +71,7 @@ func (c *call) updatePassword(in *struct {
 	if err := c.changePassword(c.w, c.r, c.caller, in.Body.Current, in.Body.Code, in.Body.New); err != nil {
 		return doc, err
 	}
+
 	doc, err = c.Access.As(c.caller, c.lang).Tokens(c.ctx(), "")
 	// An administrator gets everyone's tokens, but only their own have to do with their password.
 	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t view.Token) bool { return t.Officer != c.caller.Officer })

@@ -25,9 +25,11 @@ const (
 )
 
 // binaryContent describes a request or response body that is a file of any type.
-var binaryContent = map[string]*huma.MediaType{"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}
+var binaryContent = map[string]*huma.MediaType{
+	"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}},
+}
 
-// mountUpload mounts the upload of a paper. The body is streamed, never held in memory.
+// mountUpload mounts the upload of an attachment. The body is streamed, never held in memory.
 func mountUpload(s *server, op huma.Operation) {
 	op.RequestBody = &huma.RequestBody{Required: true, Content: binaryContent}
 	op.DefaultStatus = http.StatusCreated
@@ -37,32 +39,39 @@ func mountUpload(s *server, op huma.Operation) {
 func (c *call) uploadAttachment(in *struct {
 	Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
 }) (doc render.UploadedAttachment, err error) {
-	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
-		p := newProblem(web.CodeContentType, c.lang)
-		p.Detail = i18n.T("send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
-		return doc, p
+	// A multipart form would be stored whole, as if it were the file.
+	contentType := strings.ToLower(c.r.Header.Get("Content-Type"))
+	if strings.HasPrefix(contentType, "multipart/") {
+		problem := newProblem(web.CodeContentType, c.lang)
+		problem.Detail = i18n.T("send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
+		return doc, problem
 	}
+
 	control := http.NewResponseController(c.w)
 	_ = control.SetReadDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
 	_ = control.SetWriteDeadline(time.Now().Add(attachmentTimeout))
-	p, err := c.client.Upload(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxAttachmentBytes))
+	uploaded, err := c.client.Upload(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxAttachmentBytes))
 	if err != nil {
 		return doc, c.readProblem(err)
 	}
-	if name, err := url.PathUnescape(in.Name); err == nil {
-		in.Name = name
+
+	name := in.Name
+	if decoded, err := url.PathUnescape(name); err == nil {
+		name = decoded
 	}
-	p = p.Named(in.Name)
-	return render.UploadedAttachment{ID: p.ID, Type: p.Type, Size: p.Size}, nil
+	uploaded = uploaded.Named(name)
+	return render.UploadedAttachment{ID: uploaded.ID, Type: uploaded.Type, Size: uploaded.Size}, nil
 }
 
-// mountDownload mounts the download of a paper, byte for byte as it was uploaded. A
+// mountDownload mounts the download of an attachment, byte for byte as it was uploaded. A
 // browser cannot execute the response: its type comes from a short allow list, and its
 // Content-Security-Policy permits nothing.
 func mountDownload(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
-		Description: "The file, as an image, a PDF, an office document or application/octet-stream", Content: binaryContent,
+		Description: "The file, as an image, a PDF, an office document or application/octet-stream",
+		Content:     binaryContent,
 	}
+
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
 		wire.CaseParam
 		Name string `path:"name" maxLength:"80" doc:"The ref of the file: the name of its document, followed by .2 for the second file, and so on. Append @4 for the file that entry 4 submitted" example:"original"`
@@ -72,22 +81,28 @@ func mountDownload(s *server, op huma.Operation) {
 		if err != nil {
 			return nil, c.toProblem(err)
 		}
+
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			defer attachment.Close()
 			r, w := humago.Unwrap(ctx)
 			web.LiftTimeLimit(c.ctx())
-			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
-			h := w.Header()
-			h.Set("Content-Type", attachment.Type)
-			h.Set("Content-Security-Policy", "sandbox; default-src 'none'")
+			control := http.NewResponseController(w)
+			_ = control.SetWriteDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
+
+			policy := "sandbox; default-src 'none'"
 			if attachment.Type == "application/pdf" { // Chromium does not display a PDF in a sandbox
-				h.Set("Content-Security-Policy", "default-src 'none'; object-src 'self'")
+				policy = "default-src 'none'; object-src 'self'"
 			}
 			disposition := "attachment"
 			if attachment.Inline {
 				disposition = "inline"
 			}
-			h.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": attachment.SaveAs}))
+
+			header := w.Header()
+			header.Set("Content-Type", attachment.Type)
+			header.Set("Content-Security-Policy", policy)
+			params := map[string]string{"filename": attachment.SaveAs}
+			header.Set("Content-Disposition", mime.FormatMediaType(disposition, params))
 			http.ServeContent(w, r, "", time.Time{}, attachment)
 		}}, nil
 	})

@@ -35,41 +35,37 @@ const (
 // ambiguous input gets a precise problem. It also records the body's strings for
 // redaction.
 func (c *call) readBody(isJSON bool) error {
-	control := http.NewResponseController(c.w)
-	_ = control.SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
 	limit := int64(maxBodyBytes)
-	if c.caller.District == "" {
+	if isAnonymous := c.caller.District == ""; isAnonymous {
 		limit = maxAnonymousBytes
 	}
+
+	control := http.NewResponseController(c.w)
+	_ = control.SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
 	body, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, limit))
 	if err != nil {
 		return c.readProblem(err) // keep the deadline: net/http drains the rest of the body
 	}
 	_ = control.SetReadDeadline(time.Time{}) // otherwise it would cancel the request
 	c.r.Body = io.NopCloser(bytes.NewReader(body))
+
 	if !isJSON {
 		c.bodyTexts = []inputText{{place: "body", text: string(body)}}
-	}
-	if !isJSON || len(body) == 0 {
 		return nil
 	}
-	scanner := jsonScanner{Decoder: json.NewDecoder(bytes.NewReader(body))}
-	if utf8.Valid(body) {
-		scanner.scanValue("body", 0)
-		if _, err := scanner.Token(); scanner.fault.IsZero() && err != io.EOF { //nolint:errorlint // encoding/json does not wrap it
-			scanner.fault = i18n.T("there is extra data after the JSON document")
-		}
-	} else {
-		scanner.fault = i18n.T("not valid UTF-8")
-	}
-	c.bodyTexts = scanner.texts
-	if scanner.fault.IsZero() {
+	if len(body) == 0 { // huma reports a missing body
 		return nil
 	}
-	p := newProblem(web.CodeBody, c.lang)
-	p.Detail = scanner.fault.In(c.lang)
-	p.Place = c.safePlace(scanner.place)
-	return p
+
+	scanned := scanJSON(body)
+	c.bodyTexts = scanned.texts
+	if !scanned.fault.IsZero() {
+		problem := newProblem(web.CodeBody, c.lang)
+		problem.Detail = scanned.fault.In(c.lang)
+		problem.Place = c.safePlace(scanned.place)
+		return problem
+	}
+	return nil
 }
 
 // readProblem converts an error from reading a body. Engine errors are returned
@@ -98,58 +94,104 @@ type jsonScanner struct {
 
 // fail records a fault and returns false.
 func (sc *jsonScanner) fail(place string, msg i18n.Msg, args ...any) bool {
-	sc.fault, sc.place = i18n.T(msg, args...), place
+	sc.fault = i18n.T(msg, args...)
+	sc.place = place
 	return false
 }
 
-// scanValue reads one JSON value and reports whether it is acceptable.
+// scanJSON checks a body that must be exactly one JSON document. It stops at the first fault.
+func scanJSON(body []byte) *jsonScanner {
+	sc := &jsonScanner{Decoder: json.NewDecoder(bytes.NewReader(body))}
+	if !utf8.Valid(body) {
+		sc.fault = i18n.T("not valid UTF-8")
+		return sc
+	}
+
+	if !sc.scanValue("body", 0) {
+		return sc
+	}
+	if _, err := sc.Token(); err != io.EOF { //nolint:errorlint // encoding/json does not wrap it
+		sc.fault = i18n.T("there is extra data after the JSON document")
+	}
+	return sc
+}
+
+// scanValue reads one JSON value and reports whether it is acceptable. depth counts the objects and arrays around it.
 func (sc *jsonScanner) scanValue(place string, depth int) bool {
-	t, err := sc.Token()
+	token, err := sc.Token()
 	if err != nil {
 		return sc.fail(place, "not valid JSON")
 	}
-	if s, isText := t.(string); isText {
-		sc.texts = append(sc.texts, inputText{place: place, text: s})
-		return isLegible(s) || sc.fail(place, "a string contains invalid characters")
+
+	switch token := token.(type) {
+	case string:
+		sc.texts = append(sc.texts, inputText{place: place, text: token})
+		if !isLegible(token) {
+			return sc.fail(place, "a string contains invalid characters")
+		}
+	case json.Delim:
+		return sc.scanContainer(token, place, depth+1)
 	}
-	open, _ := t.(json.Delim)
-	if depth++; open != 0 && depth > maxJSONDepth {
+	return true
+}
+
+// scanContainer reads the rest of an object or an array, after its opening bracket, and reports whether it is
+// acceptable.
+func (sc *jsonScanner) scanContainer(opening json.Delim, place string, depth int) bool {
+	if depth > maxJSONDepth {
 		return sc.fail("body", "nested too deeply")
 	}
-	names := map[string]bool{}
-	for i := 0; open != 0 && sc.More(); i++ {
+
+	seenNames := map[string]bool{}
+	for i := 0; sc.More(); i++ {
 		inner := place + "[" + strconv.Itoa(i) + "]"
-		if open == '{' {
-			t, err := sc.Token()
-			name, _ := t.(string)
-			folded := strings.ToLower(norm.NFC.String(name)) // names that differ only in case or normalisation would collide later
-			if err != nil || !isLegible(name) {
-				return sc.fail(place, "not valid JSON")
+		if opening == '{' {
+			member, ok := sc.scanMemberName(place, seenNames)
+			if !ok {
+				return false
 			}
-			inner = place + "." + name
-			if names[folded] {
-				return sc.fail(inner, "the field appears twice")
-			}
-			names[folded] = true
-			sc.texts = append(sc.texts, inputText{place: inner, text: name})
+			inner = member
 		}
 		if !sc.scanValue(inner, depth) {
 			return false
 		}
 	}
-	if open != 0 {
-		if _, err := sc.Token(); err != nil {
-			return sc.fail(place, "not valid JSON")
-		}
+
+	if _, err := sc.Token(); err != nil { // the closing bracket
+		return sc.fail(place, "not valid JSON")
 	}
 	return true
+}
+
+// scanMemberName reads the name of the next member of an object, adds it to seen, and returns the member's place.
+func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) (place string, ok bool) {
+	token, err := sc.Token()
+	if err != nil {
+		return "", sc.fail(objectPlace, "not valid JSON")
+	}
+	name, _ := token.(string)
+	if !isLegible(name) {
+		return "", sc.fail(objectPlace, "not valid JSON")
+	}
+	place = objectPlace + "." + name
+
+	// Names that differ only in case or normalisation would collide later.
+	folded := strings.ToLower(norm.NFC.String(name))
+	if seen[folded] {
+		return "", sc.fail(place, "the field appears twice")
+	}
+	seen[folded] = true
+
+	sc.texts = append(sc.texts, inputText{place: place, text: name})
+	return place, true
 }
 
 // isLegible reports whether s is free of control characters (except line breaks and
 // tabs) and of U+FFFD, which encoding/json substitutes for a broken escape.
 func isLegible(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool {
-		return r == utf8.RuneError || unicode.IsControl(r) && !strings.ContainsRune("\n\r\t", r)
+		isForbiddenControl := unicode.IsControl(r) && !strings.ContainsRune("\n\r\t", r)
+		return r == utf8.RuneError || isForbiddenControl
 	})
 }
 
@@ -182,16 +224,20 @@ var validationMessages = []struct {
 var fieldName = regexp.MustCompile(`^\.[a-z][A-Za-z_-]{0,29}$`)
 
 // translateValidation puts one of huma's validation errors into the caller's language.
-func (c *call) translateValidation(d *huma.ErrorDetail) wire.InvalidInput {
-	for _, m := range validationMessages {
-		if at := m.pattern.FindStringSubmatchIndex(d.Message); at != nil {
-			detail := m.pattern.ExpandString(nil, m.message.In(c.lang), d.Message, at)
-			place := c.safePlace(d.Location)
-			if m.code == "unknown" && fieldName.MatchString(strings.TrimPrefix(d.Location, place)) {
-				place = d.Location
-			}
-			return wire.InvalidInput{Place: place, Code: m.code, Detail: string(detail)}
+func (c *call) translateValidation(fault *huma.ErrorDetail) wire.InvalidInput {
+	for _, known := range validationMessages {
+		match := known.pattern.FindStringSubmatchIndex(fault.Message)
+		if match == nil {
+			continue
 		}
+		detail := known.pattern.ExpandString(nil, known.message.In(c.lang), fault.Message, match)
+
+		// safePlace cuts off the name of an unknown field. Put it back if it looks like a programmer's.
+		place := c.safePlace(fault.Location)
+		if known.code == "unknown" && fieldName.MatchString(strings.TrimPrefix(fault.Location, place)) {
+			place = fault.Location
+		}
+		return wire.InvalidInput{Place: place, Code: known.code, Detail: string(detail)}
 	}
 	return wire.InvalidInput{}
 }

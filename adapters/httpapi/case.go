@@ -41,6 +41,7 @@ func (c *call) showValues(in *struct{ wire.CaseParam }) (doc view.PersonalValues
 	if err != nil {
 		return doc, err
 	}
+
 	switch { // in both cases, an empty list would say that there are none
 	case detail.External != nil:
 		return doc, newProblem(string(casefile.CodeExternal), c.lang)
@@ -61,48 +62,55 @@ func (c *call) lookUp(in *struct{ Body view.ReceiptCode }) (doc view.Progress, e
 	return c.Access.Receipt(c.ctx(), in.Body.Number, in.Body.Code, c.r.RemoteAddr, c.lang)
 }
 
-// queryCases returns one page of cases. The caller sets in q whose work is wanted or
+// queryCases returns one page of cases. The caller sets in query whose work is wanted or
 // what to search for; the rest comes from in.
-func (c *call) queryCases(in *wire.ListParams, q engine.Query) (doc view.Cases, err error) {
-	q.Procedure = in.Procedure
-	q.State = in.State
-	q.Outcome = in.Outcome
-	q.Unit = in.Unit
-	q.Officer = in.Officer
-	q.TakenInBy = in.TakenInBy
-	q.Open = in.Open
-	q.Ended = in.Ended
-	q.Overdue = in.Overdue
-	q.Suspended = in.Suspended
-	q.External = in.External
-	q.WaitsFor = procedure.WaitsFor(in.WaitsFor)
-	q.Order = view.Order(in.Order)
-	q.Limit = in.Limit
-	q.After = in.After
-	q.Task, q.Circulating = in.Task, in.Circulating
-	q.Settled = view.Period(in.Settled)
-	q.SettledBy = in.SettledBy
-	q.OnTime = in.OnTime
-	q.Late = in.Late
-	q.Values = map[string]string{}
+func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cases, err error) {
+	query.Procedure = in.Procedure
+	query.State = in.State
+	query.Outcome = in.Outcome
+	query.Unit = in.Unit
+	query.Officer = in.Officer
+	query.TakenInBy = in.TakenInBy
+	query.Task = in.Task
+	query.WaitsFor = procedure.WaitsFor(in.WaitsFor)
+
+	query.Open = in.Open
+	query.Ended = in.Ended
+	query.Overdue = in.Overdue
+	query.Suspended = in.Suspended
+	query.External = in.External
+	query.Circulating = in.Circulating
+
+	query.Settled = view.Period(in.Settled)
+	query.SettledBy = in.SettledBy
+	query.OnTime = in.OnTime
+	query.Late = in.Late
+
+	query.Order = view.Order(in.Order)
+	query.Limit = in.Limit
+	query.After = in.After
+
+	query.Values = map[string]string{}
 	for _, pair := range in.Values {
-		name, value, ok := strings.Cut(pair, "=")
-		if _, isRepeated := q.Values[name]; !ok || isRepeated {
+		name, value, isPair := strings.Cut(pair, "=")
+		_, isRepeated := query.Values[name]
+		if !isPair || isRepeated {
 			return doc, c.invalid("query.value", "must have the form name=value, with each name once")
 		}
-		q.Values[name] = value
+		query.Values[name] = value
 	}
+
 	dates := engine.DateFilters{
 		DueFrom: in.DueFrom, DueUntil: in.DueUntil,
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
 		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil,
 	}
 	if dates != (engine.DateFilters{}) {
-		if err := dates.Apply(&q, c.zone(in.District)); err != nil {
+		if err := dates.Apply(&query, c.zone(in.District)); err != nil {
 			return doc, err
 		}
 	}
-	return c.within(in.District).Cases(c.ctx(), q)
+	return c.within(in.District).Cases(c.ctx(), query)
 }
 
 func (c *call) listCases(in *struct {

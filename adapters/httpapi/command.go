@@ -9,19 +9,39 @@ import (
 )
 
 // commandOf returns the engine's command for a form. key is the Idempotency-Key, or "".
-func commandOf(f *wire.Form, event, key string) engine.Command {
+func commandOf(form *wire.Form, event, key string) engine.Command {
 	return engine.Command{
-		ID: key, Event: event, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Answer: f.Answer, Lacks: f.Lacks, ExtraDocuments: f.Items,
-		Values: f.Values, Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
+		ID:             key,
+		Event:          event,
+		For:            form.For,
+		Unit:           form.Unit,
+		Officer:        form.Officer,
+		Finding:        form.Finding,
+		Answer:         form.Answer,
+		Lacks:          form.Lacks,
+		ExtraDocuments: form.Items,
+		Values:         form.Values,
+		Documents:      form.Documents,
+		Amounts:        form.Amounts,
+		ChildUnits:     form.ChildUnits,
 	}
 }
 
-// openingOf returns the engine's command that opens the case.
-func openingOf(o *wire.Opening, id string) engine.Opening {
-	if o.Key != "" { // many clients send an Idempotency-Key with every request
+// openingOf returns the engine's command that opens the case. id is the Idempotency-Key, or "".
+func openingOf(body *wire.Opening, id string) engine.Opening {
+	// The case's own key takes precedence, because many clients send an Idempotency-Key with every request.
+	if body.Key != "" {
 		id = ""
 	}
-	return engine.Opening{Command: commandOf(&o.Form, "", id), Procedure: o.Procedure, Key: o.Key, Follows: o.Follows, Applicant: o.Applicant, Received: o.Received}
+
+	return engine.Opening{
+		Command:   commandOf(&body.Form, "", id),
+		Procedure: body.Procedure,
+		Key:       body.Key,
+		Follows:   body.Follows,
+		Applicant: body.Applicant,
+		Received:  body.Received,
+	}
 }
 
 func (c *call) openCase(in *struct {
@@ -32,12 +52,14 @@ func (c *call) openCase(in *struct {
 }
 
 // answer turns the result of a command into the response.
-func (c *call) answer(r engine.Result, err error) (doc view.Answer, _ error) {
+func (c *call) answer(result engine.Result, err error) (doc view.Answer, _ error) {
 	if err != nil {
 		return doc, err
 	}
-	doc, err = c.client.Describe(c.ctx(), r)
-	c.createdID, c.base = doc.ID, doc.Base
+
+	doc, err = c.client.Describe(c.ctx(), result)
+	c.createdID = doc.ID
+	c.base = doc.Base
 	return doc, err
 }
 
@@ -60,7 +82,8 @@ func (c *call) showOptions(in *struct {
 	wire.AsOfParam
 	Body wire.Draft
 }) (doc view.Options, err error) {
-	return c.redactOptions(c.client.Options(c.ctx(), in.Case, engine.Opening{Command: commandOf(&in.Body.Form, in.Body.Event, "")}))
+	draft := engine.Opening{Command: commandOf(&in.Body.Form, in.Body.Event, "")}
+	return c.redactOptions(c.client.Options(c.ctx(), in.Case, draft))
 }
 
 // etagPattern matches the ETag of a case, which is its base in quotes.
@@ -78,15 +101,24 @@ func (c *call) doCommand(in *struct {
 	} else if in.Match != "" && in.Match != "*" {
 		return doc, c.invalid("header.If-Match", "must be an ETag of the case, such as \"3-9f2c1a7be0d34455\"")
 	}
+
 	result, err := c.client.Do(c.ctx(), in.Case, cmd)
 	return c.answer(result, err)
 }
 
 func (c *call) reassign(in *struct{ Body wire.Takeover }) (doc view.Reassignment, err error) {
-	return c.within(in.Body.District).Reassign(c.ctx(), engine.Reassignment{From: in.Body.From, To: in.Body.To, DryRun: in.Body.DryRun})
+	reassignment := engine.Reassignment{From: in.Body.From, To: in.Body.To, DryRun: in.Body.DryRun}
+	return c.within(in.Body.District).Reassign(c.ctx(), reassignment)
 }
 
 func (c *call) migrate(in *struct{ Body wire.VersionMove }) (doc view.Migration, err error) {
-	b := &in.Body
-	return c.client.Within(b.District).Migrate(c.ctx(), engine.Migration{Procedure: b.Procedure, From: b.From, To: b.To, States: b.States, Reason: b.Reason, Apply: b.Apply})
+	body := &in.Body
+	return c.client.Within(body.District).Migrate(c.ctx(), engine.Migration{
+		Procedure: body.Procedure,
+		From:      body.From,
+		To:        body.To,
+		States:    body.States,
+		Reason:    body.Reason,
+		Apply:     body.Apply,
+	})
 }

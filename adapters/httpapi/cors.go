@@ -31,14 +31,18 @@ func (s *server) allowOrigin(w http.ResponseWriter, r *http.Request) bool {
 	if len(s.Origins) == 0 || !isAPI(r) {
 		return false
 	}
-	h, origin := w.Header(), r.Header.Get("Origin")
-	if h.Add("Vary", "Origin"); !slices.Contains(s.Origins, origin) {
+
+	header := w.Header()
+	header.Add("Vary", "Origin")
+	origin := r.Header.Get("Origin")
+	if !slices.Contains(s.Origins, origin) {
 		return false
 	}
+
 	r.Header = r.Header.Clone()
 	r.Header.Del("Cookie")
-	h.Set("Access-Control-Allow-Origin", origin)
-	h.Set("Access-Control-Expose-Headers", exposedHeaders)
+	header.Set("Access-Control-Allow-Origin", origin)
+	header.Set("Access-Control-Expose-Headers", exposedHeaders)
 	return true
 }
 

@@ -40,6 +40,7 @@ func (c *call) showCalendar(in *struct {
 	if err != nil {
 		return doc, err
 	}
+
 	now, err := c.engine.Now(c.ctx())
 	if err != nil {
 		return doc, err
@@ -57,14 +58,17 @@ func (c *call) loadDistrict(in *struct {
 	DryRun  bool   `query:"dry_run" doc:"Only report what the file changes, and which open cases it affects"`
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc admin.LoadResult, err error) {
-	o := admin.LoadOptions{DryRun: in.DryRun}
+	options := admin.LoadOptions{DryRun: in.DryRun}
 	if in.On != "" {
-		var ok bool
-		if o.On, ok = calendar.ParseDate(in.On); !ok {
+		date, ok := calendar.ParseDate(in.On)
+		if !ok {
 			return doc, c.invalid("query.on", "write the date like 2027-01-01")
 		}
+		options.On = date
 	}
-	return admin.For(c.within(in.District)).LoadDistrict(c.ctx(), engine.File{Name: in.District + ".yaml", Text: in.RawBody}, o)
+
+	file := engine.File{Name: in.District + ".yaml", Text: in.RawBody}
+	return admin.For(c.within(in.District)).LoadDistrict(c.ctx(), file, options)
 }
 
 func (c *call) showDistrictFile(in *struct{ wire.DistrictParam }) (admin.DistrictFile, error) {

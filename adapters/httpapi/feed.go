@@ -74,15 +74,18 @@ const defaultFeeds = 32
 // admitFeed counts a feed of the caller until the request ends, or returns ErrQuota.
 func (c *call) admitFeed() error {
 	who := c.caller.District + "/" + c.caller.Officer
-	most := cmp.Or(c.Feeds, defaultFeeds)
+	limit := cmp.Or(c.Feeds, defaultFeeds)
+
 	c.tails.mu.Lock()
 	defer c.tails.mu.Unlock()
-	if c.tails.open[who] >= most {
+	if c.tails.open[who] >= limit {
 		return &engine.Error{
-			Kind: engine.ErrQuota, Message: i18n.T("one person can have only %d feeds open", most),
-			Hint: i18n.T("close some pages or connections"),
+			Kind:    engine.ErrQuota,
+			Message: i18n.T("one person can have only %d feeds open", limit),
+			Hint:    i18n.T("close some pages or connections"),
 		}
 	}
+
 	if c.tails.open == nil {
 		c.tails.open = map[string]int{}
 	}
@@ -95,58 +98,76 @@ func (c *call) admitFeed() error {
 	return nil
 }
 
-// subscribe returns the tail for k. If there is none yet, it starts one at position
+// subscribe returns the tail for key. If there is none yet, it starts one at position
 // from. The caller must call unsubscribe exactly once.
-func (s *server) subscribe(k tailKey, from int64) (t *tail, unsubscribe func()) {
+func (s *server) subscribe(key tailKey, from int64) (t *tail, unsubscribe func()) {
 	s.tails.mu.Lock()
 	defer s.tails.mu.Unlock()
-	if t = s.tails.all[k]; t == nil {
-		ctx, stop := context.WithCancel(context.Background())
+
+	t = s.tails.all[key]
+	if t == nil {
+		ctx, stop := context.WithCancel(context.Background()) // the tail may outlive its first subscriber
 		t = &tail{stop: stop, end: from, lost: make(chan struct{}), grown: make(chan struct{})}
-		s.tails.all[k] = t
-		go t.poll(ctx, s, k)
+		s.tails.all[key] = t
+		go t.poll(ctx, s, key)
 	}
 	t.subscribers++
+
 	return t, func() {
 		s.tails.mu.Lock()
 		defer s.tails.mu.Unlock()
-		if t.subscribers--; t.subscribers == 0 {
+		t.subscribers--
+		if t.subscribers == 0 {
 			t.stop()
-			delete(s.tails.all, k)
+			delete(s.tails.all, key)
 		}
 	}
 }
 
-// poll appends new log entries to the tail until ctx ends.
-func (t *tail) poll(ctx context.Context, s *server, k tailKey) {
+// poll appends new log entries to the tail until ctx ends, or until a restore or a failover loses the tail's end.
+func (t *tail) poll(ctx context.Context, s *server, key tailKey) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
-	reader := s.engine.Operator().In(k.lang).Within(k.district) // each subscriber's right is checked before they get an event
+
+	// The operator reads everything. Each subscriber's right is checked before they get an event.
+	reader := s.engine.Operator().In(key.lang).Within(key.district)
 	for {
-		more, err := readEvents(ctx, reader, view.FeedID{Epoch: k.epoch, Position: t.end})
+		events, err := readEvents(ctx, reader, view.FeedID{Epoch: key.epoch, Position: t.end})
 		if errors.Is(err, engine.ErrGone) {
 			close(t.lost)
 			return
 		}
-		if err != nil && ctx.Err() == nil {
-			s.Log.ErrorContext(ctx, "cannot follow a log", "district", k.district, "error", err)
+		if err != nil {
+			if ctx.Err() == nil { // being stopped is no failure
+				s.Log.ErrorContext(ctx, "cannot follow a log", "district", key.district, "error", err)
+			}
 		}
-		if len(more) > 0 {
-			t.mu.Lock()
-			t.events = append(t.events, more...)
-			t.events = slices.Clone(t.events[max(0, len(t.events)-maxEvents):])
-			t.end = more[len(more)-1].position
-			close(t.grown)
-			t.grown = make(chan struct{})
-			t.mu.Unlock()
+
+		// Events that were read before an error count too. More may follow, so read again at once.
+		if len(events) > 0 {
+			t.extend(events)
 			continue
 		}
+
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
 		}
 	}
+}
+
+// extend appends at least one event, drops the oldest beyond maxEvents, and wakes the subscribers.
+func (t *tail) extend(events []event) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	t.events = append(t.events, events...)
+	t.events = slices.Clone(t.events[max(0, len(t.events)-maxEvents):])
+	t.end = events[len(events)-1].position
+
+	close(t.grown)
+	t.grown = make(chan struct{})
 }
 
 // after returns the buffered events after a position, and a channel that is closed when
@@ -168,18 +189,24 @@ func (t *tail) lastPosition() int64 {
 	return t.end
 }
 
-// readEvents reads up to maxEvents entries of the log of a client's district, and encodes them.
+// readEvents reads up to maxEvents entries of the log of a client's district, and encodes them. If reading fails
+// midway, it returns the earlier events with the error.
 func readEvents(ctx context.Context, client *engine.Client, after view.FeedID) ([]event, error) {
-	found, err := client.Feed(ctx, after, maxEvents)
-	events := make([]event, len(found))
-	for i := range found {
-		data, err := json.Marshal(found[i])
+	entries, readErr := client.Feed(ctx, after, maxEvents)
+
+	events := make([]event, len(entries))
+	for i, entry := range entries {
+		data, err := json.Marshal(entry)
 		if err != nil {
 			return nil, err
 		}
-		events[i] = event{found[i].Position, fmt.Appendf(nil, "id: %s\nevent: entry\ndata: %s\n\n", found[i].ID, data), found[i].IsConfidential}
+		events[i] = event{
+			position:       entry.Position,
+			frame:          fmt.Appendf(nil, "id: %s\nevent: entry\ndata: %s\n\n", entry.ID, data),
+			isConfidential: entry.IsConfidential,
+		}
 	}
-	return events, err
+	return events, readErr
 }
 
 // mountFeed mounts the feed, which responds with an endless stream instead of a
@@ -191,6 +218,7 @@ func mountFeed(s *server, op huma.Operation) {
 			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[view.Event](), true, ""),
 		}},
 	}
+
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's. A position belongs to one log, so after a merger also follow each district listed in continues"`
 		After    string `query:"after" pattern:"^([0-9a-f]{16}-)?[0-9]{1,18}$" doc:"Start after the event with this id, or 0 for the whole log; defaults to new entries only. An id that was lost in a restore gets status 410" example:"0"`
@@ -202,6 +230,7 @@ func mountFeed(s *server, op huma.Operation) {
 		if seen, ok := view.ParseFeedID(cmp.Or(in.Last, in.After)); ok { // on a reconnect the header overrides the URL
 			after = &seen
 		}
+
 		start, err := c.within(district).FeedStart(ctx, after)
 		if err != nil {
 			return nil, c.toProblem(err)
@@ -209,6 +238,7 @@ func mountFeed(s *server, op huma.Operation) {
 		if err := c.admitFeed(); err != nil {
 			return nil, c.toProblem(err)
 		}
+
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
 			c.stream(w, district, start)
@@ -220,66 +250,90 @@ func mountFeed(s *server, op huma.Operation) {
 // right, an epoch begins, or the server stops.
 func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID) {
 	ctx := c.ctx()
-	web.LiftTimeLimit(c.ctx())
-	control := http.NewResponseController(w)
-	k := tailKey{district, start.Epoch, c.lang}
+	web.LiftTimeLimit(ctx)
+
 	position := start.Position
-	t, unsubscribe := c.subscribe(k, position)
+	shared, unsubscribe := c.subscribe(tailKey{district, start.Epoch, c.lang}, position)
 	defer unsubscribe()
+
 	w.Header().Set("Content-Type", "text/event-stream")
 	w.Header().Set("X-Accel-Buffering", "no") // proxies must not buffer the stream
 	w.WriteHeader(http.StatusOK)
+
 	heartbeat := time.NewTicker(heartbeatInterval)
 	defer heartbeat.Stop()
 	for {
-		events, grown, buffered := t.after(position)
-		read := position // how far the log has been read, hidden entries included
-		if !buffered || slices.ContainsFunc(events, func(e event) bool { return e.isConfidential }) {
-			end := t.lastPosition()
-			var err error
-			if events, err = readEvents(ctx, c.within(district), view.FeedID{Epoch: k.epoch, Position: position}); err != nil {
+		events, grown, isBuffered := shared.after(position)
+		readUpTo := position // how far the log has been read, hidden entries included
+
+		// Read the log as the caller if the buffer does not reach back far enough, or if it has events that the
+		// caller may not be allowed to see.
+		if !isBuffered || slices.ContainsFunc(events, func(e event) bool { return e.isConfidential }) {
+			end := shared.lastPosition()
+			visible, err := readEvents(ctx, c.within(district), view.FeedID{Epoch: start.Epoch, Position: position})
+			if err != nil {
 				return
 			}
-			if len(events) < maxEvents {
-				read = end
+			events = visible
+			if reachedEnd := len(visible) < maxEvents; reachedEnd {
+				readUpTo = end
 			}
 		}
+
 		if len(events) > 0 && !c.mayFollow(district) {
 			return
 		}
-		_ = control.SetWriteDeadline(time.Now().Add(feedWriteTimeout)) // not every connection supports deadlines
-		for _, e := range events {
-			if _, err := w.Write(e.frame); err != nil {
-				return
-			}
-			position = e.position
-		}
-		if control.Flush() != nil {
+		if err := sendEvents(w, events); err != nil {
 			return
 		}
-		if len(events) > 0 || read > position {
-			position = max(position, read)
+		if len(events) > 0 {
+			position = max(events[len(events)-1].position, readUpTo)
 			continue
 		}
+		if readUpTo > position { // all new entries were hidden from the caller
+			position = readUpTo
+			continue
+		}
+
 		select {
 		case <-ctx.Done():
 			return
 		case <-c.Stopping:
 			return
-		case <-t.lost:
+		case <-shared.lost:
 			return
 		case <-grown:
 		case <-heartbeat.C:
-			if _, err := w.Write([]byte(":\n\n")); err != nil || !c.mayFollow(district) {
+			if _, err := w.Write([]byte(":\n\n")); err != nil {
+				return
+			}
+			if !c.mayFollow(district) {
 				return
 			}
 		}
 	}
 }
 
+// sendEvents writes events to a feed. It flushes even if there are none, which sends the response's header or a
+// heartbeat that was written before.
+func sendEvents(w http.ResponseWriter, events []event) error {
+	control := http.NewResponseController(w)
+	_ = control.SetWriteDeadline(time.Now().Add(feedWriteTimeout)) // not every connection supports deadlines
+
+	for _, e := range events {
+		if _, err := w.Write(e.frame); err != nil {
+			return err
+		}
+	}
+	return control.Flush()
+}
+
 // mayFollow reports whether the client's token or session is still valid and still has
 // the right to follow the district.
 func (c *call) mayFollow(district string) bool {
 	who, err := c.identify(c.r)
-	return err == nil && who == c.caller && c.within(district).Can(c.ctx(), auth.OpFeed, "") == nil
+	if err != nil {
+		return false
+	}
+	return who == c.caller && c.within(district).Can(c.ctx(), auth.OpFeed, "") == nil
 }

@@ -51,29 +51,51 @@ type callKey struct{}
 // a list and, unless the operation is public, anonymous callers. It reads the body unless it is a streamed upload.
 func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, lang: web.Language(r)}
-	if c.caller = stateOf(r).caller; c.caller.District == "" && !isPublic(c.operation) {
+	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, caller: stateOf(r).caller, lang: web.Language(r)}
+
+	isAnonymous := c.caller.District == ""
+	if isAnonymous && !isPublic(c.operation) {
 		s.reject(w, r, web.CodeSignedOut)
 		return
 	}
 	c.client = s.engine.As(c.caller).In(c.lang)
-	for name, values := range r.URL.Query() {
-		isList := func(p *huma.Param) bool {
-			return p.Name == name && p.Schema != nil && p.Schema.Type == huma.TypeArray && p.Explode != nil && *p.Explode
-		}
-		if len(values) > 1 && !slices.ContainsFunc(c.operation.Parameters, isList) { // a proxy might act on a different one than we do
-			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "the parameter appears twice"))
-			return
-		}
+
+	if err := c.checkInput(); err != nil {
+		s.writeError(w, r, err)
+		return
 	}
-	if sent := c.operation.RequestBody; sent != nil && sent.Content["application/octet-stream"] == nil {
-		if err := c.readBody(sent.Content["application/json"] != nil); err != nil {
-			s.writeError(w, r, err)
-			return
-		}
-	}
+
 	w.Header().Set("Content-Language", string(c.lang))
 	next(huma.WithValue(ctx, callKey{}, c))
+}
+
+// checkInput makes the checks of the query and the body that come before huma's.
+func (c *call) checkInput() error {
+	// Of two values for one parameter, a proxy might act on a different one than we do.
+	for name, values := range c.r.URL.Query() {
+		if len(values) > 1 && !isListParameter(c.operation, name) {
+			return c.invalid(c.safePlace("query."+name), "the parameter appears twice")
+		}
+	}
+
+	body := c.operation.RequestBody
+	if body == nil {
+		return nil
+	}
+	if isStreamed := body.Content["application/octet-stream"] != nil; isStreamed {
+		return nil
+	}
+	isJSON := body.Content["application/json"] != nil
+	return c.readBody(isJSON)
+}
+
+// isListParameter reports whether an operation takes a parameter as a list that is written name=a&name=b.
+func isListParameter(op *huma.Operation, name string) bool {
+	return slices.ContainsFunc(op.Parameters, func(param *huma.Param) bool {
+		isArray := param.Schema != nil && param.Schema.Type == huma.TypeArray
+		isRepeatable := param.Explode != nil && *param.Explode
+		return param.Name == name && isArray && isRepeatable
+	})
 }
 
 // response is huma's output type for a document.
@@ -88,20 +110,23 @@ type response[O any] struct {
 func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Operation) {
 	return func(s *server, op huma.Operation) {
 		isBilingual := view.IsBilingual(reflect.TypeFor[O]())
+
 		huma.Register(s.api, op, func(ctx context.Context, in *I) (*response[O], error) {
 			c := ctx.Value(callKey{}).(*call)
-			err := c.prepare(in)
-			out := &response[O]{Status: op.DefaultStatus}
+			if err := c.prepare(in); err != nil {
+				return nil, c.toProblem(err)
+			}
+			doc, err := handler(c, in)
 			if err != nil {
 				return nil, c.toProblem(err)
 			}
-			out.Body, err = handler(c, in)
-			if err != nil {
-				return nil, c.toProblem(err)
-			}
+
+			// A program outside Viet Nam gets JSON of the same shape, but no Vietnamese unless it asks for that.
 			if isBilingual && c.lang.Known() != i18n.VI && !c.zone("").IsVietnam() {
-				out.Body = view.InEnglish(out.Body).(O)
+				doc = view.InEnglish(doc).(O)
 			}
+
+			out := &response[O]{Status: op.DefaultStatus, Body: doc}
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID
 			}

@@ -20,25 +20,29 @@ var jsonFormat = huma.Format{Unmarshal: huma.DefaultJSONFormat.Unmarshal, Marsha
 
 // writeCoverage writes the JSON of a coverage procedure by procedure.
 func writeCoverage(w io.Writer, doc admin.Coverage) error {
+	// Encode the document with an empty list, and cut the text just inside that list.
 	const key = `"procedures":[` // no string can contain it, because of its quotes
 	procedures := doc.Procedures
 	doc.Procedures = []admin.ProcedureCoverage{}
-	var rest, part bytes.Buffer
+	var rest bytes.Buffer
 	if err := huma.DefaultJSONFormat.Marshal(&rest, doc); err != nil {
 		return err
 	}
-	before := rest.Next(bytes.Index(rest.Bytes(), []byte(key)) + len(key))
+	prefix := rest.Next(bytes.Index(rest.Bytes(), []byte(key)) + len(key))
+
+	var part bytes.Buffer
 	for i := range procedures {
 		part.Reset()
-		part.Write(before)
+		part.Write(prefix)
 		if err := huma.DefaultJSONFormat.Marshal(&part, &procedures[i]); err != nil {
 			return err
 		}
 		if _, err := w.Write(bytes.TrimSpace(part.Bytes())); err != nil {
 			return err
 		}
-		before = []byte(",")
+		prefix = []byte(",")
 	}
+
 	_, err := rest.WriteTo(w)
 	return err
 }

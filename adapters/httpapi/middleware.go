@@ -21,47 +21,62 @@ import (
 // and origins, and turns a panic into a 500 response.
 func (s *server) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(inner http.ResponseWriter, r *http.Request) {
-		w := &statusWriter{ResponseWriter: inner, base: s.base}
+		writer := &statusWriter{ResponseWriter: inner, base: s.base}
 		r = s.arrive(r)
-		h := w.Header()
-		h.Set(requestIDHeader, web.RequestOf(r.Context()).ID)
-		h.Set("Cache-Control", "no-store") // time alone can change any response
-		if isAPI(r) {                      // pages set their own policy
-			h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
-		}
-		h.Set("Cross-Origin-Resource-Policy", "same-origin")
-		h.Set("Referrer-Policy", "no-referrer")
-		if s.isSecure(r) {
-			h.Set("Strict-Transport-Security", "max-age=31536000")
-		}
-		h.Set("Vary", "Accept-Language")
-		h.Set("X-Content-Type-Options", "nosniff")
-		defer func() {
-			failure := recover()
-			if failure == nil {
-				return
-			}
-			s.Log.ErrorContext(r.Context(), "a request failed", "panic", fmt.Sprintf("%T", failure), "stack", string(debug.Stack()))
-			if w.status != 0 {
-				panic(http.ErrAbortHandler) // a partial response must not look complete
-			}
-			s.reject(w, r, web.CodeFailed)
-		}()
-		switch isAllowed := s.allowOrigin(w, r); {
+		s.setCommonHeaders(writer.Header(), r)
+		defer s.recoverPanic(writer, r)
+
+		isAllowedOrigin := s.allowOrigin(writer, r)
+		switch {
 		case !s.servesHost(r.Host):
-			p := newProblem(web.CodeHost, web.Language(r))
-			p.Detail = i18n.T("the server does not answer to that host name; use its public URL, or have its operator allow the name").In(web.Language(r))
-			s.writeError(w, r, p)
-		case isAllowed && isPreflight(r):
-			answerPreflight(w)
-		case !isAllowed && (isPreflight(r) || s.origins.Check(r) != nil):
-			s.reject(w, r, web.CodeOrigin)
+			lang := web.Language(r)
+			problem := newProblem(web.CodeHost, lang)
+			problem.Detail = i18n.T("the server does not answer to that host name; use its public URL, or have its operator allow the name").In(lang)
+			s.writeError(writer, r, problem)
+		case isAllowedOrigin && isPreflight(r):
+			answerPreflight(writer)
+		case !isAllowedOrigin && (isPreflight(r) || s.origins.Check(r) != nil):
+			s.reject(writer, r, web.CodeOrigin)
 		default:
-			next.ServeHTTP(w, r)
+			next.ServeHTTP(writer, r)
 			return
 		}
-		s.logRequest(r, stateOf(r), w, 0)
+
+		// This request did not reach authenticate, which logs all others.
+		s.logRequest(r, stateOf(r), writer, 0)
 	})
+}
+
+// setCommonHeaders sets the headers that every response begins with, most of them for security.
+func (s *server) setCommonHeaders(header http.Header, r *http.Request) {
+	header.Set(requestIDHeader, web.RequestOf(r.Context()).ID)
+	header.Set("Cache-Control", "no-store") // time alone can change any response
+	header.Set("Vary", "Accept-Language")
+
+	header.Set("Cross-Origin-Resource-Policy", "same-origin")
+	header.Set("Referrer-Policy", "no-referrer")
+	header.Set("X-Content-Type-Options", "nosniff")
+	if isAPI(r) { // pages set their own policy
+		header.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
+	}
+	if s.isSecure(r) {
+		header.Set("Strict-Transport-Security", "max-age=31536000")
+	}
+}
+
+// recoverPanic logs the panic of a handler, and responds with status 500. It must be deferred directly.
+func (s *server) recoverPanic(w *statusWriter, r *http.Request) {
+	failure := recover()
+	if failure == nil {
+		return
+	}
+
+	s.Log.ErrorContext(r.Context(), "a request failed",
+		"panic", fmt.Sprintf("%T", failure), "stack", string(debug.Stack()))
+	if w.status != 0 {
+		panic(http.ErrAbortHandler) // a partial response must not look complete
+	}
+	s.reject(w, r, web.CodeFailed)
 }
 
 // statusWriter records the status of a response. It is 0 until the header is written. The
@@ -73,7 +88,10 @@ type statusWriter struct {
 }
 
 func (w *statusWriter) WriteHeader(status int) {
-	if w.status = status; status == http.StatusServiceUnavailable && w.Header().Get("Retry-After") == "" { // on pages too
+	w.status = status
+
+	// Doing this here covers the pages as well as the API.
+	if status == http.StatusServiceUnavailable && w.Header().Get("Retry-After") == "" {
 		w.Header().Set("Retry-After", "1")
 	}
 	rebaseHeader(w.Header(), w.base)
@@ -111,25 +129,36 @@ func isLoopback(host string) bool {
 // decide whether they need a caller.
 func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		state, began := new(requestState), time.Now()
+		began := time.Now()
+		state := new(requestState)
 		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), requestStateKey{}, state)))
-		if r.Method == http.MethodGet { // a change is not interrupted, because its caller would not know how far it got
+
+		// Only queries have a time limit. The caller of an interrupted change would not know how far it got.
+		if r.Method == http.MethodGet {
 			ctx, stop := web.WithTimeLimit(r.Context())
 			defer stop()
 			r = r.WithContext(ctx)
 		}
 		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
+
 		var err error
-		if state.caller, err = s.identify(r); err != nil {
+		state.caller, err = s.identify(r)
+		if err != nil {
 			s.writeError(w, r, err)
 			return
 		}
-		if state.caller, err = addActingFor(r, state.caller); err != nil {
+		state.caller, err = addActingFor(r, state.caller)
+		if err != nil {
 			s.writeError(w, r, err)
 			return
 		}
-		if state.caller.District == "" && r.ContentLength != 0 { // a handler allows more once it has checked a code or a link
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
+
+		// An anonymous caller gets little time to send a body. A handler allows more once it has checked a code
+		// or a link.
+		isAnonymous := state.caller.District == ""
+		if isAnonymous && r.ContentLength != 0 {
+			control := http.NewResponseController(w)
+			_ = control.SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
 		}
 		next.ServeHTTP(w, r)
 	})
@@ -165,19 +194,21 @@ func Caller(ctx context.Context) (engine.Identity, bool) {
 // logRequest reports a finished request to Config.Observe and Config.Log.
 func (s *server) logRequest(r *http.Request, state *requestState, w http.ResponseWriter, took time.Duration) {
 	status := http.StatusOK
-	if sw, ok := w.(*statusWriter); ok && sw.status != 0 {
-		status = sw.status
+	if writer, ok := w.(*statusWriter); ok && writer.status != 0 {
+		status = writer.status
 	}
+
 	if s.Observe != nil {
 		s.Observe(r.Pattern, status, took)
 	}
+
 	attrs := []slog.Attr{
 		slog.String("method", r.Method), slog.String("route", r.Pattern),
 		slog.Int("status", status), slog.Int64("ms", took.Milliseconds()),
 	}
 	if who := &state.caller; who.District != "" {
 		actor := cmp.Or(who.Officer, engine.Program)
-		if who.Applicant != "" { // whose id is personal
+		if who.Applicant != "" { // an applicant's id is personal, and must not be logged
 			actor = engine.Applicant
 		}
 		attrs = append(attrs, slog.String("who", who.District+"/"+actor), slog.String("channel", string(who.Channel)))

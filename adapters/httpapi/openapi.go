@@ -48,6 +48,7 @@ func (s *server) humaConfig() huma.Config {
 	schemas := huma.NewMapRegistry(schemaPrefix, schemaName)
 	schemas.RegisterTypeAlias(reflect.TypeFor[calendar.Date](), reflect.TypeFor[dateSchema]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[externallist.Moment](), reflect.TypeFor[momentSchema]())
+
 	return huma.Config{
 		OpenAPI: &huma.OpenAPI{
 			OpenAPI: "3.1.0",
@@ -111,18 +112,27 @@ func (o *operation) describe(s *server) huma.Operation {
 		}},
 	}
 	op := huma.Operation{
-		OperationID: o.id, Method: o.method, Path: o.path, Summary: o.summary.EN, Description: operationDescriptions[o.id], Tags: []string{o.tag()},
-		BodyReadTimeout: -1, MaxBodyBytes: -1, // readBody enforces both limits
-		DefaultStatus: http.StatusOK, Responses: map[string]*huma.Response{"4XX": problem, "5XX": problem},
+		OperationID:     o.id,
+		Method:          o.method,
+		Path:            o.path,
+		Summary:         o.summary.EN,
+		Description:     operationDescriptions[o.id],
+		Tags:            []string{o.tag()},
+		BodyReadTimeout: -1, // readBody enforces both limits
+		MaxBodyBytes:    -1,
+		DefaultStatus:   http.StatusOK,
+		Responses:       map[string]*huma.Response{"4XX": problem, "5XX": problem},
 	}
+
 	switch o.id {
 	case "case-open":
 		op.DefaultStatus = http.StatusCreated
 	case "audit-request":
 		op.DefaultStatus = http.StatusAccepted
 	}
+
 	if o.right == anybody {
-		op.Security = []map[string][]string{{}}
+		op.Security = []map[string][]string{{}} // in OpenAPI, an empty requirement makes credentials optional
 	}
 	return op
 }
@@ -156,6 +166,7 @@ func (s *server) serveOpenAPI() error {
 	if err := describeSchemas(schemas); err != nil {
 		return err
 	}
+
 	var examples map[string]example
 	if err := json.Unmarshal(examplesJSON, &examples); err != nil {
 		return err
@@ -163,10 +174,12 @@ func (s *server) serveOpenAPI() error {
 	for i := range operations {
 		o := &operations[i]
 		s.addExample(o, examples[o.id])
-		if op := s.humaOperation(o); auth.IsOpenToServices(o.right) {
+		if auth.IsOpenToServices(o.right) {
+			op := s.humaOperation(o)
 			op.Parameters = append(op.Parameters, actingForParam())
 		}
 	}
+
 	spec := sync.OnceValues(func() ([]byte, error) { return json.Marshal(api) }) // most servers are never asked
 	s.mux.HandleFunc("GET "+apiPrefix+"/openapi.json", func(w http.ResponseWriter, r *http.Request) {
 		text, err := spec()
@@ -177,6 +190,7 @@ func (s *server) serveOpenAPI() error {
 		w.Header().Set("Content-Type", "application/openapi+json")
 		_, _ = w.Write(text) // a failed write means that the client has gone
 	})
+
 	s.serveDocs(examples)
 	return nil
 }
@@ -224,6 +238,7 @@ type operationDoc struct {
 func (s *server) serveDocs(examples map[string]example) {
 	render := sync.OnceValues(func() (map[i18n.Lang][]byte, error) { return s.renderDocs(examples) })
 	policy := "default-src 'none'; style-src " + web.HashSource(docsStyle) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
 	s.mux.HandleFunc("GET "+apiPrefix+"/docs", func(w http.ResponseWriter, r *http.Request) {
 		pages, err := render()
 		if err != nil {
@@ -238,40 +253,53 @@ func (s *server) serveDocs(examples map[string]example) {
 
 // renderDocs returns the reference page in each language.
 func (s *server) renderDocs(examples map[string]example) (map[i18n.Lang][]byte, error) {
-	api := s.api.OpenAPI()
 	data := struct {
 		Prefix     string
 		Style      template.CSS
 		Operations []operationDoc
 		Problems   []string
 		Schemas    map[string]*huma.Schema
-	}{Prefix: s.base + apiPrefix, Style: template.CSS(docsStyle), Problems: web.Codes(), Schemas: api.Components.Schemas.Map()}
+	}{
+		Prefix:   s.base + apiPrefix,
+		Style:    template.CSS(docsStyle),
+		Problems: web.Codes(),
+		Schemas:  s.api.OpenAPI().Components.Schemas.Map(),
+	}
 	for i := range operations {
 		o := &operations[i]
-		doc := operationDoc{
-			Operation: s.humaOperation(o), Title: o.summary,
-			Request:  indentJSON(examples[o.id].Request),
-			Response: indentJSON(examples[o.id].Response),
-		}
-		if o.right == anybody {
-			doc.Right = i18n.T("none; no sign-in is needed")
-		}
-		for _, r := range auth.Rights {
-			if r.Operation == o.right {
-				doc.Right = r.Title
-			}
-		}
-		data.Operations = append(data.Operations, doc)
+		data.Operations = append(data.Operations, operationDoc{
+			Operation: s.humaOperation(o),
+			Title:     o.summary,
+			Right:     o.rightTitle(),
+			Request:   indentJSON(examples[o.id].Request),
+			Response:  indentJSON(examples[o.id].Response),
+		})
 	}
+
+	funcs := template.FuncMap{"status": web.Status, "title": web.Title, "type": typeName}
 	pages := map[i18n.Lang][]byte{}
-	for lang, t := range parsePage(docsTemplate, template.FuncMap{"status": web.Status, "title": web.Title, "type": typeName}) {
+	for lang, tmpl := range parsePage(docsTemplate, funcs) {
 		var page bytes.Buffer
-		if err := t.Execute(&page, data); err != nil {
+		if err := tmpl.Execute(&page, data); err != nil {
 			return nil, err
 		}
 		pages[lang] = page.Bytes()
 	}
 	return pages, nil
+}
+
+// rightTitle says, for the reference page, which right an operation requires.
+func (o *operation) rightTitle() i18n.Text {
+	if o.right == anybody {
+		return i18n.T("none; no sign-in is needed")
+	}
+
+	for _, right := range auth.Rights {
+		if right.Operation == o.right {
+			return right.Title
+		}
+	}
+	return i18n.Text{}
 }
 
 func indentJSON(doc json.RawMessage) string {
@@ -283,26 +311,30 @@ func indentJSON(doc json.RawMessage) string {
 }
 
 // typeName returns a short notation for the type of a schema, such as "[Entry]".
-func typeName(s *huma.Schema) string {
-	switch _, name, isRef := strings.Cut(s.Ref, "schemas/"); {
-	case isRef:
+func typeName(schema *huma.Schema) string {
+	if _, name, isRef := strings.Cut(schema.Ref, "schemas/"); isRef {
 		return name
-	case len(s.AnyOf) > 0:
-		return typeName(s.AnyOf[0]) + " | null"
-	case len(s.Enum) > 0:
-		values := make([]string, len(s.Enum))
-		for i, v := range s.Enum {
-			values[i] = fmt.Sprint(v)
+	}
+	if len(schema.AnyOf) > 0 { // describeProperty writes a nullable reference in this way
+		return typeName(schema.AnyOf[0]) + " | null"
+	}
+
+	if len(schema.Enum) > 0 {
+		values := make([]string, len(schema.Enum))
+		for i, value := range schema.Enum {
+			values[i] = fmt.Sprint(value)
 		}
 		return strings.Join(values, " | ")
 	}
-	name := cmp.Or(s.Format, s.Type, "any")
-	if elem, isMap := s.AdditionalProperties.(*huma.Schema); isMap {
+
+	name := cmp.Or(schema.Format, schema.Type, "any")
+	if elem, isMap := schema.AdditionalProperties.(*huma.Schema); isMap {
 		name = "{" + typeName(elem) + "}"
-	} else if s.Type == huma.TypeArray {
-		name = "[" + typeName(s.Items) + "]"
+	} else if schema.Type == huma.TypeArray {
+		name = "[" + typeName(schema.Items) + "]"
 	}
-	if s.Nullable {
+
+	if schema.Nullable {
 		name += " | null"
 	}
 	return name

@@ -39,55 +39,75 @@ type propertyDescription struct {
 // describeSchemas completes the schemas that huma has made: it adds the descriptions and the
 // enums, and says exactly what may be null.
 func describeSchemas(registry huma.Registry) error {
-	var all map[string]description
-	if err := json.Unmarshal(descriptionsJSON, &all); err != nil {
+	var descriptions map[string]description
+	if err := json.Unmarshal(descriptionsJSON, &descriptions); err != nil {
 		return err
 	}
+
 	for name, schema := range registry.Map() {
-		schema.Description = all[name].Description
-		for key, f := range jsonFields(registry.TypeFromRef(schemaPrefix + name)) {
-			schema.Properties[key] = describeProperty(schema.Properties[key], f, all[name].Properties[key])
+		described := descriptions[name]
+		schema.Description = described.Description
+		for key, field := range jsonFields(registry.TypeFromRef(schemaPrefix + name)) {
+			schema.Properties[key] = describeProperty(schema.Properties[key], field, described.Properties[key])
 		}
 	}
-	for name, d := range all {
-		if len(d.Values) == 0 {
-			continue
+
+	for name, described := range descriptions {
+		if len(described.Values) > 0 {
+			registry.Map()[name] = enumSchema(name, described)
 		}
-		enum := &huma.Schema{Type: huma.TypeString, Description: d.Description, Enum: d.Values}
-		if _, isNumber := d.Values[0].(float64); isNumber {
-			enum.Type = huma.TypeInteger
-		}
-		if name == "Language" { // installed catalogues add to this set
-			enum.Enum = nil
-			for _, l := range i18n.Languages() {
-				enum.Enum = append(enum.Enum, string(l))
-			}
-		}
-		registry.Map()[name] = enum
 	}
 	return nil
+}
+
+// enumSchema returns the schema of a closed set of values.
+func enumSchema(name string, described description) *huma.Schema {
+	enum := &huma.Schema{Type: huma.TypeString, Description: described.Description, Enum: described.Values}
+	if _, isNumber := described.Values[0].(float64); isNumber {
+		enum.Type = huma.TypeInteger
+	}
+
+	if name == "Language" { // installed catalogues add to this set
+		enum.Enum = nil
+		for _, lang := range i18n.Languages() {
+			enum.Enum = append(enum.Enum, string(lang))
+		}
+	}
+	return enum
 }
 
 // describeProperty returns the complete schema of a field, given the one that huma has made.
 // A pointer may be null unless it is omitted instead. An array is never null unless its field
 // has the tag nullable:"true".
-func describeProperty(s *huma.Schema, f reflect.StructField, d propertyDescription) *huma.Schema {
-	if d.Description != "" {
-		s.Description = d.Description
+func describeProperty(schema *huma.Schema, field reflect.StructField, described propertyDescription) *huma.Schema {
+	if described.Description != "" {
+		schema.Description = described.Description
 	}
-	for array := s; array.Type == huma.TypeArray; array = array.Items {
+	for array := schema; array.Type == huma.TypeArray; array = array.Items {
 		array.Nullable = false
 	}
-	if d.Enum != "" && s.Type == huma.TypeArray {
-		s.Items = &huma.Schema{Ref: schemaPrefix + d.Enum}
-	} else if d.Enum != "" {
-		s = &huma.Schema{Ref: schemaPrefix + d.Enum, Description: s.Description}
+
+	if described.Enum != "" {
+		enumRef := schemaPrefix + described.Enum
+		if schema.Type == huma.TypeArray {
+			schema.Items = &huma.Schema{Ref: enumRef}
+		} else {
+			schema = &huma.Schema{Ref: enumRef, Description: schema.Description}
+		}
 	}
-	s.Nullable = f.Tag.Get("nullable") == "true" || f.Type.Kind() == reflect.Pointer && !strings.Contains(f.Tag.Get("json"), ",omit")
-	if s.Nullable && s.Ref != "" {
-		return &huma.Schema{AnyOf: []*huma.Schema{{Ref: s.Ref}, {Type: huma.TypeNull}}, Description: s.Description}
+
+	isPointer := field.Type.Kind() == reflect.Pointer
+	isOmittedIfNil := strings.Contains(field.Tag.Get("json"), ",omit")
+	schema.Nullable = field.Tag.Get("nullable") == "true" || (isPointer && !isOmittedIfNil)
+
+	// A reference has no type of its own to which null could be added.
+	if schema.Nullable && schema.Ref != "" {
+		return &huma.Schema{
+			AnyOf:       []*huma.Schema{{Ref: schema.Ref}, {Type: huma.TypeNull}},
+			Description: schema.Description,
+		}
 	}
-	return s
+	return schema
 }
 
 // jsonFields returns the fields that a struct, or a pointer to one, has in JSON, by their key.

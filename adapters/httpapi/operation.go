@@ -30,17 +30,22 @@ var operations = []operation{
 		i18n.T("List the districts that the caller may see")},
 	{"district-show", http.MethodGet, "/districts/{district}", auth.OpDistrictShow, handle((*call).showDistrict),
 		i18n.T("Show a district: units, officers, roles, working time and procedures")},
-	{"district-history", http.MethodGet, "/districts/{district}/history", auth.OpDistrictHistory, handle((*call).showDistrictHistory),
+	{"district-history", http.MethodGet, "/districts/{district}/history", auth.OpDistrictHistory,
+		handle((*call).showDistrictHistory),
 		i18n.T("List the changes to a district's organisation")},
-	{"district-calendar", http.MethodGet, "/districts/{district}/calendar", auth.OpDistrictShow, handle((*call).showCalendar),
+	{"district-calendar", http.MethodGet, "/districts/{district}/calendar", auth.OpDistrictShow,
+		handle((*call).showCalendar),
 		i18n.T("Show a year's calendar: opening hours, closures and their sources")},
 	{"district-load", http.MethodPut, "/districts/{district}", auth.OpDistrictLoad, handle((*call).loadDistrict),
 		i18n.T("Load a district file")},
-	{"district-export", http.MethodGet, "/districts/{district}/file", auth.OpDistrictLoad, handle((*call).showDistrictFile),
+	{"district-export", http.MethodGet, "/districts/{district}/file", auth.OpDistrictLoad,
+		handle((*call).showDistrictFile),
 		i18n.T("Get the district's current file, to edit it and load it again")},
-	{"district-cancel", http.MethodDelete, "/districts/{district}/plans/{plan}", auth.OpDistrictLoad, handle((*call).cancelPlan),
+	{"district-cancel", http.MethodDelete, "/districts/{district}/plans/{plan}", auth.OpDistrictLoad,
+		handle((*call).cancelPlan),
 		i18n.T("Cancel a scheduled change")},
-	{"district-erase", http.MethodDelete, "/districts/{district}/names/{officer}", auth.OpDistrictErase, handle((*call).eraseOfficer),
+	{"district-erase", http.MethodDelete, "/districts/{district}/names/{officer}", auth.OpDistrictErase,
+		handle((*call).eraseOfficer),
 		i18n.T("Erase a person's name and login")},
 
 	// procedure.go
@@ -110,9 +115,11 @@ var operations = []operation{
 		i18n.T("Follow a district's log as entries are written")},
 
 	// notification.go
-	{"notifications-show", http.MethodGet, "/notifications", auth.OpNotificationChoose, handle((*call).showNotificationSettings),
+	{"notifications-show", http.MethodGet, "/notifications", auth.OpNotificationChoose,
+		handle((*call).showNotificationSettings),
 		i18n.T("Show which notifications the caller gets")},
-	{"notifications-set", http.MethodPut, "/notifications", auth.OpNotificationChoose, handle((*call).setNotificationSettings),
+	{"notifications-set", http.MethodPut, "/notifications", auth.OpNotificationChoose,
+		handle((*call).setNotificationSettings),
 		i18n.T("Choose which notifications the caller gets")},
 
 	// webhook.go

@@ -33,6 +33,7 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 		http.Redirect(w, r, "/sign-in?next=/password", http.StatusSeeOther)
 		return
 	}
+
 	page, err := s.passwordPage(r, who)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
@@ -43,18 +44,23 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))
 }
 
-// passwordPage tells when the officer's password was set, and who invited them. After an error, the page holds what was
-// read until then.
+// passwordPage tells when the officer's password was set, and who invited them. After an error, the page holds what
+// was read until then.
 func (s *server) passwordPage(r *http.Request, who engine.Identity) (page signInPage, err error) {
 	info, err := s.Access.PasswordInfo(r.Context(), who)
 	if err != nil {
 		return page, err
 	}
+
 	zone, err := s.engine.Zone(r.Context(), who.District)
 	page.PasswordSetAt = view.FormatTime(info.Since, zone)
-	if err != nil || info.By.Officer == "" {
+	if err != nil {
 		return page, err
 	}
+	if info.By.Officer == "" {
+		return page, nil
+	}
+
 	rosters, err := signin.ReadOfficers(r.Context(), s.engine, info.By.District)
 	page.InvitedBy, _ = displayNames(rosters, info.By, web.PageLanguage(r))
 	return page, err
@@ -90,7 +96,8 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		s.renderSignIn(w, r, 0, signInPage{}, err)
 		return
 	}
-	factor, err := url.Parse(invitation.FactorURL)
+
+	factorURL, err := url.Parse(invitation.FactorURL)
 	if err != nil {
 		s.writeError(w, r, err)
 		return
@@ -100,16 +107,23 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		s.writeError(w, r, err)
 		return
 	}
+
 	rosters, err := signin.ReadOfficers(r.Context(), s.engine, invitation.District)
 	if err != nil {
 		s.writeError(w, r, err)
 		return
 	}
+	person := rosters[invitation.District].People[invitation.Officer]
 	page := signInPage{
-		Invitation: secret, Login: cmp.Or(rosters[invitation.District].People[invitation.Officer].Login, invitation.Officer),
-		Next: localURL(r.FormValue("next")), NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret"),
+		Invitation:  secret,
+		Login:       cmp.Or(person.Login, invitation.Officer),
+		Next:        localURL(r.FormValue("next")),
+		NeedsFactor: invitation.NeedsFactor,
+		FactorQR:    template.HTML(qr),
+		FactorKey:   factorURL.Query().Get("secret"),
 	}
 	page.Name, page.District = displayNames(rosters, invitation.Identity, web.PageLanguage(r))
+
 	seed := s.newCookie(r, s.cookieName(r)+seedCookieSuffix, invitation.Seed)
 	seed.MaxAge = seedLife
 	http.SetCookie(w, seed)
@@ -121,20 +135,13 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	if !s.parseForm(w, r) {
 		return
 	}
+
 	invitation := r.PostForm.Get("invitation")
-	who, signedIn := Caller(r.Context())
-	if invitation == "" && !signedIn {
-		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: engine.ErrUnauthenticated, Message: i18n.T("you are no longer signed in, and the password was not changed; sign in again")})
-		return
-	}
 	if invitation == "" {
-		if err := s.changePassword(w, r, who, r.PostForm.Get("current"), r.PostForm.Get("code"), r.PostForm.Get("password")); err != nil {
-			s.showPasswordChange(w, r, err)
-			return
-		}
-		http.Redirect(w, r, s.landingURL(""), http.StatusSeeOther)
+		s.submitPasswordChange(w, r)
 		return
 	}
+
 	if err := s.acceptInvitation(w, r, invitation); err != nil {
 		s.showInvitation(w, r, invitation, err)
 		return
@@ -143,12 +150,34 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, s.landingURL(localURL(r.PostForm.Get("next"))), http.StatusSeeOther)
 }
 
+// submitPasswordChange handles the form with which officers change their own password. The form is parsed already.
+func (s *server) submitPasswordChange(w http.ResponseWriter, r *http.Request) {
+	who, signedIn := Caller(r.Context())
+	if !signedIn {
+		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{
+			Kind:    engine.ErrUnauthenticated,
+			Message: i18n.T("you are no longer signed in, and the password was not changed; sign in again"),
+		})
+		return
+	}
+
+	form := r.PostForm
+	if err := s.changePassword(w, r, who, form.Get("current"), form.Get("code"), form.Get("password")); err != nil {
+		s.showPasswordChange(w, r, err)
+		return
+	}
+	http.Redirect(w, r, s.landingURL(""), http.StatusSeeOther)
+}
+
 // acceptInvitation sets the posted password, and signs the invited officer in.
 func (s *server) acceptInvitation(w http.ResponseWriter, r *http.Request, invitation string) error {
-	who, err := s.Access.SetPassword(r.Context(), invitation, s.factorSeed(r), r.PostForm.Get("password"), stripSpaces(r.PostForm.Get("code")))
+	password := r.PostForm.Get("password")
+	code := stripSpaces(r.PostForm.Get("code"))
+	who, err := s.Access.SetPassword(r.Context(), invitation, s.factorSeed(r), password, code)
 	if err != nil {
 		return err
 	}
+
 	secret, who, err := s.Access.StartPasswordSession(r.Context(), who)
 	if err != nil {
 		return err
@@ -158,13 +187,22 @@ func (s *server) acceptInvitation(w http.ResponseWriter, r *http.Request, invita
 
 // changePassword changes an officer's password. That ends their sessions, so a caller
 // who used a session gets a new one.
-func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who engine.Identity, password, code, newPassword string) error {
-	err := s.Access.ChangePassword(r.Context(), who, signin.Credentials{
-		Password: password, Code: stripSpaces(code), Address: r.RemoteAddr, Device: s.device(r),
-	}, newPassword)
-	if err != nil || who.Channel != auth.SignedIn {
+func (s *server) changePassword(
+	w http.ResponseWriter, r *http.Request, who engine.Identity, password, code, newPassword string,
+) error {
+	current := signin.Credentials{
+		Password: password,
+		Code:     stripSpaces(code),
+		Address:  r.RemoteAddr,
+		Device:   s.device(r),
+	}
+	if err := s.Access.ChangePassword(r.Context(), who, current, newPassword); err != nil {
 		return err
 	}
+	if who.Channel != auth.SignedIn {
+		return nil
+	}
+
 	secret, who, err := s.Access.StartPasswordSession(r.Context(), who)
 	if err != nil {
 		return err

@@ -21,69 +21,93 @@ import (
 // newProblem returns the problem for a code, with the title as its detail.
 func newProblem(code string, lang i18n.Lang) *wire.Problem {
 	title := web.Title(code).In(lang)
-	return &wire.Problem{Type: apiPrefix + "/docs#" + code, Title: title, Status: web.Status(code), Code: code, Detail: title}
+	return &wire.Problem{
+		Type:   apiPrefix + "/docs#" + code,
+		Title:  title,
+		Status: web.Status(code),
+		Code:   code,
+		Detail: title,
+	}
 }
 
 // completeProblem completes a problem as the response to a request.
-func completeProblem(p *wire.Problem, r *http.Request) *wire.Problem {
+func completeProblem(problem *wire.Problem, r *http.Request) *wire.Problem {
 	request := web.RequestOf(r.Context())
-	p.Type, p.RequestID = request.Base+p.Type, request.ID
-	return p
+	problem.Type = request.Base + problem.Type
+	problem.RequestID = request.ID
+	return problem
 }
 
 // invalid returns the problem for a bad value at the given place in the input.
 func (c *call) invalid(place string, msg i18n.Msg, args ...any) *wire.Problem {
-	p := newProblem(web.CodeInvalid, c.lang)
-	p.Place, p.Detail = place, i18n.T(msg, args...).In(c.lang)
-	return p
+	problem := newProblem(web.CodeInvalid, c.lang)
+	problem.Place = place
+	problem.Detail = i18n.T(msg, args...).In(c.lang)
+	return problem
 }
 
 // toProblem converts an error to a redacted problem in the caller's language. Details of
 // server errors are logged, not returned.
 func (c *call) toProblem(err error) *wire.Problem {
-	if p, ok := errors.AsType[*wire.Problem](err); ok {
-		return p
+	if problem, ok := errors.AsType[*wire.Problem](err); ok {
+		return problem
 	}
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		return c.refusalProblem(refused.Detail)
 	}
 	if web.IsOutOfTime(c.ctx()) {
-		p := newProblem(web.CodeUnavailable, c.lang)
-		p.Detail = web.TookTooLong.In(c.lang)
-		return p
+		problem := newProblem(web.CodeUnavailable, c.lang)
+		problem.Detail = web.TookTooLong.In(c.lang)
+		return problem
 	}
+
 	code, _ := web.Classify(err)
-	p := newProblem(code, c.lang)
-	if lost, ok := errors.AsType[*engine.LostError](err); ok {
-		p.Position = &lost.Shared.Position
-		p.After = lost.Shared.String()
-		p.Detail = i18n.ErrorText(err).In(c.lang)
-		return p
+	problem := newProblem(code, c.lang)
+	if lost, ok := errors.AsType[*engine.LostError](err); ok { // tell the client of a feed where to resume
+		problem.Position = &lost.Shared.Position
+		problem.After = lost.Shared.String()
+		problem.Detail = i18n.ErrorText(err).In(c.lang)
+		return problem
 	}
+
+	// Of the server's own failures, only these two are explained to the caller.
 	if web.IsClockUntrusted(err) || code == web.CodeUnapproved {
-		p.Detail = i18n.ErrorText(err).In(c.lang)
-		return p
+		problem.Detail = i18n.ErrorText(err).In(c.lang)
+		return problem
 	}
-	if p.Status >= http.StatusInternalServerError {
+	if problem.Status >= http.StatusInternalServerError {
 		if c.ctx().Err() == nil { // a client that has gone is not a failure
 			c.Log.ErrorContext(c.ctx(), "a request failed", "operation", c.operation.OperationID, "error", err)
 		}
-		return p
+		return problem
 	}
-	if sourceErr, ok := errors.AsType[*source.Error](err); ok {
-		for _, f := range sourceErr.Faults {
-			message, _ := c.redact(f.Text().In(c.lang), nil)
-			p.Faults = append(p.Faults, wire.InvalidInput{Place: fmt.Sprintf("body:%d:%d", f.Line, f.Col), Code: f.Code, Detail: message})
-		}
-		p.Place, p.Detail = p.Faults[0].Place, p.Faults[0].Detail
-		return p
+
+	// The remaining errors are the caller's, and their messages may quote the input.
+	if fileErr, ok := errors.AsType[*source.Error](err); ok {
+		problem.Faults = c.fileFaults(fileErr)
+		problem.Place = problem.Faults[0].Place
+		problem.Detail = problem.Faults[0].Detail
+		return problem
 	}
-	message := p.Detail
-	if e, ok := errors.AsType[i18n.Error](err); ok {
-		message = e.Text().In(c.lang)
+	message := problem.Detail
+	if translatable, ok := errors.AsType[i18n.Error](err); ok {
+		message = translatable.Text().In(c.lang)
 	}
-	p.Detail, p.Place = c.redact(message, nil)
-	return p
+	problem.Detail, problem.Place = c.redact(message, nil)
+	return problem
+}
+
+// fileFaults returns the redacted faults of a YAML file in the body, each with its line and column as its place.
+func (c *call) fileFaults(fileErr *source.Error) (faults []wire.InvalidInput) {
+	for _, fault := range fileErr.Faults {
+		message, _ := c.redact(fault.Text().In(c.lang), nil)
+		faults = append(faults, wire.InvalidInput{
+			Place:  fmt.Sprintf("body:%d:%d", fault.Line, fault.Col),
+			Code:   fault.Code,
+			Detail: message,
+		})
+	}
+	return faults
 }
 
 // refusalProblem converts a procedure's refusal of a command.
@@ -103,45 +127,60 @@ const maxFaults = 100
 
 // transform is huma's response hook. It turns a document into text if the caller accepts
 // text/plain, and huma's validation errors into a Problem.
-func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
+func (s *server) transform(ctx huma.Context, _ string, body any) (any, error) {
 	c, inCall := ctx.Context().Value(callKey{}).(*call)
-	if mediaType, err := s.api.Negotiate(ctx.Header("Accept")); inCall && err == nil && mediaType == "text/plain" {
-		if text, ok := render.TextOf(v, c.lang); ok {
+	if !inCall {
+		return body, nil
+	}
+
+	if s.prefersPlainText(ctx) {
+		if text, ok := render.TextOf(body, c.lang); ok {
 			ctx.SetHeader("Content-Type", "text/plain; charset=utf-8")
 			return text, nil
 		}
 	}
-	if invalid, ok := v.(*huma.ErrorModel); ok && inCall {
-		v = c.validationProblem(invalid)
+
+	switch body := body.(type) {
+	case *huma.ErrorModel:
+		return completeProblem(c.validationProblem(body), c.r), nil
+	case *wire.Problem:
+		return completeProblem(body, c.r), nil
 	}
-	if p, ok := v.(*wire.Problem); ok && inCall {
-		return completeProblem(p, c.r), nil
+	return body, nil
+}
+
+// prefersPlainText reports whether the Accept header of a request selects text/plain.
+func (s *server) prefersPlainText(ctx huma.Context) bool {
+	mediaType, err := s.api.Negotiate(ctx.Header("Accept"))
+	if err != nil {
+		return false
 	}
-	return v, nil
+	return mediaType == "text/plain"
 }
 
 // validationProblem converts the faults that huma found in the input.
 func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
+	if invalid.Status == http.StatusUnsupportedMediaType {
+		problem := newProblem(web.CodeContentType, c.lang)
+		problem.Detail = i18n.T("send it with Content-Type: application/json; with curl: --json").In(c.lang)
+		return problem
+	}
+
 	code := web.CodeInvalid
-	switch invalid.Status {
-	case http.StatusBadRequest:
+	if invalid.Status == http.StatusBadRequest {
 		code = web.CodeBody
-	case http.StatusUnsupportedMediaType:
-		code = web.CodeContentType
 	}
-	p := newProblem(code, c.lang)
-	if code == web.CodeContentType {
-		p.Detail = i18n.T("send it with Content-Type: application/json; with curl: --json").In(c.lang)
-		return p
-	}
+	problem := newProblem(code, c.lang)
+
 	for _, detail := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {
-		f := c.translateValidation(detail)
-		if p.Place == "" {
-			p.Place, p.Detail = f.Place, f.Detail
+		fault := c.translateValidation(detail)
+		if problem.Place == "" {
+			problem.Place = fault.Place
+			problem.Detail = fault.Detail
 		}
-		p.Faults = append(p.Faults, f)
+		problem.Faults = append(problem.Faults, fault)
 	}
-	return p
+	return problem
 }
 
 // problemFor converts an error that occurred outside any operation.
@@ -157,13 +196,15 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, code string) {
 
 // writeError responds with the problem for an error, without going through huma.
 func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
-	p := completeProblem(s.problemFor(r, web.Language(r), err), r)
-	h := w.Header()
-	h.Set("Content-Type", p.ContentType(""))
+	problem := completeProblem(s.problemFor(r, web.Language(r), err), r)
+
+	header := w.Header()
+	header.Set("Content-Type", problem.ContentType(""))
 	if r.ContentLength != 0 {
-		h.Set("Connection", "close") // otherwise net/http waits for the whole body before responding
+		header.Set("Connection", "close") // otherwise net/http waits for the whole body before responding
 	}
-	maps.Copy(h, p.GetHeaders())
-	w.WriteHeader(p.Status)
-	_ = json.NewEncoder(w).Encode(p) // a failed write means that the client has gone
+	maps.Copy(header, problem.GetHeaders())
+
+	w.WriteHeader(problem.Status)
+	_ = json.NewEncoder(w).Encode(problem) // a failed write means that the client has gone
 }

@@ -35,10 +35,13 @@ func (c *call) lookBack(in *struct {
 	To       string `query:"to" format:"date" doc:"The last day of that period; defaults to today" example:"2026-12-31"`
 	RawBody  []byte `contentType:"application/yaml"`
 }) (doc admin.LookBack, err error) {
-	var o admin.LookBackOptions
-	o.From, _ = calendar.ParseDate(in.From) // the format was checked; none gives 0
-	o.To, _ = calendar.ParseDate(in.To)
-	return admin.For(c.client.Within(in.District)).LookBack(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody}, o)
+	// huma has checked the format. A missing date gives 0, which selects the default.
+	var options admin.LookBackOptions
+	options.From, _ = calendar.ParseDate(in.From)
+	options.To, _ = calendar.ParseDate(in.To)
+
+	draft := engine.File{Name: "procedure.yaml", Text: in.RawBody}
+	return admin.For(c.client.Within(in.District)).LookBack(c.ctx(), draft, options)
 }
 
 func (c *call) publishProcedure(in *struct {
@@ -61,26 +64,40 @@ func (c *call) adopt(in *struct {
 		DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then listed in the response instead of causing an error"`
 	}
 }) (doc admin.Rollout, err error) {
-	b := &in.Body
-	a := admin.Adoption{
-		Procedure: b.Procedure, Version: b.Version, Decision: b.Decision, Districts: b.Districts, IsVariant: b.Variant,
-		Cancel: b.Cancel, Withdraw: b.Withdraw, DryRun: b.DryRun,
+	body := &in.Body
+	adoption := admin.Adoption{
+		Procedure: body.Procedure,
+		Version:   body.Version,
+		Decision:  body.Decision,
+		Districts: body.Districts,
+		IsVariant: body.Variant,
+		Cancel:    body.Cancel,
+		Withdraw:  body.Withdraw,
+		DryRun:    body.DryRun,
 	}
-	if b.On != "" {
-		var ok bool
-		if a.On, ok = calendar.ParseDate(b.On); !ok {
+	if body.On != "" {
+		date, ok := calendar.ParseDate(body.On)
+		if !ok {
 			return doc, c.invalid("body.on", "write the date like 2027-01-01")
 		}
+		adoption.On = date
 	}
-	if b.Calendar != "" {
-		if err := c.client.Can(c.ctx(), auth.OpProcedureAdopt, ""); err != nil { // before the file is parsed, which costs more
+
+	if body.Calendar != "" {
+		// Check the right before the file is parsed, which costs more.
+		if err := c.client.Can(c.ctx(), auth.OpProcedureAdopt, ""); err != nil {
 			return doc, err
 		}
-		if a.Calendar, err = source.Calendar("calendar.yaml", []byte(b.Calendar)); err != nil {
+		adoption.Calendar, err = source.Calendar("calendar.yaml", []byte(body.Calendar))
+		if err != nil {
 			return doc, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 		}
 	}
-	if doc, err = admin.For(c.client.Within("")).Adopt(c.ctx(), a); a.DryRun && doc.Districts != nil && errors.Is(err, engine.ErrInvalid) {
+
+	// If districts are not ready, Adopt returns their details beside the error. For a dry run, those are the answer.
+	doc, err = admin.For(c.client.Within("")).Adopt(c.ctx(), adoption)
+	hasUnreadyDistricts := errors.Is(err, engine.ErrInvalid) && doc.Districts != nil
+	if adoption.DryRun && hasUnreadyDistricts {
 		return doc, nil
 	}
 	return doc, err

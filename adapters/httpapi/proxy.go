@@ -22,24 +22,35 @@ var basePath = regexp.MustCompile(`^(/[A-Za-z0-9._~-]+)*$`)
 // unless the address has the scheme http or https, a host, and at most a plain path.
 func ParsePublicURL(address string) (*url.URL, bool) {
 	u, err := url.Parse(strings.TrimSuffix(address, "/"))
-	ok := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http") && u.User == nil && !strings.ContainsAny(address, "?#") &&
-		basePath.MatchString(u.EscapedPath()) && (u.Path == "" || path.Clean(u.Path) == u.Path)
-	return u, ok
+	if err != nil {
+		return nil, false
+	}
+
+	isWeb := u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
+	hasExtras := u.User != nil || strings.ContainsAny(address, "?#")
+	isCleanPath := u.Path == "" || path.Clean(u.Path) == u.Path
+	return u, isWeb && !hasExtras && isCleanPath && basePath.MatchString(u.EscapedPath())
 }
 
 // arrive returns a request as the handlers see it: with an id, with the client's IP address as
 // RemoteAddr, and without the base in its path. A proxy may have removed the base already.
 func (s *server) arrive(r *http.Request) *http.Request {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	hasPeer := err == nil
+
 	id := r.Header.Get(requestIDHeader)
 	if !s.isProxy(peer.Addr()) || !plainID().MatchString(id) {
 		id = fmt.Sprintf("%016x", rand.Uint64())
 	}
 	r = r.WithContext(web.WithRequest(r.Context(), web.Request{ID: id, Base: s.base, Language: s.Language}))
-	if err == nil {
+
+	if hasPeer {
 		r.RemoteAddr = s.clientAddress(peer.Addr(), r.Header).String()
 	}
-	if rest, ok := strings.CutPrefix(r.URL.Path, s.base); ok && s.base != "" && (rest == "" || rest[0] == '/') {
+
+	rest, hasPrefix := strings.CutPrefix(r.URL.Path, s.base)
+	isUnderBase := hasPrefix && (rest == "" || rest[0] == '/')
+	if s.base != "" && isUnderBase {
 		inner := *r.URL
 		inner.Path = "/" + strings.TrimPrefix(rest, "/")
 		inner.RawPath = strings.TrimPrefix(inner.RawPath, s.base)
@@ -56,23 +67,24 @@ var plainID = sync.OnceValue(func() *regexp.Regexp {
 })
 
 // isProxy reports whether the server trusts what a machine says about a request.
-func (s *server) isProxy(a netip.Addr) bool {
-	if a = a.Unmap().WithZone(""); len(s.TrustedProxies) == 0 {
-		return a.IsLoopback()
+func (s *server) isProxy(address netip.Addr) bool {
+	address = address.Unmap().WithZone("")
+	if len(s.TrustedProxies) == 0 {
+		return address.IsLoopback()
 	}
-	return slices.ContainsFunc(s.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(a) })
+	return slices.ContainsFunc(s.TrustedProxies, func(trusted netip.Prefix) bool { return trusted.Contains(address) })
 }
 
 // clientAddress follows X-Forwarded-For back from the peer, to the first address that is not a
 // trusted proxy. Whatever stands before that, the client may have made up.
-func (s *server) clientAddress(peer netip.Addr, h http.Header) netip.Addr {
-	for _, hop := range slices.Backward(strings.Split(strings.Join(h.Values("X-Forwarded-For"), ","), ",")) {
-		hop = strings.TrimSpace(hop)
-		sender, err := netip.ParseAddr(hop)
-		if withPort, noPort := netip.ParseAddrPort(hop); noPort == nil {
-			sender, err = withPort.Addr(), nil
+func (s *server) clientAddress(peer netip.Addr, header http.Header) netip.Addr {
+	hops := strings.Split(strings.Join(header.Values("X-Forwarded-For"), ","), ",")
+	for _, hop := range slices.Backward(hops) {
+		if !s.isProxy(peer) {
+			break
 		}
-		if err != nil || !s.isProxy(peer) {
+		sender, err := parseForwardedHop(strings.TrimSpace(hop))
+		if err != nil {
 			break
 		}
 		peer = sender
@@ -80,14 +92,24 @@ func (s *server) clientAddress(peer netip.Addr, h http.Header) netip.Addr {
 	return peer.Unmap()
 }
 
+// parseForwardedHop parses an element of X-Forwarded-For: an IP address, with or without a port.
+func parseForwardedHop(hop string) (netip.Addr, error) {
+	if withPort, err := netip.ParseAddrPort(hop); err == nil {
+		return withPort.Addr(), nil
+	}
+	return netip.ParseAddr(hop)
+}
+
 // rebaseHeader puts the base before the path of a redirect and of each cookie.
 func rebaseHeader(h http.Header, base string) {
 	if base == "" {
 		return
 	}
+
 	if to := h.Get("Location"); strings.HasPrefix(to, "/") {
 		h.Set("Location", base+to)
 	}
+
 	for i, line := range h["Set-Cookie"] {
 		if c, err := http.ParseSetCookie(line); err == nil {
 			c.Path = strings.TrimSuffix(base+c.Path, "/")

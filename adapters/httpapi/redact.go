@@ -29,6 +29,7 @@ func (c *call) inputs() []inputText {
 			all = append(all, inputText{place: "path." + p.Name, text: c.r.PathValue(p.Name)})
 		}
 	}
+
 	for name, values := range c.r.URL.Query() {
 		for _, v := range values {
 			all = append(all, inputText{place: "query." + name, text: v})
@@ -58,37 +59,42 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 
 // redact replaces the caller's input in a message with an ellipsis, except for the names that
-// the procedure m declares; m may be nil. It also returns the place of the first input that the
+// the procedure declares; machine may be nil. It also returns the place of the first input that the
 // message quotes.
-func (c *call) redact(message string, m *procedure.Machine) (redacted, place string) {
-	for _, in := range c.inputs() {
-		if !strings.Contains(in.text, "»") {
+func (c *call) redact(message string, machine *procedure.Machine) (redacted, place string) {
+	// An input with a closing mark of its own would end its quotation early for quotedPattern, so it goes first.
+	for _, input := range c.inputs() {
+		if !strings.Contains(input.text, "»") {
 			continue
 		}
-		if quoted := "«" + strings.TrimSpace(in.text) + "»"; strings.Contains(message, quoted) { // its own mark would end the quotation early
+		quoted := "«" + strings.TrimSpace(input.text) + "»"
+		if strings.Contains(message, quoted) {
 			message = strings.ReplaceAll(message, quoted, "…")
-			place = cmp.Or(place, c.safePlace(in.place))
+			place = cmp.Or(place, c.safePlace(input.place))
 		}
 	}
-	redacted = quotedPattern.ReplaceAllStringFunc(message, func(q string) string {
-		name := strings.Trim(q, "«»")
-		if text, err := strconv.Unquote(q); err == nil {
-			name = text
+
+	redacted = quotedPattern.ReplaceAllStringFunc(message, func(quoted string) string {
+		name := strings.Trim(quoted, "«»")
+		if unquoted, err := strconv.Unquote(quoted); err == nil {
+			name = unquoted
 		}
-		in, isInput := c.findInput(name)
-		switch {
-		case !isInput:
-			return q
-		case isDeclared(m, name):
-			place = cmp.Or(place, in.place)
-			return q
+
+		input, isInput := c.findInput(name)
+		if !isInput {
+			return quoted
 		}
-		place = cmp.Or(place, c.safePlace(in.place))
+		if isDeclared(machine, name) {
+			place = cmp.Or(place, input.place)
+			return quoted
+		}
+		place = cmp.Or(place, c.safePlace(input.place))
 		return "…"
 	})
+
 	// A translation may put marks of its own around a quotation, which then does not match by itself.
-	for _, in := range c.inputs() {
-		if text := strings.TrimSpace(in.text); text != "" && !isDeclared(m, text) {
+	for _, input := range c.inputs() {
+		if text := strings.TrimSpace(input.text); text != "" && !isDeclared(machine, text) {
 			redacted = strings.NewReplacer("«"+text+"»", "…", strconv.Quote(text), "…").Replace(redacted)
 		}
 	}
@@ -97,40 +103,57 @@ func (c *call) redact(message string, m *procedure.Machine) (redacted, place str
 
 // isDeclared reports whether a name is one of a procedure's, or one that all procedures have.
 // Such names are not secret, so a response may echo them.
-func isDeclared(m *procedure.Machine, name string) bool {
-	if m == nil {
+func isDeclared(machine *procedure.Machine, name string) bool {
+	if machine == nil {
 		return false
 	}
-	isBuiltIn := !casefile.BuiltinTitle(name).IsZero()
-	return isBuiltIn || name == engine.Reason || name == procedure.OpenEvent ||
-		m.State(name) != nil || m.Event(name) != nil || m.Clock(name) != nil ||
-		m.Role(name) != nil || m.Document(name) != nil || m.Field(name) != nil
+
+	isBuiltIn := !casefile.BuiltinTitle(name).IsZero() || name == engine.Reason || name == procedure.OpenEvent
+	isInWorkflow := machine.State(name) != nil || machine.Event(name) != nil ||
+		machine.Clock(name) != nil || machine.Role(name) != nil
+	isInForm := machine.Document(name) != nil || machine.Field(name) != nil
+	return isBuiltIn || isInWorkflow || isInForm
 }
 
 // safePlace truncates a place before the first name that the operation does not define,
 // because that name is the caller's input.
 func (c *call) safePlace(place string) string {
-	from, rest, _ := strings.Cut(place, ".")
-	if from != "body" {
-		if slices.ContainsFunc(c.operation.Parameters, func(p *huma.Param) bool { return p.In == from && p.Name == rest }) || from == "header" {
-			return place
-		}
-		return from
+	part, rest, _ := strings.Cut(place, ".")
+	switch part {
+	case "body":
+		return c.safeBodyPlace(rest)
+	case "header":
+		return place
 	}
-	safe, schema := from, (*huma.Schema)(nil)
-	if m := c.operation.RequestBody.Content["application/json"]; m != nil {
-		schema = m.Schema
+
+	isNamed := func(param *huma.Param) bool { return param.In == part && param.Name == rest }
+	if slices.ContainsFunc(c.operation.Parameters, isNamed) {
+		return place
 	}
-	for name := range strings.SplitSeq(rest, ".") {
+	return part
+}
+
+// safeBodyPlace is safePlace for a path within the body, such as "lists[2].day". It follows the path for as long as
+// the schema of the body has each name.
+func (c *call) safeBodyPlace(path string) string {
+	var schema *huma.Schema
+	if content := c.operation.RequestBody.Content["application/json"]; content != nil {
+		schema = content.Schema
+	}
+
+	safe := "body"
+	for step := range strings.SplitSeq(path, ".") {
 		if schema != nil && schema.Ref != "" {
 			schema = c.api.OpenAPI().Components.Schemas.SchemaFromRef(schema.Ref)
 		}
-		bare, _, isItem := strings.Cut(name, "[")
-		if schema == nil || schema.Properties[bare] == nil {
+		name, _, hasIndex := strings.Cut(step, "[")
+		if schema == nil || schema.Properties[name] == nil {
 			break
 		}
-		schema, safe = schema.Properties[bare], safe+"."+name
-		if isItem {
+
+		safe += "." + step
+		schema = schema.Properties[name]
+		if hasIndex {
 			schema = schema.Items
 		}
 	}
@@ -139,22 +162,31 @@ func (c *call) safePlace(place string) string {
 
 // formPlace returns where a form has the input that a refusal is about, and isSent. If the form lacks it,
 // that is where it belongs. The place is "" unless the procedure declares the name.
-func (c *call) formPlace(r *view.RefusalDetail) (place string, isSent bool) {
-	isAboutInput := r.Code == casefile.CodeNeeds || r.Code == casefile.CodePastDate || r.Code == casefile.CodeClock
-	if !isAboutInput || len(r.Names) == 0 || r.Machine == nil || len(c.bodyTexts) == 0 || c.safePlace("body.values") != "body.values" {
+func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
+	code := refusal.Code
+	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeClock
+	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false
 	}
-	name, m := r.Names[0], r.Machine
+	bodyIsForm := len(c.bodyTexts) > 0 && c.safePlace("body.values") == "body.values"
+	if !bodyIsForm {
+		return "", false
+	}
+
+	name := refusal.Names[0]
+	machine := refusal.Machine
 	for _, member := range []string{"values", "documents", "amounts"} {
 		place := "body." + member + "." + name
-		if isDeclared(m, name) && slices.Contains(c.bodyTexts, inputText{place: place, text: name}) {
+		if isDeclared(machine, name) && slices.Contains(c.bodyTexts, inputText{place: place, text: name}) {
 			return place, true
 		}
 	}
+
+	// The input was not sent, so say where it belongs.
 	switch {
-	case m.Field(name) != nil || name == engine.Reason:
+	case machine.Field(name) != nil || name == engine.Reason:
 		return "body.values." + name, false
-	case m.Document(name) != nil:
+	case machine.Document(name) != nil:
 		return "body.documents." + name, false
 	case name == procedure.NeedLacks:
 		return "body.lacks", false
@@ -163,14 +195,15 @@ func (c *call) formPlace(r *view.RefusalDetail) (place string, isSent bool) {
 }
 
 // redactRefusal removes the caller's input from a refusal and returns the place to correct.
-func (c *call) redactRefusal(r *view.RefusalDetail) (place string) {
-	r.Reason, place = c.redact(r.Reason, r.Machine)
-	if inForm, isSent := c.formPlace(r); isSent || place == "" {
+func (c *call) redactRefusal(refusal *view.RefusalDetail) (place string) {
+	refusal.Reason, place = c.redact(refusal.Reason, refusal.Machine)
+	if inForm, isSent := c.formPlace(refusal); isSent || place == "" {
 		place = inForm
 	}
-	r.Names = slices.DeleteFunc(slices.Clone(r.Names), func(name string) bool {
+
+	refusal.Names = slices.DeleteFunc(slices.Clone(refusal.Names), func(name string) bool {
 		_, isInput := c.findInput(name)
-		return isInput && !isDeclared(r.Machine, name)
+		return isInput && !isDeclared(refusal.Machine, name)
 	})
 	return place
 }

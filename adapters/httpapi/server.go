@@ -77,71 +77,95 @@ type server struct {
 
 // New returns a handler for /api/, the sign-in pages and Config.Pages. It is safe for
 // concurrent use. The caller still owns the engine and must call its Run method.
-func New(e *engine.Engine, c Config) (http.Handler, error) {
-	if e == nil || c.Access == nil {
+func New(eng *engine.Engine, config Config) (http.Handler, error) {
+	if eng == nil || config.Access == nil {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
 	}
-	c.Log = web.Logger(c.Log)
-	c.Language = cmp.Or(c.Language, e.Language())
-	s := &server{Config: c, engine: e, sealer: audit.NewSealer(e), mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
-	s.tails.all = map[tailKey]*tail{}
-	if c.PublicURL != "" {
-		u, ok := ParsePublicURL(c.PublicURL)
+	config.Log = web.Logger(config.Log)
+	config.Language = cmp.Or(config.Language, eng.Language())
+
+	srv := &server{
+		Config:  config,
+		engine:  eng,
+		sealer:  audit.NewSealer(eng),
+		mux:     http.NewServeMux(),
+		origins: http.NewCrossOriginProtection(),
+		tails:   tails{all: map[tailKey]*tail{}},
+	}
+	if err := srv.parseAddresses(); err != nil {
+		return nil, err
+	}
+	if config.OpenID != nil {
+		client, err := newOpenIDClient(config.OpenID)
+		if err != nil {
+			return nil, err
+		}
+		srv.openID = client
+	}
+
+	srv.api = humago.NewWithPrefix(srv.mux, apiPrefix, srv.humaConfig())
+	srv.api.UseMiddleware(srv.beginCall)
+	for i := range operations {
+		operations[i].mount(srv, operations[i].describe(srv))
+	}
+	if err := srv.serveOpenAPI(); err != nil {
+		return nil, err
+	}
+	srv.mountSignIn()
+
+	return srv.protect(srv.authenticate(http.HandlerFunc(srv.route))), nil
+}
+
+// parseAddresses checks PublicURL and Origins, and keeps them in the form that requests are compared with.
+func (s *server) parseAddresses() error {
+	if s.PublicURL != "" {
+		public, ok := ParsePublicURL(s.PublicURL)
 		if !ok {
-			return nil, &engine.Error{
+			return &engine.Error{
 				Kind:    engine.ErrInvalid,
 				Message: i18n.T("PublicURL must look like https://host or https://host/path"),
 			}
 		}
-		s.host, s.base = u.Hostname(), u.Path
-		if err := s.origins.AddTrustedOrigin(u.Scheme + "://" + u.Host); err != nil {
-			return nil, err
+		s.host = public.Hostname()
+		s.base = public.Path
+		if err := s.origins.AddTrustedOrigin(public.Scheme + "://" + public.Host); err != nil {
+			return err
 		}
 	}
-	s.Origins = slices.Clone(c.Origins)
-	for i, address := range c.Origins {
-		var ok bool
-		if s.Origins[i], ok = ParseOrigin(address); !ok {
-			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("each of Origins must look like https://host")}
+
+	s.Origins = slices.Clone(s.Origins) // the original belongs to the caller of New
+	for i, address := range s.Origins {
+		origin, ok := ParseOrigin(address)
+		if !ok {
+			return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("each of Origins must look like https://host")}
 		}
+		s.Origins[i] = origin
 	}
-	if c.OpenID != nil {
-		client, err := newOpenIDClient(c.OpenID)
-		if err != nil {
-			return nil, err
-		}
-		s.openID = client
-	}
-	s.api = humago.NewWithPrefix(s.mux, apiPrefix, s.humaConfig())
-	s.api.UseMiddleware(s.beginCall)
-	for i := range operations {
-		operations[i].mount(s, operations[i].describe(s))
-	}
-	if err := s.serveOpenAPI(); err != nil {
-		return nil, err
-	}
-	s.mountSignIn()
-	return s.protect(s.authenticate(http.HandlerFunc(s.route))), nil
+	return nil
 }
 
 // route dispatches a request. It handles misses itself, because the mux would report
 // them in plain text and would redirect a path that is not clean.
 func (s *server) route(w http.ResponseWriter, r *http.Request) {
-	if escaped := r.URL.EscapedPath(); path.Clean(escaped) != escaped { // a key may have slashes of its own
+	// Test the escaped path, because the key of a case may have slashes of its own.
+	if escaped := r.URL.EscapedPath(); path.Clean(escaped) != escaped {
 		s.reject(w, r, web.CodeNoRoute)
 		return
 	}
-	h, pattern := s.mux.Handler(r)
-	switch {
-	case pattern != "":
+
+	handler, pattern := s.mux.Handler(r)
+	if pattern != "" {
 		s.mux.ServeHTTP(w, r)
 		return
-	case !isAPI(r) && s.Pages != nil:
+	}
+	if !isAPI(r) && s.Pages != nil {
 		s.Pages.ServeHTTP(w, r)
 		return
 	}
+
+	// The mux's own response tells a wrong method from an unknown path: only the first has the header Allow.
 	probe := &headerRecorder{header: http.Header{}}
-	h.ServeHTTP(probe, r)
+	handler.ServeHTTP(probe, r)
 	if allow := probe.header.Get("Allow"); allow != "" {
 		w.Header().Set("Allow", allow)
 		s.reject(w, r, web.CodeMethod)

@@ -33,28 +33,52 @@ func actingForParam() *huma.Param {
 // empty or repeated is refused, so that a program's bug does not make it act as somebody else.
 func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error) {
 	values := r.Header.Values(actingForHeader)
-	if len(values) == 0 || who.District == "" {
+	isAnonymous := who.District == ""
+	if len(values) == 0 || isAnonymous {
 		return who, nil
-	}
-	problem := func(code string, msg i18n.Msg, args ...any) error {
-		p := newProblem(code, web.Language(r))
-		p.Place = "header." + actingForHeader
-		p.Detail = i18n.T(msg, args...).In(web.Language(r))
-		return p
 	}
 	if who.Service == nil {
-		return who, problem(web.CodeDenied, "only the token of a service can act for somebody")
+		return who, actingForProblem(r, web.CodeDenied, "only the token of a service can act for somebody")
 	}
-	encoded, isApplicant := strings.CutPrefix(values[0], applicantPrefix)
-	id, err := url.PathUnescape(encoded)
-	switch {
-	case len(values) > 1, len(encoded) > 1000, err != nil, !utf8.ValidString(id), !isLegible(id), strings.TrimSpace(id) == "":
-	case isApplicant:
+
+	id, isApplicant, ok := parseActingFor(values[0])
+	if !ok || len(values) > 1 {
+		return who, actingForProblem(r, web.CodeInvalid,
+			"must be the id of one officer, or applicant: followed by the id of one applicant")
+	}
+
+	if isApplicant {
 		who.Applicant = id
-		return who, nil
-	case id != engine.Applicant:
+	} else {
 		who.Officer = id
-		return who, nil
 	}
-	return who, problem(web.CodeInvalid, "must be the id of one officer, or applicant: followed by the id of one applicant")
+	return who, nil
+}
+
+// maxActingForID limits the id in an Acting-For header, in bytes before it is decoded.
+const maxActingForID = 1000
+
+// parseActingFor returns the id in an Acting-For header, and whether it is an applicant's or an officer's.
+func parseActingFor(value string) (id string, isApplicant, ok bool) {
+	encoded, isApplicant := strings.CutPrefix(value, applicantPrefix)
+	if len(encoded) > maxActingForID {
+		return "", false, false
+	}
+	id, err := url.PathUnescape(encoded)
+	if err != nil {
+		return "", false, false
+	}
+
+	isText := utf8.ValidString(id) && isLegible(id) && strings.TrimSpace(id) != ""
+	isReserved := !isApplicant && id == engine.Applicant // the engine would take this officer for the applicant
+	return id, isApplicant, isText && !isReserved
+}
+
+// actingForProblem returns a problem whose place is the Acting-For header.
+func actingForProblem(r *http.Request, code string, msg i18n.Msg, args ...any) error {
+	lang := web.Language(r)
+	problem := newProblem(code, lang)
+	problem.Place = "header." + actingForHeader
+	problem.Detail = i18n.T(msg, args...).In(lang)
+	return problem
 }

@@ -11,18 +11,27 @@ import (
 
 // identify returns the sender of a request, from its bearer token or session cookie.
 // Without either, or with an expired session, it returns the zero Identity and no error.
-func (s *server) identify(r *http.Request) (who engine.Identity, err error) {
-	if scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
+func (s *server) identify(r *http.Request) (engine.Identity, error) {
+	scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	if strings.EqualFold(scheme, "Bearer") {
 		return s.Access.AuthenticateToken(r.Context(), secret)
 	}
-	if cookie, noCookie := r.Cookie(s.cookieName(r)); noCookie == nil {
-		authenticate := s.Access.AuthenticateSession
-		if r.URL.Path == apiPrefix+"/feed" || r.Header.Get(web.UnattendedHeader) != "" { // what a browser does by itself must not keep the session alive
-			authenticate = s.Access.PeekSession
-		}
-		if who, err = authenticate(r.Context(), cookie.Value); errors.Is(err, engine.ErrUnauthenticated) {
-			err = nil // the session has expired; they can sign in again
-		}
+
+	cookie, err := r.Cookie(s.cookieName(r))
+	if err != nil { // there is no such cookie
+		return engine.Identity{}, nil
+	}
+
+	// What a browser does by itself must not keep the session alive.
+	authenticate := s.Access.AuthenticateSession
+	isUnattended := r.URL.Path == apiPrefix+"/feed" || r.Header.Get(web.UnattendedHeader) != ""
+	if isUnattended {
+		authenticate = s.Access.PeekSession
+	}
+
+	who, err := authenticate(r.Context(), cookie.Value)
+	if errors.Is(err, engine.ErrUnauthenticated) {
+		return who, nil // the session has expired; they can sign in again
 	}
 	return who, err
 }
@@ -35,7 +44,10 @@ func (s *server) isPublic(r *http.Request) bool {
 
 // isSecure reports whether the browser used HTTPS, directly or through a proxy.
 func (s *server) isSecure(r *http.Request) bool {
-	return r.TLS != nil || strings.HasPrefix(s.PublicURL, "https:") && s.isPublic(r)
+	if r.TLS != nil {
+		return true
+	}
+	return strings.HasPrefix(s.PublicURL, "https:") && s.isPublic(r)
 }
 
 // baseURL returns the server's URL as the sender of a request sees it.
@@ -65,7 +77,14 @@ func (s *server) cookieName(r *http.Request) string {
 // newCookie returns a cookie that scripts cannot read and that accompanies cross-site
 // requests only when the user follows a link.
 func (s *server) newCookie(r *http.Request, name, value string) *http.Cookie {
-	return &http.Cookie{Name: name, Value: value, Path: "/", HttpOnly: true, Secure: s.isSecure(r), SameSite: http.SameSiteLaxMode}
+	return &http.Cookie{
+		Name:     name,
+		Value:    value,
+		Path:     "/",
+		HttpOnly: true,
+		Secure:   s.isSecure(r),
+		SameSite: http.SameSiteLaxMode,
+	}
 }
 
 // clearCookie tells the browser to delete a cookie.
@@ -84,12 +103,13 @@ func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret s
 	if err != nil {
 		return err
 	}
+
 	stateOf(r).caller = who
 	http.SetCookie(w, s.newCookie(r, s.cookieName(r), secret))
 	if device != "" {
-		c := s.newCookie(r, s.cookieName(r)+deviceCookieSuffix, device)
-		c.MaxAge = deviceLife
-		http.SetCookie(w, c)
+		cookie := s.newCookie(r, s.cookieName(r)+deviceCookieSuffix, device)
+		cookie.MaxAge = deviceLife
+		http.SetCookie(w, cookie)
 	}
 	return nil
 }

@@ -110,32 +110,42 @@ func (s *server) canImpersonate(r *http.Request) bool {
 	return s.Demo && isLoopback(r.Host) && r.Header.Get("X-Forwarded-For") == ""
 }
 
-// signIn handles the sign-in form. In a demo, the field "as" names the officer to play.
+// signIn handles the sign-in form.
 func (s *server) signIn(w http.ResponseWriter, r *http.Request) {
 	if !s.parseForm(w, r) {
 		return
 	}
 	next := localURL(r.PostForm.Get("next"))
-	var secret string
-	var who engine.Identity
-	var err error
-	if officer := r.PostForm.Get("as"); s.canImpersonate(r) && officer != "" {
-		secret, who, err = s.Access.StartSession(r.Context(), r.PostForm.Get("district"), officer)
-	} else {
-		secret, who, err = s.Access.SignIn(r.Context(), signin.Credentials{
-			District: r.PostForm.Get("district"), Login: strings.TrimSpace(r.PostForm.Get("login")),
-			Password: r.PostForm.Get("password"), Code: stripSpaces(r.PostForm.Get("code")), Address: r.RemoteAddr, Device: s.device(r),
-		})
-	}
+
+	secret, who, err := s.startSessionFromForm(r)
 	if err != nil {
 		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
 		return
 	}
+
 	if err := s.replaceSession(w, r, secret, who); err != nil {
 		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
 		return
 	}
 	http.Redirect(w, r, s.landingURL(next), http.StatusSeeOther)
+}
+
+// startSessionFromForm checks the posted credentials, and returns the secret of a new session. In a demo, the field
+// "as" names the officer to play, and no credentials are needed.
+func (s *server) startSessionFromForm(r *http.Request) (secret string, who engine.Identity, err error) {
+	form := r.PostForm
+	if officer := form.Get("as"); officer != "" && s.canImpersonate(r) {
+		return s.Access.StartSession(r.Context(), form.Get("district"), officer)
+	}
+
+	return s.Access.SignIn(r.Context(), signin.Credentials{
+		District: form.Get("district"),
+		Login:    strings.TrimSpace(form.Get("login")),
+		Password: form.Get("password"),
+		Code:     stripSpaces(form.Get("code")),
+		Address:  r.RemoteAddr,
+		Device:   s.device(r),
+	})
 }
 
 func (s *server) signOut(w http.ResponseWriter, r *http.Request) {
@@ -152,10 +162,12 @@ func (s *server) signOut(w http.ResponseWriter, r *http.Request) {
 func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int, page signInPage, formErr error) {
 	lang := web.PageLanguage(r)
 	if formErr != nil {
-		p := s.problemFor(r, lang, formErr)
-		status, page.Error = p.Status, p.Detail
-		maps.Copy(w.Header(), p.GetHeaders())
+		problem := s.problemFor(r, lang, formErr)
+		status = problem.Status
+		page.Error = problem.Detail
+		maps.Copy(w.Header(), problem.GetHeaders())
 	}
+
 	page.HasConsole = s.Pages != nil
 	if err := s.fillSignIn(r, &page); err != nil {
 		s.writeError(w, r, err)
@@ -166,6 +178,7 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 		s.writeError(w, r, err)
 		return
 	}
+
 	w.Header().Set("Content-Security-Policy", signInPolicy)
 	w.Header().Set("Content-Language", string(lang))
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -175,36 +188,52 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 
 // fillSignIn adds the officer who is already signed in or, otherwise, the choices for
 // signing in.
-func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
-	if page.Invitation != "" {
+func (s *server) fillSignIn(r *http.Request, page *signInPage) error {
+	if page.Invitation != "" { // showInvitation has filled the page
 		return nil
 	}
-	lang := web.PageLanguage(r)
-	if who, signedIn := Caller(r.Context()); signedIn && (page.Error == "" || page.PasswordSetAt != "") {
+
+	// After an error, even an officer who is signed in gets the sign-in form, unless they are changing their password.
+	who, signedIn := Caller(r.Context())
+	isPasswordForm := page.PasswordSetAt != ""
+	if signedIn && (page.Error == "" || isPasswordForm) {
 		rosters, err := signin.ReadOfficers(r.Context(), s.engine, who.District)
-		page.Name, page.District = displayNames(rosters, who, lang)
+		page.Name, page.District = displayNames(rosters, who, web.PageLanguage(r))
 		return err
 	}
+	return s.addSignInChoices(r, page)
+}
+
+// addSignInChoices adds the identity provider, the districts and, in a demo, the officers whom a visitor can play.
+func (s *server) addSignInChoices(r *http.Request, page *signInPage) error {
+	lang := web.PageLanguage(r)
 	if s.openID != nil {
 		page.Provider = cmp.Or(s.openID.Title.In(lang), "OpenID")
 	}
+
 	titles, err := s.engine.DistrictTitles(r.Context())
-	if err == nil && len(titles) == 0 && s.Pages != nil {
-		page.NeedsSetup, _ = admin.IsEmpty(r.Context(), s.engine) // in doubt, the form is shown
-	}
-	var rosters signin.Officers
-	if page.CanImpersonate = s.canImpersonate(r) && len(titles) > 0; page.CanImpersonate {
-		rosters, err = signin.ReadOfficers(r.Context(), s.engine, "")
-	}
 	if err != nil {
 		return err
 	}
-	for _, id := range slices.Sorted(maps.Keys(titles)) {
-		p := districtChoice{ID: id, Title: titles[id].In(lang)}
-		if rosters[id].Organisation != nil {
-			p.Units = personas(rosters[id], lang)
+	if len(titles) == 0 && s.Pages != nil {
+		page.NeedsSetup, _ = admin.IsEmpty(r.Context(), s.engine) // in doubt, the form is shown
+	}
+
+	var rosters signin.Officers
+	page.CanImpersonate = s.canImpersonate(r) && len(titles) > 0
+	if page.CanImpersonate {
+		rosters, err = signin.ReadOfficers(r.Context(), s.engine, "")
+		if err != nil {
+			return err
 		}
-		page.Districts = append(page.Districts, p)
+	}
+
+	for _, id := range slices.Sorted(maps.Keys(titles)) {
+		choice := districtChoice{ID: id, Title: titles[id].In(lang)}
+		if rosters[id].Organisation != nil {
+			choice.Units = personas(rosters[id], lang)
+		}
+		page.Districts = append(page.Districts, choice)
 	}
 	return nil
 }
@@ -212,16 +241,19 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 // personas returns the officers of a district, each under the first unit they belong to.
 func personas(roster signin.Roster, lang i18n.Lang) (all []unitChoice) {
 	seen := map[string]bool{}
-	for _, u := range roster.Organisation.Units() {
-		t := unitChoice{Title: u.Title.In(lang)}
-		for _, o := range u.Officers {
-			if !seen[o.ID] {
-				t.Officers = append(t.Officers, persona{ID: o.ID, Name: cmp.Or(roster.People[o.ID].Name, o.ID)})
+	for _, unit := range roster.Organisation.Units() {
+		choice := unitChoice{Title: unit.Title.In(lang)}
+		for _, officer := range unit.Officers {
+			if seen[officer.ID] {
+				continue
 			}
-			seen[o.ID] = true
+			seen[officer.ID] = true
+			name := cmp.Or(roster.People[officer.ID].Name, officer.ID)
+			choice.Officers = append(choice.Officers, persona{ID: officer.ID, Name: name})
 		}
-		if len(t.Officers) > 0 {
-			all = append(all, t)
+
+		if len(choice.Officers) > 0 {
+			all = append(all, choice)
 		}
 	}
 	return all
@@ -241,6 +273,7 @@ func (s *server) parseForm(w http.ResponseWriter, r *http.Request) bool {
 	if err == nil {
 		return true
 	}
+
 	code := web.CodeBody
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		code = web.CodeTooLarge
@@ -253,8 +286,16 @@ func (s *server) parseForm(w http.ResponseWriter, r *http.Request) bool {
 // prevents open redirects.
 func localURL(address string) string {
 	u, err := url.Parse(address)
-	if err != nil || u.Scheme != "" || u.Host != "" || u.User != nil || !strings.HasPrefix(address, "/") ||
-		strings.HasPrefix(address, "//") || strings.ContainsAny(address, "\\\t\r\n") {
+	if err != nil {
+		return ""
+	}
+	if u.Scheme != "" || u.Host != "" || u.User != nil || !strings.HasPrefix(address, "/") {
+		return ""
+	}
+
+	// "//host" is another site. Browsers read a backslash as a slash and drop tabs and line breaks, so those
+	// characters could disguise such an address.
+	if strings.HasPrefix(address, "//") || strings.ContainsAny(address, "\\\t\r\n") {
 		return ""
 	}
 	return address

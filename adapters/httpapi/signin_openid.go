@@ -49,22 +49,27 @@ type openIDClient struct {
 // providerTimeout limits each request to the provider.
 const providerTimeout = 10 * time.Second
 
-func newOpenIDClient(o *OpenID) (*openIDClient, error) {
-	endpoints := 0
-	for _, address := range []string{o.AuthURL, o.TokenURL, o.KeysURL} {
-		if address != "" {
-			endpoints++
+func newOpenIDClient(config *OpenID) (*openIDClient, error) {
+	hasAllEndpoints := config.AuthURL != "" && config.TokenURL != "" && config.KeysURL != ""
+	hasAnyEndpoint := config.AuthURL != "" || config.TokenURL != "" || config.KeysURL != ""
+	if config.Issuer == "" || config.ClientID == "" || (hasAnyEndpoint && !hasAllEndpoints) {
+		return nil, &engine.Error{
+			Kind:    engine.ErrInvalid,
+			Message: i18n.T("OpenID needs Issuer, ClientID, and all or none of AuthURL, TokenURL and KeysURL"),
 		}
 	}
-	if o.Issuer == "" || o.ClientID == "" || endpoints%3 != 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("OpenID needs Issuer, ClientID, and all or none of AuthURL, TokenURL and KeysURL")}
+
+	client := &openIDClient{OpenID: *config}
+	if hasAllEndpoints {
+		given := oidc.ProviderConfig{
+			IssuerURL: config.Issuer,
+			AuthURL:   config.AuthURL,
+			TokenURL:  config.TokenURL,
+			JWKSURL:   config.KeysURL,
+		}
+		client.provider = given.NewProvider(withHTTPClient(context.Background()))
 	}
-	c := &openIDClient{OpenID: *o}
-	if endpoints == 3 {
-		given := oidc.ProviderConfig{IssuerURL: o.Issuer, AuthURL: o.AuthURL, TokenURL: o.TokenURL, JWKSURL: o.KeysURL}
-		c.provider = given.NewProvider(withHTTPClient(context.Background()))
-	}
-	return c, nil
+	return client, nil
 }
 
 // withHTTPClient makes requests to the provider use providerTimeout.
@@ -83,6 +88,7 @@ func (c *openIDClient) discover(ctx context.Context, redirectURL string) (*oidc.
 		}
 		c.provider = found
 	}
+
 	scope := "profile"
 	if c.Claim == "email" {
 		scope = "email"
@@ -116,14 +122,17 @@ func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
 		s.renderSignIn(w, r, 0, signInPage{}, err)
 		return
 	}
+
 	state := rand.Text()
 	nonce := rand.Text()
 	verifier := oauth2.GenerateVerifier()
 	next := url.QueryEscape(localURL(r.URL.Query().Get("next")))
-	c := s.newCookie(r, s.cookieName(r)+flowCookieSuffix, strings.Join([]string{state, nonce, verifier, next}, "/"))
-	c.MaxAge = int((10 * time.Minute).Seconds())
-	http.SetCookie(w, c)
-	http.Redirect(w, r, config.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)), http.StatusSeeOther)
+	cookie := s.newCookie(r, s.cookieName(r)+flowCookieSuffix, strings.Join([]string{state, nonce, verifier, next}, "/"))
+	cookie.MaxAge = int((10 * time.Minute).Seconds())
+	http.SetCookie(w, cookie)
+
+	providerURL := config.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier))
+	http.Redirect(w, r, providerURL, http.StatusSeeOther)
 }
 
 // finishOpenID handles the provider's callback and starts a session.
@@ -155,40 +164,67 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 // verifyCallback checks the state, exchanges the code, and returns the page to go to and
 // the officer whom the provider has authenticated.
 func (s *server) verifyCallback(r *http.Request) (next string, who engine.Identity, err error) {
-	cookie, noCookie := r.Cookie(s.cookieName(r) + flowCookieSuffix)
-	if noCookie != nil {
-		return "", who, notVerified(noCookie)
-	}
-	parts := strings.Split(cookie.Value, "/")
-	if len(parts) != 4 || subtle.ConstantTimeCompare([]byte(parts[0]), []byte(r.URL.Query().Get("state"))) != 1 {
-		return "", who, notVerified(errors.New("the state does not match"))
-	}
-	if next, err = url.QueryUnescape(parts[3]); err != nil {
+	flow, err := s.readOpenIDFlow(r)
+	if err != nil {
 		return "", who, notVerified(err)
 	}
-	next = localURL(next)
+
 	provider, config, err := s.openID.discover(r.Context(), s.callbackURL(r))
 	if err != nil {
-		return next, who, err
+		return flow.next, who, err
 	}
-	tokens, err := config.Exchange(withHTTPClient(r.Context()), r.URL.Query().Get("code"), oauth2.VerifierOption(parts[2]))
-	if _, refused := errors.AsType[*oauth2.RetrieveError](err); refused {
-		return next, who, notVerified(err)
+	code := r.URL.Query().Get("code")
+	tokens, err := config.Exchange(withHTTPClient(r.Context()), code, oauth2.VerifierOption(flow.verifier))
+	if _, isRefused := errors.AsType[*oauth2.RetrieveError](err); isRefused {
+		return flow.next, who, notVerified(err)
 	}
 	if err != nil {
-		return next, who, providerUnavailable(err)
+		return flow.next, who, providerUnavailable(err)
 	}
-	login, err := s.openID.verifyLogin(withHTTPClient(r.Context()), provider, tokens, parts[1])
+
+	login, err := s.openID.verifyLogin(withHTTPClient(r.Context()), provider, tokens, flow.nonce)
 	if err != nil {
-		return next, who, notVerified(err)
+		return flow.next, who, notVerified(err)
 	}
+
+	// The provider has said who this is, so signing in again would not help.
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		err = &engine.Error{Kind: engine.ErrDenied,
+		return flow.next, who, &engine.Error{
+			Kind:    engine.ErrDenied,
 			Message: i18n.T("this account is not linked to an officer who holds a post here"),
-			Hint:    i18n.T("ask an administrator to add it as login in the district file")}
+			Hint:    i18n.T("ask an administrator to add it as login in the district file"),
+		}
 	}
-	return next, who, err
+	return flow.next, who, err
+}
+
+// openIDFlow is what beginOpenID has left in the browser's cookie for the callback.
+type openIDFlow struct {
+	nonce    string // the ID token must repeat it
+	verifier string // of PKCE
+	next     string // the page to show afterwards, or ""
+}
+
+// readOpenIDFlow returns the sign-in that this browser has begun. It fails unless the callback has that sign-in's
+// state.
+func (s *server) readOpenIDFlow(r *http.Request) (openIDFlow, error) {
+	cookie, err := r.Cookie(s.cookieName(r) + flowCookieSuffix)
+	if err != nil {
+		return openIDFlow{}, err
+	}
+
+	parts := strings.Split(cookie.Value, "/") // state, nonce, verifier, next
+	state := r.URL.Query().Get("state")
+	if len(parts) != 4 || subtle.ConstantTimeCompare([]byte(parts[0]), []byte(state)) != 1 {
+		return openIDFlow{}, errors.New("the state does not match")
+	}
+
+	next, err := url.QueryUnescape(parts[3])
+	if err != nil {
+		return openIDFlow{}, err
+	}
+	return openIDFlow{nonce: parts[1], verifier: parts[2], next: localURL(next)}, nil
 }
 
 // signingAlgorithms lists all asymmetric algorithms, because providers do not always
@@ -200,22 +236,29 @@ var signingAlgorithms = []string{
 
 // verifyLogin verifies the ID token and its nonce, and returns the login that it
 // contains.
-func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, nonce string) (string, error) {
+func (c *openIDClient) verifyLogin(
+	ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, nonce string,
+) (string, error) {
 	raw, _ := tokens.Extra("id_token").(string)
-	signed, err := provider.Verifier(&oidc.Config{ClientID: c.ClientID, SupportedSigningAlgs: signingAlgorithms}).Verify(ctx, raw)
+	verifier := provider.Verifier(&oidc.Config{ClientID: c.ClientID, SupportedSigningAlgs: signingAlgorithms})
+	idToken, err := verifier.Verify(ctx, raw)
 	if err != nil {
 		return "", err
 	}
-	if subtle.ConstantTimeCompare([]byte(signed.Nonce), []byte(nonce)) != 1 {
+	if subtle.ConstantTimeCompare([]byte(idToken.Nonce), []byte(nonce)) != 1 {
 		return "", errors.New("the nonce does not match")
 	}
+
 	var claims map[string]any
-	if err := signed.Claims(&claims); err != nil {
+	if err := idToken.Claims(&claims); err != nil {
 		return "", err
 	}
+
 	name := cmp.Or(c.Claim, "preferred_username")
 	login, _ := claims[name].(string)
-	if verified, _ := claims["email_verified"].(bool); login == "" || name == "email" && !verified {
+	isVerified, _ := claims["email_verified"].(bool)
+	isUnverifiedEmail := name == "email" && !isVerified
+	if login == "" || isUnverifiedEmail {
 		return "", fmt.Errorf("claim %s is missing", name)
 	}
 	return login, nil

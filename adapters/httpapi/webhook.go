@@ -15,7 +15,8 @@ func (c *call) addWebhook(in *struct {
 		District   string   `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	}
 }) (webhook.Webhook, error) {
-	return webhook.For(c.within(in.Body.District)).Add(c.ctx(), webhook.Endpoint{URL: in.Body.URL, Procedures: in.Body.Procedures})
+	endpoint := webhook.Endpoint{URL: in.Body.URL, Procedures: in.Body.Procedures}
+	return webhook.For(c.within(in.Body.District)).Add(c.ctx(), endpoint)
 }
 
 type webhookParams struct {
@@ -31,7 +32,8 @@ func (c *call) changeWebhook(in *struct {
 		District  string `json:"district,omitempty" maxLength:"64" doc:"The webhook's district; defaults to the caller's"`
 	}
 }) (webhook.Webhook, error) {
-	return webhook.For(c.within(in.Body.District)).Change(c.ctx(), in.Webhook, webhook.Change{URL: in.Body.URL, NewSecret: in.Body.NewSecret})
+	change := webhook.Change{URL: in.Body.URL, NewSecret: in.Body.NewSecret}
+	return webhook.For(c.within(in.Body.District)).Change(c.ctx(), in.Webhook, change)
 }
 
 func (c *call) removeWebhook(in *webhookParams) (doc webhook.Webhooks, err error) {
@@ -40,6 +42,7 @@ func (c *call) removeWebhook(in *webhookParams) (doc webhook.Webhooks, err error
 	if err != nil {
 		return doc, err
 	}
+
 	doc, err = webhook.For(client).List(c.ctx())
 	doc.Dropped = &dropped
 	return doc, err

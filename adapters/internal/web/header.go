@@ -15,13 +15,15 @@ import (
 // Language returns the language that the Accept-Language header prefers, or English if it names only unknown ones.
 // The default is [Request.Language], or Vietnamese if the context has no Request.
 func Language(r *http.Request) i18n.Lang {
-	wanted, _, _ := language.ParseAcceptLanguage(r.Header.Get("Accept-Language")) // the best first; none if it is malformed
+	// The best language comes first. A malformed header gives none.
+	wanted, _, _ := language.ParseAcceptLanguage(r.Header.Get("Accept-Language"))
 	for _, tag := range wanted {
 		base, _, _ := tag.Raw()
 		if lang := i18n.Lang(base.String()); lang.Known() == lang {
 			return lang
 		}
 	}
+
 	if len(wanted) > 0 && !slices.Contains(wanted, anyLanguage) {
 		return i18n.EN
 	}

@@ -19,7 +19,8 @@ var errTookTooLong = errors.New("the query ran out of time")
 
 type timerKey struct{}
 
-// WithTimeLimit returns the context of a query, which is cancelled after 50 seconds. Call stop when the query has ended.
+// WithTimeLimit returns the context of a query, which is cancelled after 50 seconds. Call stop when the query has
+// ended.
 func WithTimeLimit(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	timer := time.AfterFunc(timeLimit, func() { cancel(errTookTooLong) })
