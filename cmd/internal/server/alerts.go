@@ -53,7 +53,11 @@ type alertSource struct {
 
 // watch adds a source of alerts. It must be called before [Server.Run]. An error of read becomes the alert failure.
 func (s *Server) watch(failure view.Alert, read func(context.Context) ([]view.Alert, error)) {
-	s.sources = append(s.sources, &alertSource{read: read, failure: failure, survey: survey[[]view.Alert]{maxRest: watchInterval / 2}})
+	s.sources = append(s.sources, &alertSource{
+		read:    read,
+		failure: failure,
+		survey:  survey[[]view.Alert]{maxRest: watchInterval / 2},
+	})
 }
 
 // The failures of sources.
@@ -101,6 +105,7 @@ func (s *Server) rescueFile(ctx context.Context) ([]view.Alert, error) {
 	if errors.Is(err, sqlite.ErrDamaged) {
 		return []view.Alert{s.damageAlert(err)}, nil
 	}
+
 	remedy := i18n.T("The data could not be saved, and the server log says why. The server keeps retrying, so ask its operator to fix the cause if possible. Otherwise: stop the server, move away what is left of the database, and run motcua restore with the newest backup.")
 	if file != "" {
 		remedy = i18n.T("All acknowledged work is saved as %s in the database's folder. Ask the operator to stop the server, move away what is left of the database (also -wal and -shm), copy the saved file to the database's name, and start the server.", filepath.Base(file))
@@ -130,14 +135,19 @@ func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 	ctx, cancel := context.WithTimeout(ctx, sourceTimeout)
 	defer cancel()
 	found, err := a.read(ctx)
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.err = err; err == nil {
-		a.passedAt, a.passed = time.Now(), found
-	}
-	if err == nil || time.Since(a.passedAt) > staleAlertLife {
+	a.err = err
+	if err == nil {
+		a.passedAt = time.Now()
+		a.passed = found
 		return found
 	}
+	if time.Since(a.passedAt) > staleAlertLife {
+		return found
+	}
+
 	isFound := map[alertKey]bool{}
 	for _, alert := range found {
 		isFound[alertKey{alert.What, alert.District}] = true
@@ -155,11 +165,15 @@ func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 func (a *alertSource) failing() (_ view.Alert, isFailing bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	failure := a.failure
-	if failure.Err = a.err; a.err == nil && a.survey.runningFor() > sourceTimeout {
+	failure.Err = a.err
+	if a.err == nil && a.survey.runningFor() > sourceTimeout {
 		failure.Err = errors.New("the check timed out")
 	}
-	if failure.Left = view.AtOnce; !a.passedAt.IsZero() {
+
+	failure.Left = view.AtOnce
+	if !a.passedAt.IsZero() {
 		failure.Left = sourceGrace - time.Since(a.passedAt)
 	}
 	return failure, failure.Err != nil
@@ -168,10 +182,12 @@ func (a *alertSource) failing() (_ view.Alert, isFailing bool) {
 // Alerts returns everything that can expire or has stalled, the most urgent first. It waits until ctx ends or for a few
 // seconds, and uses the previous reading of whatever takes longer.
 func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
+	// Start every reading before waiting for any, so that they run at the same time.
 	var readings []func(context.Context) []view.Alert
 	for _, source := range s.sources {
 		readings = append(readings, source.survey.start(source.refresh, s.isServing.Load()))
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, surveyWait)
 	defer cancel()
 	for i, source := range s.sources {
@@ -183,28 +199,33 @@ func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
 	slices.SortStableFunc(all, func(a, b view.Alert) int {
 		return cmp.Or(cmp.Compare(a.Left, b.Left), cmp.Compare(a.District, b.District))
 	})
+
 	// Commits that wait for a standby keep their locks, so the other alerts about writes would mislead. So they would
 	// if the file is gone.
-	if slices.ContainsFunc(all, func(a view.Alert) bool { return (a.What == "write_standby" || a.What == "write_file") && a.IsDue() }) {
-		all = slices.DeleteFunc(all, func(a view.Alert) bool { return a.What == "write" || a.What == "write_lock" })
+	isRootCause := func(a view.Alert) bool { return (a.What == "write_standby" || a.What == "write_file") && a.IsDue() }
+	isSymptom := func(a view.Alert) bool { return a.What == "write" || a.What == "write_lock" }
+	if slices.ContainsFunc(all, isRootCause) {
+		all = slices.DeleteFunc(all, isSymptom)
 	}
 	return mergeAlerts(all)
 }
 
 // mergeAlerts keeps the first of the alerts that read the same, and gives it the errors of all.
 func mergeAlerts(all []view.Alert) (merged []view.Alert) {
-	type line struct {
+	type text struct {
 		alertKey
 		cause string
 	}
-	places := map[line]int{}
-	for _, a := range all {
-		l := line{alertKey{a.What, a.District}, a.Cause.EN}
-		if at, isRepeated := places[l]; isRepeated {
-			merged[at].Err = errors.Join(merged[at].Err, a.Err)
-		} else {
-			places[l], merged = len(merged), append(merged, a)
+
+	indexOf := map[text]int{} // in merged
+	for _, alert := range all {
+		key := text{alertKey{alert.What, alert.District}, alert.Cause.EN}
+		if i, isRepeated := indexOf[key]; isRepeated {
+			merged[i].Err = errors.Join(merged[i].Err, alert.Err)
+			continue
 		}
+		indexOf[key] = len(merged)
+		merged = append(merged, alert)
 	}
 	return merged
 }
@@ -248,7 +269,11 @@ func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 			folder = filepath.Dir(folder)
 			free, size, err = diskSpace(folder)
 		}
-		if err == nil && free < size/10 {
+		if err != nil {
+			continue
+		}
+
+		if free < size/10 {
 			all = append(all, view.Alert{
 				What: "disk", Left: view.AtOnce,
 				Cause:  i18n.T("Less than a tenth of the disk that holds %v is free.", folderTitles[use]),
@@ -269,42 +294,56 @@ var folderTitles = map[string]i18n.Text{
 // alertKey identifies the alerts of one kind in one district.
 type alertKey struct{ what, district string }
 
-func (s *Server) logAlert(ctx context.Context, a view.Alert) {
-	s.Log.ErrorContext(ctx, "somebody must act", "what", a.What, "district", a.District, "seconds_left", int64(secondsLeft(a)),
-		"cause", a.Cause.EN, "remedy", a.Remedy.EN, "error", a.Err)
+func (s *Server) logAlert(ctx context.Context, alert view.Alert) {
+	s.Log.ErrorContext(ctx, "somebody must act",
+		"what", alert.What, "district", alert.District, "seconds_left", int64(secondsLeft(alert)),
+		"cause", alert.Cause.EN, "remedy", alert.Remedy.EN, "error", alert.Err)
 }
 
 // logAlerts logs each alert when it falls due, once an hour while it stays so, and when it has ended, until ctx ends.
 func (s *Server) logAlerts(ctx context.Context) {
-	loggedAt := map[alertKey]map[string]time.Time{} // then by cause
+	var previous alertLogTimes
 	for ctx.Err() == nil {
-		due := map[alertKey]map[string]time.Time{}
-		count := map[string]int{}
-		for _, a := range s.Alerts(ctx) {
-			k := alertKey{a.What, a.District}
-			if !a.IsDue() || ctx.Err() != nil {
-				break
-			}
-			at := loggedAt[k][a.Cause.EN]
-			if time.Since(at) >= alertLogInterval && count[a.What] < maxLoggedAlerts { // later rounds log the rest
-				at = time.Now()
-				count[a.What]++
-				s.logAlert(ctx, a)
-			}
-			if due[k] == nil {
-				due[k] = map[string]time.Time{}
-			}
-			due[k][a.Cause.EN] = at
-		}
-		for k := range loggedAt {
-			if due[k] == nil && ctx.Err() == nil {
-				s.Log.InfoContext(ctx, "an alert has ended", "what", k.what, "district", k.district)
+		current := s.logDueAlerts(ctx, previous)
+		for key := range previous {
+			if current[key] == nil && ctx.Err() == nil { // after a cancellation, current may be incomplete
+				s.Log.InfoContext(ctx, "an alert has ended", "what", key.what, "district", key.district)
 			}
 		}
-		loggedAt = due
+		previous = current
+
 		select {
 		case <-ctx.Done():
 		case <-time.After(watchInterval):
 		}
 	}
+}
+
+// alertLogTimes says when each alert that is due was last logged, by its key and then by its cause.
+type alertLogTimes map[alertKey]map[string]time.Time
+
+// logDueAlerts logs the alerts that are due and were not logged recently. It returns the times for the next round.
+func (s *Server) logDueAlerts(ctx context.Context, previous alertLogTimes) alertLogTimes {
+	current := alertLogTimes{}
+	logged := map[string]int{} // in this round, by kind
+	for _, alert := range s.Alerts(ctx) {
+		if !alert.IsDue() || ctx.Err() != nil { // the due alerts come first
+			break
+		}
+
+		key := alertKey{alert.What, alert.District}
+		loggedAt := previous[key][alert.Cause.EN]
+		hasRoom := logged[alert.What] < maxLoggedAlerts // later rounds log the rest
+		if hasRoom && time.Since(loggedAt) >= alertLogInterval {
+			loggedAt = time.Now()
+			logged[alert.What]++
+			s.logAlert(ctx, alert)
+		}
+
+		if current[key] == nil {
+			current[key] = map[string]time.Time{}
+		}
+		current[key][alert.Cause.EN] = loggedAt
+	}
+	return current
 }

@@ -18,6 +18,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -46,34 +47,47 @@ const (
 	clockSlack    = 48 * time.Hour      // how far a desk's clock may be behind
 )
 
-// openAuthority reads the authority of a host from a folder. It makes one if there is none, or if that has expired.
+// openAuthority reads the authority of a host from a folder. It makes one if there is none, or if that would expire
+// before a new certificate does.
 func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) (*authority, error) {
-	a := &authority{host: host, now: now}
+	auth := &authority{host: host, now: now}
 	file := filepath.Join(folder, strings.ReplaceAll(host, ":", "-")+".pem")
+
 	stored, err := os.ReadFile(file)
-	if err == nil {
-		if err = a.decode(stored); err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
-		}
-		if now().Add(leafLife).Before(a.root.NotAfter) {
-			return a, nil
-		}
-	} else if !errors.Is(err, fs.ErrNotExist) {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	if stored, err = newAuthority(host, now()); err != nil {
+	if err == nil {
+		if err := auth.decode(stored); err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		if now().Add(leafLife).Before(auth.root.NotAfter) {
+			return auth, nil
+		}
+	}
+
+	created, err := newAuthority(host, now())
+	if err != nil {
 		return nil, err
 	}
 	if earlier, _ := os.ReadDir(folder); len(earlier) > 0 { // the folder may not exist yet
 		log.Error("the address has changed or its certificate has expired; every desk must install the new one from /trust", "host", host)
 	}
+	if err := saveAuthority(folder, file, created); err != nil {
+		return nil, err
+	}
+	return auth, auth.decode(created)
+}
+
+// saveAuthority writes the result of newAuthority to a file in folder, which it creates if necessary.
+func saveAuthority(folder, file string, encoded []byte) error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return nil, err
+		return err
 	}
-	if err := cli.WriteFile(file, func(w io.Writer) error { _, err := w.Write(stored); return err }); err != nil {
-		return nil, err
-	}
-	return a, a.decode(stored)
+	return cli.WriteFile(file, func(w io.Writer) error {
+		_, err := w.Write(encoded)
+		return err
+	})
 }
 
 // newAuthority returns the intermediate, the root and the intermediate's key, as PEM.
@@ -86,31 +100,52 @@ func newAuthority(host string, now time.Time) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	private, err := x509.MarshalPKCS8PrivateKey(key)
-	var all []byte
-	for _, b := range []*pem.Block{{Type: "CERTIFICATE", Bytes: issuer.Raw}, {Type: "CERTIFICATE", Bytes: root.Raw}, {Type: "PRIVATE KEY", Bytes: private}} {
-		all = append(all, pem.EncodeToMemory(b)...)
+	if err != nil {
+		return nil, err
 	}
-	return all, err
+	return slices.Concat(
+		pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: issuer.Raw}),
+		pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw}),
+		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}),
+	), nil
 }
 
 // limitedTo describes an authority for a host and the names below it. A kind of name without a constraint
 // would be free, so each kind has one.
 func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certificate {
 	nothing := []string{"invalid"} // RFC 2606
-	c := &x509.Certificate{
-		Subject: pkix.Name{CommonName: name[:min(len(name), 64)]}, NotBefore: now.Add(-clockSlack), NotAfter: now.Add(authorityLife),
-		IsCA: true, BasicConstraintsValid: true, MaxPathLen: pathLength, MaxPathLenZero: pathLength == 0,
-		KeyUsage: x509.KeyUsageCertSign, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-		PermittedDNSDomainsCritical: true, PermittedDNSDomains: nothing, PermittedEmailAddresses: nothing, PermittedURIDomains: nothing,
+	template := &x509.Certificate{
+		Subject:   pkix.Name{CommonName: name[:min(len(name), 64)]}, // the limit of RFC 5280
+		NotBefore: now.Add(-clockSlack),
+		NotAfter:  now.Add(authorityLife),
+
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+		MaxPathLen:            pathLength,
+		MaxPathLenZero:        pathLength == 0,
+		KeyUsage:              x509.KeyUsageCertSign,
+		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+
+		PermittedDNSDomainsCritical: true,
+		PermittedDNSDomains:         nothing,
+		PermittedEmailAddresses:     nothing,
+		PermittedURIDomains:         nothing,
 	}
+
 	if address, err := netip.ParseAddr(host); err == nil {
-		c.PermittedIPRanges = []*net.IPNet{{IP: address.AsSlice(), Mask: net.CIDRMask(address.BitLen(), address.BitLen())}}
-		return c
+		bits := address.BitLen()
+		template.PermittedIPRanges = []*net.IPNet{{IP: address.AsSlice(), Mask: net.CIDRMask(bits, bits)}}
+		return template
 	}
-	c.PermittedDNSDomains = []string{host}
-	c.ExcludedIPRanges = []*net.IPNet{{IP: net.IPv4zero.To4(), Mask: net.CIDRMask(0, 32)}, {IP: net.IPv6zero, Mask: net.CIDRMask(0, 128)}}
-	return c
+
+	template.PermittedDNSDomains = []string{host}
+	template.ExcludedIPRanges = []*net.IPNet{
+		{IP: net.IPv4zero.To4(), Mask: net.CIDRMask(0, 32)},
+		{IP: net.IPv6zero, Mask: net.CIDRMask(0, 128)},
+	}
+	return template
 }
 
 // issue makes a key and its certificate, which signs itself if parent is nil.
@@ -120,22 +155,27 @@ func issue(template, parent *x509.Certificate, parentKey crypto.Signer) (*x509.C
 		return nil, nil, err
 	}
 	if parent == nil {
-		parent, parentKey = template, key
+		parent = template
+		parentKey = key
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), parentKey)
 	if err != nil {
 		return nil, nil, err
 	}
-	c, err := x509.ParseCertificate(der)
-	return c, key, err
+	certificate, err := x509.ParseCertificate(der)
+	return certificate, key, err
 }
 
+// decode sets the certificates and the key from what newAuthority has returned.
 func (a *authority) decode(stored []byte) error {
 	pair, err := tls.X509KeyPair(stored, stored)
 	if err != nil {
 		return err
 	}
-	a.issuer, a.key = pair.Leaf, pair.PrivateKey.(crypto.Signer)
+
+	a.issuer = pair.Leaf
+	a.key = pair.PrivateKey.(crypto.Signer)
 	a.root, err = x509.ParseCertificate(pair.Certificate[len(pair.Certificate)-1])
 	return err
 }
@@ -144,18 +184,29 @@ func (a *authority) decode(stored []byte) error {
 func (a *authority) certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	now := a.now()
-	if a.leaf != nil && now.After(a.leaf.Leaf.NotBefore) && now.Add(leafLife/2).Before(a.leaf.Leaf.NotAfter) {
-		return a.leaf, nil
+	if a.leaf != nil {
+		hasBegun := now.After(a.leaf.Leaf.NotBefore) // false if the clock was set far back
+		hasHalfLeft := now.Add(leafLife / 2).Before(a.leaf.Leaf.NotAfter)
+		if hasBegun && hasHalfLeft {
+			return a.leaf, nil
+		}
 	}
+
 	template := &x509.Certificate{
-		Subject: pkix.Name{Organization: []string{"motcua"}}, NotBefore: now.Add(-clockSlack), NotAfter: now.Add(leafLife),
-		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, DNSNames: []string{a.host},
+		Subject:     pkix.Name{Organization: []string{"motcua"}},
+		NotBefore:   now.Add(-clockSlack),
+		NotAfter:    now.Add(leafLife),
+		KeyUsage:    x509.KeyUsageDigitalSignature,
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}
 	if address := net.ParseIP(a.host); address != nil {
-		template.DNSNames = nil
 		template.IPAddresses = []net.IP{address}
+	} else {
+		template.DNSNames = []string{a.host}
 	}
+
 	leaf, key, err := issue(template, a.issuer, a.key)
 	if err != nil {
 		return nil, err

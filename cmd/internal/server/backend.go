@@ -43,6 +43,7 @@ func (b Backend) Export(ctx context.Context, to io.Writer, format, district stri
 	if format == "db" {
 		return b.exportDatabase(ctx, to, district)
 	}
+
 	export, err := b.NewExport(ctx, lang, district)
 	if err != nil {
 		return err
@@ -51,17 +52,20 @@ func (b Backend) Export(ctx context.Context, to io.Writer, format, district stri
 	return errors.Join(export.XES(ctx, packed), packed.Close())
 }
 
-// exportDatabase writes an audit copy of a ward, or of all for "", to a temporary file. It sends it once it is complete.
+// exportDatabase writes an audit copy of a district, or of all for "", to a temporary file. It sends the copy once it
+// is complete.
 func (b Backend) exportDatabase(ctx context.Context, to io.Writer, district string) error {
 	folder, err := os.MkdirTemp("", "motcua-audit-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(folder)
+
 	name := filepath.Join(folder, "audit.db")
 	if err := b.Backup(ctx, name, backup.Options{ForAudit: true, District: district}); err != nil {
 		return err
 	}
+
 	file, err := os.Open(name)
 	if err != nil {
 		return err

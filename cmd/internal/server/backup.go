@@ -2,7 +2,6 @@ package server
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,28 +52,33 @@ const (
 
 var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 
-// CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or one
-// that cannot be read, or if a rescued file lies beside db. The database was then lost, and must not be set up anew.
+// CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or
+// one that cannot be read, or if a rescued file lies beside db. The database was then lost, and must not be set up
+// anew.
 func CheckNoBackups(ctx context.Context, folder, db string) error {
 	if rescued, ok := FindRescued(folder, db); ok {
 		return cli.BadInput("the database is missing or empty; check --db. %v", rescued.Advice(db))
 	}
 
 	hasIncompatible := false
-	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool {
+	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, err error) bool {
 		if errors.Is(err, store.ErrEdition) { // a restore would refuse it
 			hasIncompatible = true
 			return false
 		}
-		return f.HasData || err != nil
+		if err != nil { // a file that cannot be read may have data
+			return true
+		}
+		return backup.HasData
 	})
-	if command == "" && hasIncompatible {
+
+	switch {
+	case command != "":
+		return cli.BadInput("the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, put the database in another folder, or move those backups away first.", folder, command)
+	case hasIncompatible:
 		return cli.BadInput("%q has backups of an incompatible release of motcua; put the new database in another folder, so that they stay as they are", folder)
 	}
-	if command == "" {
-		return nil
-	}
-	return cli.BadInput("the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, put the database in another folder, or move those backups away first.", folder, command)
+	return nil
 }
 
 // Rescued is a file that [sqlite.Store.Rescue] has saved beside a database.
@@ -83,18 +87,25 @@ type Rescued struct {
 	At   time.Time // when it was saved
 }
 
-// FindRescued returns the newest rescued file beside db. It reports false if there is none that is newer than the nightly
-// backups in folder.
+// FindRescued returns the newest rescued file beside db. It reports false if there is none that is newer than the
+// nightly backups in folder.
 func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	if cli.IsPostgres(db) {
 		return newest, false
 	}
-	rescued, _ := fs.Glob(os.DirFS(filepath.Dir(db)), "rescued-*.db") // the pattern is valid
+
+	dir := filepath.Dir(db)
+	rescued, _ := fs.Glob(os.DirFS(dir), "rescued-*.db") // the pattern is valid
 	for i := range rescued {
-		rescued[i] = filepath.Join(filepath.Dir(db), rescued[i])
+		rescued[i] = filepath.Join(dir, rescued[i])
 	}
+
 	for _, file := range slices.Concat(backupFiles(folder), rescued) {
-		if info, err := os.Stat(file); err == nil && !info.ModTime().Before(newest.At) {
+		info, err := os.Stat(file)
+		if err != nil {
+			continue
+		}
+		if !info.ModTime().Before(newest.At) {
 			newest = Rescued{File: file, At: info.ModTime()}
 		}
 	}
@@ -107,32 +118,43 @@ func (r Rescued) Advice(db string) i18n.Text {
 	return i18n.T("The server saved the data as %[1]q at %[3]s. Unless you have a later backup, move what is left of %[2]q (also its -wal and -shm files) to another folder, and then copy %[1]q to %[2]q. Delete the rescued file after the next backup.", r.File, db, r.At.Format("15:04 02/01/2006"))
 }
 
-// CheckNotSetUpAnew fails if a folder has nightly backups of districts of the database db, which is open as st, and all of
-// them come from another set-up. The database has then taken the place of a lost one, and would issue its numbers again.
+// CheckNotSetUpAnew fails if a folder has nightly backups of districts of the database db, which is open as st, and all
+// of them come from another set-up. The database has then taken the place of a lost one, and would issue its numbers
+// again.
 func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) error {
+	// A district's secret tells it from one that was set up again under the same name.
 	hasOwn := false
-	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, _ error) (isOther bool) {
-		for district, theirs := range f.Secrets {
-			if ours, err := st.Secret(ctx, district); err == nil {
-				isSame := bytes.Equal(ours, theirs)
-				hasOwn, isOther = hasOwn || isSame, isOther || !isSame
+	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, _ error) (isOfOtherSetup bool) {
+		for district, theirs := range backup.Secrets {
+			ours, err := st.Secret(ctx, district)
+			if err != nil {
+				continue
+			}
+			if bytes.Equal(ours, theirs) {
+				hasOwn = true
+			} else {
+				isOfOtherSetup = true
 			}
 		}
-		return isOther
+		return isOfOtherSetup
 	})
+
 	if hasOwn || command == "" {
 		return nil
 	}
 	return cli.BadInput("this database was set up anew, but %q has backups of the same district from another database, so case numbers could be issued twice. Check --db, or move this database away and restore the newest backup:\n  %s\nIf you do want a new set-up, name another folder with --backups.", folder, command)
 }
 
-// AdviseOfDamage adds the way out to an error which says that the SQLite file db is corrupt. It returns other errors unchanged.
+// AdviseOfDamage adds the way out to an error which says that the SQLite file db is corrupt. It returns other errors
+// unchanged.
 func AdviseOfDamage(ctx context.Context, folder, db string, err error) error {
 	damage, ok := errors.AsType[i18n.Error](err)
 	if !ok || !errors.Is(err, store.ErrCorrupt) || cli.IsPostgres(db) {
 		return err
 	}
-	return &cli.ExitError{Status: cli.StatusFailed, Cause: err, Message: i18n.Join([]i18n.Text{damage.Text(), remedyOfDamage(ctx, folder, db)}, "\n")}
+
+	message := i18n.Join([]i18n.Text{damage.Text(), remedyOfDamage(ctx, folder, db)}, "\n")
+	return &cli.ExitError{Status: cli.StatusFailed, Cause: err, Message: message}
 }
 
 // remedyOfDamage returns the way out that loses least.
@@ -143,19 +165,29 @@ func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 	if cli.HasForeignWAL(db) {
 		return i18n.T("The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
 	}
-	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData && err == nil })
-	return i18n.T("If --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s", cmp.Or(command, `motcua restore FILE --db "`+db+`"`))
+
+	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, err error) bool {
+		if err != nil {
+			return false
+		}
+		return backup.HasData
+	})
+	if command == "" {
+		command = `motcua restore FILE --db "` + db + `"`
+	}
+	return i18n.T("If --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s", command)
 }
 
 // restoreCommand returns the command that restores into db the nightly backup with the latest content among those that
 // match, or "" if none does.
 func restoreCommand(ctx context.Context, folder, db string, matches func(cli.BackupFile, error) bool) (command string) {
-	var at time.Time
+	var latest time.Time
 	for _, file := range backupFiles(folder) {
-		if f, err := cli.ReadBackupFile(ctx, nil, file); matches(f, err) && !f.At.Before(at) {
-			// %q would double the backslashes of Windows
+		backup, err := cli.ReadBackupFile(ctx, nil, file)
+		if matches(backup, err) && !backup.At.Before(latest) {
+			// %q would double the backslashes of Windows.
 			command = `motcua restore "` + file + `" --db "` + cli.Redact(db) + `"`
-			at = f.At
+			latest = backup.At
 		}
 	}
 	return command
@@ -178,14 +210,25 @@ func (b *Backups) beforeConfirm(ctx context.Context) error {
 // run makes backups until ctx ends. A backup that is named after a jump of the clock would pass for the newest, so it
 // goes by the trusted instant while the clock is untrusted.
 func (b *Backups) run(ctx context.Context) {
-	for b.Folder != "" && ctx.Err() == nil {
+	if b.Folder == "" {
+		return
+	}
+
+	for ctx.Err() == nil {
+		// If the clock cannot be read, the backup fails and says so.
 		now := time.Now()
-		if untrusted, _ := admin.UntrustedClock(ctx, b.Engine); untrusted != nil { // if the clock cannot be read, the backup fails and says so
+		if untrusted, _ := admin.UntrustedClock(ctx, b.Engine); untrusted != nil {
 			now = untrusted.Trusted.Local()
 		}
-		if err := b.Ensure(ctx, now); err != nil && ctx.Err() == nil {
+
+		err := b.Ensure(ctx, now)
+		if ctx.Err() != nil { // a backup that the shutdown has interrupted is no failure
+			return
+		}
+		if err != nil {
 			b.Log.Error("the backup failed and will be retried", "folder", b.Folder, "error", err)
 		}
+
 		select {
 		case <-ctx.Done():
 		case <-time.After(backupInterval):
@@ -193,20 +236,25 @@ func (b *Backups) run(ctx context.Context) {
 	}
 }
 
-// Ensure makes the backup that is due at now, unless it exists, and then removes the database's oldest ones beyond 14. An
-// empty database gets no backup. One that awaits approval removes none.
+// Ensure makes the backup that is due at now, unless it exists, and then removes the database's oldest ones beyond 14.
+// An empty database gets no backup. One that awaits approval removes none.
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	stem := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupStem))
 	isOfToday := func(file string) bool { return strings.HasPrefix(file, stem) && exists(file) }
 	if newest := b.newest.Load(); newest != nil && isOfToday(*newest) {
 		return nil
 	}
-	if isEmpty, err := admin.IsEmpty(ctx, b.Engine); isEmpty || err != nil {
-		if isEmpty {
-			b.since.Store(new(time.Now()))
-		}
+
+	isEmpty, err := admin.IsEmpty(ctx, b.Engine)
+	if err != nil {
 		return err
 	}
+	if isEmpty {
+		b.since.Store(new(time.Now())) // puts off the alert about a missing backup
+		return nil
+	}
+
+	// Today's backup may exist all the same, made before a restart or by another server.
 	own := b.ownFiles(ctx)
 	if len(own) > 0 {
 		b.newest.Store(&own[len(own)-1])
@@ -215,23 +263,47 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 		b.newest.Store(&own[i])
 		return nil
 	}
-	isUnapproved, err := cli.AwaitsApproval(ctx, b.Engine)
+
+	// A database that awaits approval may be a copy for testing, which shares the folder with its original.
+	mayBeCopy, err := cli.AwaitsApproval(ctx, b.Engine)
 	if err != nil {
 		return err
 	}
+
 	if err := os.MkdirAll(b.Folder, 0o700); err != nil {
 		return err
 	}
-	file := stem + ".db"
-	for n := 2; exists(file) || isUnapproved && n == 2; n++ { // a copy for testing leaves the plain name to its original
-		file = fmt.Sprintf("%s.%d.db", stem, n)
-	}
+	file := unusedBackupName(stem, mayBeCopy)
 	if err := b.Write(ctx, file); err != nil {
 		return err
 	}
 	b.newest.Store(&file)
-	for i := 0; !isUnapproved && i < len(own)+1-backupsKept; i++ {
-		if err := os.Remove(own[i]); err != nil && !errors.Is(err, fs.ErrNotExist) { // another server may share the folder
+
+	if mayBeCopy {
+		return nil
+	}
+	surplus := max(0, len(own)+1-backupsKept) // own lacks the new backup
+	return removeBackups(own[:surplus])
+}
+
+// unusedBackupName returns the first of stem.db, stem.2.db, stem.3.db and so on that does not exist. A copy for testing
+// leaves the plain name to its original.
+func unusedBackupName(stem string, mayBeCopy bool) string {
+	if plain := stem + ".db"; !mayBeCopy && !exists(plain) {
+		return plain
+	}
+
+	for n := 2; ; n++ {
+		if numbered := fmt.Sprintf("%s.%d.db", stem, n); !exists(numbered) {
+			return numbered
+		}
+	}
+}
+
+// removeBackups removes files. One that is gone already is no error, because another server may share the folder.
+func removeBackups(files []string) error {
+	for _, file := range files {
+		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
@@ -242,13 +314,17 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 	var others []string
 	defer b.others.Store(&others)
+
 	for _, file := range backupFiles(b.Folder) {
-		f, err := cli.ReadBackupFile(ctx, b.Engine, file)
-		if f.IsOwn {
+		backup, err := cli.ReadBackupFile(ctx, b.Engine, file)
+		if backup.IsOwn {
 			own = append(own, file)
 			continue
 		}
-		if f.HasData && err == nil {
+
+		// Only a file that could be read is known to be another database's, and raises an alert.
+		isReadable := err == nil
+		if isReadable && backup.HasData {
 			others = append(others, file)
 		}
 		if b.Log != nil && ctx.Err() == nil {
@@ -300,8 +376,10 @@ func (b *Backups) alerts(now time.Time) (all []view.Alert) {
 			Remedy: i18n.T("If cases are missing, ask the server's operator to restore from the files that the server log names. Otherwise, move those files away."),
 		})
 	}
+
+	due := calendar.Later(b.lastTime().Add(backupAge), b.since.Load().Add(backupGrace))
 	return append(all, view.Alert{
-		What: "backup", Left: calendar.Later(b.lastTime().Add(backupAge), b.since.Load().Add(backupGrace)).Sub(now),
+		What: "backup", Left: due.Sub(now),
 		Cause:  i18n.T("The nightly backup has not been made."),
 		Remedy: i18n.T("Ask the server's operator to find the reason in the server log. The server retries every ten minutes."),
 	})

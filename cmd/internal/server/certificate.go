@@ -17,7 +17,9 @@ import (
 // replaceBy returns when somebody must act on a certificate: a sixth of its life before it expires, but at least a day
 // and a half and at most 14 days. Automatic renewal comes earlier.
 func replaceBy(c *x509.Certificate) time.Time {
-	return c.NotAfter.Add(-min(max(c.NotAfter.Sub(c.NotBefore)/6, 36*time.Hour), 14*24*time.Hour))
+	life := c.NotAfter.Sub(c.NotBefore)
+	margin := min(max(life/6, 36*time.Hour), 14*24*time.Hour)
+	return c.NotAfter.Add(-margin)
 }
 
 var certificateFailure = view.Alert{
@@ -70,15 +72,22 @@ func tlsConfig(get func(*tls.ClientHelloInfo) (*tls.Certificate, error)) *tls.Co
 // alerts reloads the files, and returns the alert about the certificate that is served afterwards. Any certificate of
 // its chain may be the first to expire.
 func (f *certificateFiles) alerts(context.Context) ([]view.Alert, error) {
-	err := f.load()
+	loadErr := f.load()
 	pair := f.current.Load()
-	first := pair.Leaf
+
+	firstToExpire := pair.Leaf
 	for _, der := range pair.Certificate[1:] {
-		if issuer, err := x509.ParseCertificate(der); err == nil && issuer.NotAfter.Before(first.NotAfter) {
-			first = issuer
+		issuer, err := x509.ParseCertificate(der)
+		if err != nil {
+			continue
+		}
+		if issuer.NotAfter.Before(firstToExpire.NotAfter) {
+			firstToExpire = issuer
 		}
 	}
-	return certificateAlert(first.NotAfter, replaceBy(first), i18n.T("Ask the operator to replace the files of --certificate and --key. The server loads them within a minute, without a restart.")), err
+
+	remedy := i18n.T("Ask the operator to replace the files of --certificate and --key. The server loads them within a minute, without a restart.")
+	return certificateAlert(firstToExpire.NotAfter, replaceBy(firstToExpire), remedy), loadErr
 }
 
 // acmeAlerts returns the source of the alert about a host's certificate from an ACME authority. There is none before
@@ -88,19 +97,24 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]view
 		stored, err := cache.Get(ctx, host)
 		if errors.Is(err, autocert.ErrCacheMiss) {
 			return nil, nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return nil, err
 		}
 		pair, err := tls.X509KeyPair(stored, stored)
 		if err != nil {
 			return nil, err
 		}
-		return certificateAlert(pair.Leaf.NotAfter, replaceBy(pair.Leaf), i18n.T("It has not been renewed automatically. Ask the operator to check that the certificate authority can reach port 443 of the server, and then to open a page.")), nil
+
+		remedy := i18n.T("It has not been renewed automatically. Ask the operator to check that the certificate authority can reach port 443 of the server, and then to open a page.")
+		return certificateAlert(pair.Leaf.NotAfter, replaceBy(pair.Leaf), remedy), nil
 	}
 }
 
 // alerts returns the alert about the root. It is due a month before a restart would replace the root, because every
 // desk must then install the new one.
 func (a *authority) alerts(context.Context) ([]view.Alert, error) {
-	return certificateAlert(a.root.NotAfter, a.root.NotAfter.Add(-leafLife).AddDate(0, -1, 0), i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each desk must then install the new certificate from /trust.")), nil
+	replaceableFrom := a.root.NotAfter.Add(-leafLife) // see openAuthority
+	remedy := i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each desk must then install the new certificate from /trust.")
+	return certificateAlert(a.root.NotAfter, replaceableFrom.AddDate(0, -1, 0), remedy), nil
 }

@@ -14,7 +14,8 @@ const (
 )
 
 // takeTurnsWhenCrowded makes a server close its connections after each request, and close the idle ones, while it has
-// nearly as many as a limit allows. Otherwise callers could keep every connection for good, with a request now and then.
+// nearly as many as a limit allows. Otherwise callers could keep every connection for good, with a request now and
+// then.
 func takeTurnsWhenCrowded(s *http.Server, limit int) {
 	var (
 		mu        sync.Mutex
@@ -25,16 +26,23 @@ func takeTurnsWhenCrowded(s *http.Server, limit int) {
 		if state == http.StateActive || state == http.StateIdle {
 			return
 		}
+
 		mu.Lock()
 		defer mu.Unlock()
 		if state == http.StateNew {
 			open++
-		} else {
+		} else { // closed or hijacked
 			open--
 		}
-		if !isCrowded && open > limit*3/4 || isCrowded && open <= limit/2 {
-			isCrowded = !isCrowded
-			s.SetKeepAlivesEnabled(!isCrowded)
+
+		// The gap between the two thresholds keeps the server from switching at every connection.
+		switch {
+		case !isCrowded && open > limit*3/4:
+			isCrowded = true
+			s.SetKeepAlivesEnabled(false)
+		case isCrowded && open <= limit/2:
+			isCrowded = false
+			s.SetKeepAlivesEnabled(true)
 		}
 	}
 }

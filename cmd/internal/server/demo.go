@@ -28,19 +28,27 @@ var demoMorning = city.Start.AddDate(0, 0, DemoWarmUpDays).Add(9 * time.Hour)
 // reports to progress. The city then runs in the background, at the pace of clock, until stop is called.
 // The clock starts paused, so that the first screen stays true while it is read.
 func StartDemo(
-	ctx context.Context, st store.Store, attachments store.Attachments, clock *DemoClock, log *slog.Logger, progress func(day int),
+	ctx context.Context, st store.Store, attachments store.Attachments,
+	clock *DemoClock, log *slog.Logger, progress func(day int),
 ) (eng *engine.Engine, stop func(), err error) {
 	files, err := city.SampleDistricts(3)
 	if err != nil {
 		return nil, nil, err
 	}
 	town, err := city.New(ctx, city.Config{
-		Store: st, Attachments: attachments, Seed: 1, Weeks: demoWeeks, Rate: city.DemoRate, Daily: demoDaily, Live: true,
-		StoryAt: demoMorning,
+		Store:       st,
+		Attachments: attachments,
+		Seed:        1,
+		Weeks:       demoWeeks,
+		Rate:        city.DemoRate,
+		Daily:       demoDaily,
+		Live:        true,
+		StoryAt:     demoMorning,
 	}, files)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	cal, err := town.Engine.Operator().Within(procedures.CityOffices).Calendar(ctx, "")
 	if err != nil {
 		return nil, nil, err
@@ -48,34 +56,44 @@ func StartDemo(
 	clock.SetPaused(true)
 	warm := make(chan struct{})
 	town.Pace = demoPace(town.Engine, clock, cal, progress, warm)
+
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan error, 1)
 	go func() {
 		_, err := town.Run(ctx)
-		if err != nil && ctx.Err() == nil {
-			log.Error("the simulation of the sample city failed", "error", err)
+		if err != nil {
+			if ctx.Err() == nil { // being stopped is no failure
+				log.Error("the simulation of the sample city failed", "error", err)
+			}
 		}
 		ended <- err
 	}()
+
 	select {
-	case err := <-ended:
+	case err := <-ended: // during the warm-up, so nothing is left to stop
 		cancel()
 		return town.Engine, func() {}, err
 	case <-warm:
-		return town.Engine, func() { cancel(); <-ended }, nil
+		stop := func() {
+			cancel()
+			<-ended
+		}
+		return town.Engine, stop, nil
 	}
 }
 
 // demoPace runs the warm-up days at full speed, writes their summaries and closes warm. From then on it follows clock.
-func demoPace(eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, progress func(day int), warm chan<- struct{}) func(context.Context, time.Time) error {
-	var last time.Time
+func demoPace(
+	eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, progress func(day int), warm chan<- struct{},
+) func(context.Context, time.Time) error {
+	var last time.Time // of the previous event; zero during the warm-up
 	return func(ctx context.Context, at time.Time) error {
 		if at.Before(demoMorning) {
 			progress(int(at.Sub(city.Start) / (24 * time.Hour)))
 			return ctx.Err()
 		}
-		from := calendar.Later(last, demoMorning)
-		if last.IsZero() {
+
+		if endsWarmUp := last.IsZero(); endsWarmUp {
 			if err := eng.Advance(ctx, demoMorning); err != nil {
 				return err
 			}
@@ -84,6 +102,8 @@ func demoPace(eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, prog
 			}
 			close(warm)
 		}
+
+		from := calendar.Later(last, demoMorning)
 		last = at
 		return clock.wait(ctx, cal, from, at, eng.Advance)
 	}

@@ -40,11 +40,14 @@ func (c *DemoClock) pause() <-chan struct{} {
 
 // wait lets the time from one event to the next pass. Before it waits, it has advance move the
 // city's clock into working time, so that visitors see no other.
-func (c *DemoClock) wait(ctx context.Context, cal *calendar.Calendar, last, next time.Time, advance func(context.Context, time.Time) error) error {
+func (c *DemoClock) wait(
+	ctx context.Context, cal *calendar.Calendar, last, next time.Time, advance func(context.Context, time.Time) error,
+) error {
 	working := cal.Between(last, next)
 	if working <= 0 {
 		return ctx.Err()
 	}
+
 	if err := advance(ctx, cal.NextOpen(last)); err != nil {
 		return err
 	}
@@ -52,6 +55,7 @@ func (c *DemoClock) wait(ctx context.Context, cal *calendar.Calendar, last, next
 	case <-ctx.Done():
 	case <-time.After(working / webui.DemoSpeed):
 	}
+
 	if resumed := c.pause(); resumed != nil {
 		select {
 		case <-ctx.Done():

@@ -28,28 +28,32 @@ const (
 	letsEncrypt = "letsencrypt" // for ACME
 )
 
+// checkHTTPS returns the faults of HTTPS and ACME, and those of the settings that must suit them.
 func (s *Settings) checkHTTPS() (faults []i18n.Text) {
-	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
 	if s.ACME == "" && (s.HTTPS == "" || s.HTTPS == Off) {
 		return nil
 	}
-	if _, _, err := net.SplitHostPort(s.HTTPS); s.HTTPS != "" && err != nil {
+	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
+
+	if s.HTTPS != "" && !isHostPort(s.HTTPS) {
 		fault("--https must be an address like :8443, or off if there is no --acme")
 	}
 	if s.Demo || s.Certificate != "" {
 		fault("--https and --acme cannot be used with --demo or --certificate")
 	}
-	public, ok := httpapi.ParsePublicURL(s.PublicURL)
-	if ok && (public.Scheme != "https" || public.Path != "") {
+	public, hasPublicURL := httpapi.ParsePublicURL(s.PublicURL)
+	if hasPublicURL && (public.Scheme != "https" || public.Path != "") {
 		fault("with --https or --acme, --public-url must begin with https:// and have no path")
 	}
+
 	if s.ACME == "" {
 		return faults
 	}
 	if s.ACME != letsEncrypt && parseWebURL(s.ACME) == nil {
 		fault("--acme must be letsencrypt, or the URL of an authority's directory")
 	}
-	if !ok || net.ParseIP(public.Hostname()) != nil || !strings.Contains(public.Hostname(), ".") {
+	hasDomainName := hasPublicURL && net.ParseIP(public.Hostname()) == nil && strings.Contains(public.Hostname(), ".")
+	if !hasDomainName {
 		fault("--acme needs a domain name in --public-url, like https://motcua.ward.example")
 	}
 	return faults
@@ -58,14 +62,21 @@ func (s *Settings) checkHTTPS() (faults []i18n.Text) {
 // OwnAddress returns the IPv4 address by which other machines probably reach this one: that of its default route, or
 // else its first private one. It is the zero Addr if there is no network.
 func OwnAddress() netip.Addr {
-	if c, err := net.DialUDP("udp4", nil, &net.UDPAddr{IP: net.IPv4(198, 51, 100, 1), Port: 9}); err == nil { // this sends nothing
-		defer c.Close()
-		return c.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()
+	// Dialling UDP chooses a route, but sends nothing.
+	outside := &net.UDPAddr{IP: net.IPv4(198, 51, 100, 1), Port: 9}
+	if conn, err := net.DialUDP("udp4", nil, outside); err == nil {
+		defer conn.Close()
+		return conn.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()
 	}
-	all, _ := net.InterfaceAddrs() // none if it fails
-	for _, a := range all {
-		if p, err := netip.ParsePrefix(a.String()); err == nil && p.Addr().Is4() && p.Addr().IsPrivate() {
-			return p.Addr()
+
+	addresses, _ := net.InterfaceAddrs() // none if it fails
+	for _, address := range addresses {
+		network, err := netip.ParsePrefix(address.String())
+		if err != nil {
+			continue
+		}
+		if ip := network.Addr(); ip.Is4() && ip.IsPrivate() {
+			return ip
 		}
 	}
 	return netip.Addr{}
@@ -85,26 +96,39 @@ type HTTPSListener struct {
 
 // ListenHTTPS listens on s.HTTPS, for the server that is made of s afterwards. It sets an empty PublicURL to this
 // machine's address. The settings must have no faults.
-func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (_ *HTTPSListener, err error) {
+func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSListener, error) {
 	tcp, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.HTTPS)
 	if err != nil {
 		return nil, err
 	}
-	l := &HTTPSListener{Listener: netutil.LimitListener(tcp, maxConnections), site: strings.TrimSuffix(s.PublicURL, "/"), accepted: make(chan net.Conn)}
-	if l.site == "" {
-		l.site, err = siteOf(tcp.Addr().(*net.TCPAddr).AddrPort())
+
+	site := strings.TrimSuffix(s.PublicURL, "/")
+	if site == "" {
+		site, err = siteOf(tcp.Addr().(*net.TCPAddr).AddrPort())
+		if err != nil {
+			return nil, errors.Join(err, tcp.Close())
+		}
 	}
-	if err != nil {
+
+	listener := &HTTPSListener{
+		Listener: netutil.LimitListener(tcp, maxConnections),
+		site:     site,
+		accepted: make(chan net.Conn),
+	}
+	if err := listener.configure(s, log); err != nil {
 		return nil, errors.Join(err, tcp.Close())
 	}
-	if err := l.configure(s, log); err != nil {
-		return nil, errors.Join(err, tcp.Close())
-	}
-	var stop context.CancelFunc
-	l.closed, stop = context.WithCancel(context.Background())
-	go func() { l.sortConnections(); stop() }()
-	s.PublicURL, s.https = l.site, l
-	return l, nil
+
+	closed, markClosed := context.WithCancel(context.Background())
+	listener.closed = closed
+	go func() {
+		listener.sortConnections()
+		markClosed()
+	}()
+
+	s.PublicURL = site
+	s.https = listener
+	return listener, nil
 }
 
 // siteOf returns the URL of a listener for other machines.
@@ -120,14 +144,15 @@ func siteOf(at netip.AddrPort) (string, error) {
 }
 
 // configure chooses where the certificate comes from.
-func (l *HTTPSListener) configure(s *Settings, log *slog.Logger) error {
+func (l *HTTPSListener) configure(settings *Settings, log *slog.Logger) error {
 	site, err := url.Parse(l.site)
 	if err != nil {
 		return err
 	}
 	host := strings.ToLower(site.Hostname())
-	if s.ACME == "" {
-		own, err := openAuthority(s.Certificates, host, time.Now, log)
+
+	if settings.ACME == "" {
+		own, err := openAuthority(settings.Certificates, host, time.Now, log)
 		if err != nil {
 			return err
 		}
@@ -136,22 +161,28 @@ func (l *HTTPSListener) configure(s *Settings, log *slog.Logger) error {
 		l.config = tlsConfig(own.certificate)
 		return nil
 	}
-	m := &autocert.Manager{Prompt: autocert.AcceptTOS, HostPolicy: autocert.HostWhitelist(host), Cache: autocert.DirCache(s.Certificates)}
-	if s.ACME != letsEncrypt {
-		m.Client = &acme.Client{DirectoryURL: s.ACME}
+
+	manager := &autocert.Manager{
+		Prompt:     autocert.AcceptTOS,
+		HostPolicy: autocert.HostWhitelist(host),
+		Cache:      autocert.DirCache(settings.Certificates),
 	}
-	l.config = m.TLSConfig()
-	l.alerts = acmeAlerts(m.Cache, host)
+	if settings.ACME != letsEncrypt { // which is autocert's default
+		manager.Client = &acme.Client{DirectoryURL: settings.ACME}
+	}
+	l.config = manager.TLSConfig()
+	l.alerts = acmeAlerts(manager.Cache, host)
 	return nil
 }
 
 // handshakeRecord is the first byte that a TLS client sends.
 const handshakeRecord = 0x16
 
-// sortConnections passes on each connection once its first byte has told whether it is TLS, until the listener is closed.
+// sortConnections passes on each connection once its first byte has told whether it is TLS, until the listener is
+// closed.
 func (l *HTTPSListener) sortConnections() {
 	for {
-		c, err := l.Listener.Accept()
+		conn, err := l.Listener.Accept()
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
@@ -159,23 +190,28 @@ func (l *HTTPSListener) sortConnections() {
 			time.Sleep(100 * time.Millisecond)
 			continue
 		}
-		go l.sortConnection(c)
+		go l.sortConnection(conn)
 	}
 }
 
-func (l *HTTPSListener) sortConnection(c net.Conn) {
-	peeked := &peekedConn{c, bufio.NewReaderSize(c, 16)}
-	_ = c.SetReadDeadline(time.Now().Add(headerTimeout)) // if it fails, so does the read
-	first, err := peeked.reader.Peek(1)
-	if err = errors.Join(err, c.SetReadDeadline(time.Time{})); err != nil {
-		_ = c.Close() // nothing was said
+// sortConnection waits for the first byte of a connection, and hands the connection to Accept, as TLS or as it is.
+func (l *HTTPSListener) sortConnection(raw net.Conn) {
+	peeked := &peekedConn{raw, bufio.NewReaderSize(raw, 16)}
+	_ = raw.SetReadDeadline(time.Now().Add(headerTimeout)) // if it fails, so does the read
+	first, peekErr := peeked.reader.Peek(1)
+	resetErr := raw.SetReadDeadline(time.Time{})
+	if peekErr != nil || resetErr != nil {
+		_ = raw.Close() // nothing was said
 		return
 	}
-	if c = peeked; first[0] == handshakeRecord {
-		c = tls.Server(peeked, l.config)
+
+	var conn net.Conn = peeked
+	if first[0] == handshakeRecord {
+		conn = tls.Server(peeked, l.config)
 	}
+
 	select {
-	case l.accepted <- c:
+	case l.accepted <- conn:
 	case <-l.closed.Done():
 		_ = peeked.Close()
 	}
@@ -200,20 +236,29 @@ func (c *peekedConn) Read(b []byte) (int, error) { return c.reader.Read(b) }
 
 type plainKey struct{}
 
-// guard makes a server answer plain HTTP on this listener with nothing but the page about the certificate, and redirects.
+// guard makes a server answer plain HTTP on this listener with nothing but the page about the certificate, and
+// redirects.
 func (l *HTTPSListener) guard(s *http.Server) {
-	next := s.Handler
-	s.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
-		_, isPlain := c.(*peekedConn)
+	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
+		_, isPlain := conn.(*peekedConn)
 		return context.WithValue(ctx, plainKey{}, isPlain)
 	}
+
+	next := s.Handler
 	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch path := r.URL.Path; {
-		case r.Context().Value(plainKey{}) == false:
+		// The request came over TLS, or through another listener.
+		if r.Context().Value(plainKey{}) == false {
 			next.ServeHTTP(w, r)
-		case l.root != nil && r.Method == http.MethodGet && (path == "/trust" || path == "/trust/motcua.crt" || strings.HasPrefix(path, "/assets/")):
+			return
+		}
+
+		hasOwnRoot := l.root != nil
+		path := r.URL.Path
+		isForTrustPage := path == "/trust" || path == "/trust/motcua.crt" || strings.HasPrefix(path, "/assets/")
+		switch {
+		case hasOwnRoot && isForTrustPage && r.Method == http.MethodGet:
 			next.ServeHTTP(w, r)
-		case l.root != nil && path == "/":
+		case hasOwnRoot && path == "/":
 			http.Redirect(w, r, "/trust", http.StatusSeeOther)
 		default:
 			http.Redirect(w, r, l.site+"/"+strings.TrimPrefix(r.URL.RequestURI(), "/"), http.StatusSeeOther)

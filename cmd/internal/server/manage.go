@@ -31,7 +31,9 @@ func (s *Server) management() http.Handler {
 func (s *Server) public() http.Handler {
 	management := s.management()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/healthz" || (r.URL.Path == "/readyz" || r.URL.Path == "/metrics") && s.Manage == nil && isLocal(r) {
+		isLiveness := r.URL.Path == "/healthz"
+		isRestricted := r.URL.Path == "/readyz" || r.URL.Path == "/metrics"
+		if isLiveness || (isRestricted && s.Manage == nil && isLocal(r)) {
 			management.ServeHTTP(w, r)
 			return
 		}
@@ -39,15 +41,21 @@ func (s *Server) public() http.Handler {
 	})
 }
 
+// isLocal reports whether a request comes from this machine, and not through a proxy on it.
 func isLocal(r *http.Request) bool {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
-	return err == nil && peer.Addr().IsLoopback() && r.Header.Get("X-Forwarded-For") == ""
+	if err != nil {
+		return false
+	}
+	return peer.Addr().IsLoopback() && r.Header.Get("X-Forwarded-For") == ""
 }
 
 func (s *Server) serveReadiness(w http.ResponseWriter, r *http.Request) {
+	// A balancer must not wait for a bucket or a worker that hangs, so the last readings will do.
 	noWait, cancel := context.WithCancel(r.Context())
-	cancel() // a balancer must not wait for a bucket or a worker that hangs, so the last readings will do
+	cancel()
 	ready, _ := s.readiness(r.Context(), s.Alerts(noWait))
+
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
 	if !ready.Ready {
@@ -73,29 +81,33 @@ type Readiness struct {
 var errStoreDown = errors.New("the store is unavailable; see the log")
 
 // readiness queries the store, as a request would, and also returns what the engine said.
-func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (r Readiness, health engine.Health) {
+func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (ready Readiness, health engine.Health) {
 	ctx, cancel := context.WithTimeout(ctx, readinessTimeout)
 	defer cancel()
+
 	health, err := s.Engine.Health(ctx)
 	if err == nil {
 		progress, _ := admin.Progress(ctx, s.Engine) // districts that do not answer leave the node ready
-		for _, l := range progress.Lags {
-			r.Behind = max(r.Behind, l.Behind)
+		for _, lag := range progress.Lags {
+			ready.Behind = max(ready.Behind, lag.Behind)
 		}
 	}
 	if last := s.backups.lastTime(); !last.IsZero() {
-		r.Backup = &last
+		ready.Backup = &last
 	}
-	stop := slices.IndexFunc(alerts, func(a view.Alert) bool { return a.IsDue() && a.District == "" && isAboutWrites(a) })
+
+	stopsAllWrites := func(a view.Alert) bool { return a.IsDue() && a.District == "" && isAboutWrites(a) }
+	stopper := slices.IndexFunc(alerts, stopsAllWrites)
 	switch {
 	case err != nil:
 		s.Log.Error("the store is unavailable", "error", err)
-		r.Error = errStoreDown.Error()
+		ready.Error = errStoreDown.Error()
 	case health.UntrustedClock != nil:
-		r.Error = i18n.T("%v; put the clock right or, if it is right, run motcua recover clock", health.UntrustedClock.Doubt()).EN
-	case stop >= 0: // no district can write
-		r.Error = alerts[stop].Cause.EN
+		doubt := health.UntrustedClock.Doubt()
+		ready.Error = i18n.T("%v; put the clock right or, if it is right, run motcua recover clock", doubt).EN
+	case stopper >= 0:
+		ready.Error = alerts[stopper].Cause.EN
 	}
-	r.Ready = r.Error == ""
-	return r, health
+	ready.Ready = ready.Error == ""
+	return ready, health
 }

@@ -16,40 +16,46 @@ import (
 
 // observe records the duration of a request by route and status.
 func (s *Server) observe(route string, status int, took time.Duration) {
-	s.durations.GetOrCreatePrometheusHistogram(fmt.Sprintf(`motcua_http_request_duration_seconds{route=%q,status="%d"}`, route, status)).Update(took.Seconds())
+	series := fmt.Sprintf(`motcua_http_request_duration_seconds{route=%q,status="%d"}`, route, status)
+	s.durations.GetOrCreatePrometheusHistogram(series).Update(took.Seconds())
 }
 
 // serveMetrics answers Prometheus. No metric has a district as a label, so a country has as many series as a ward. What
 // cannot be read is left out.
 func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
+	// The totals are read at the same time as the alerts, and both share one short wait.
 	brief, cancel := context.WithTimeout(r.Context(), surveyWait)
 	defer cancel()
-	totals := s.totals.start(s.readTotals, true)
-	e := exposition{w}
-	e.family("motcua_build_info", "gauge", "The version of the program.")
+	awaitTotals := s.totals.start(s.readTotals, true)
+
+	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
+	out := exposition{w}
+	out.family("motcua_build_info", "gauge", "The version of the program.")
 	fmt.Fprintf(w, "motcua_build_info{version=%q,goversion=%q} 1\n", s.backend.Version, runtime.Version())
 
 	alerts := s.Alerts(brief)
 	ready, health := s.readiness(r.Context(), alerts)
-	writeAlerts(e, alerts)
-	e.gauge("motcua_ready", "Whether /readyz succeeds.", number(ready.Ready))
-	e.gauge("motcua_behind_entries", "The most entries that a reader of a district has yet to process.", float64(ready.Behind))
-	e.family("motcua_commit_duration_seconds", "summary", "The time to commit a batch of commands.")
-	metrics.WriteCounterFloat64(e, "motcua_commit_duration_seconds_sum", health.CommitTime.Seconds())
-	metrics.WriteCounterFloat64(e, "motcua_commit_duration_seconds_count", float64(health.Commits))
+	writeAlerts(out, alerts)
+	out.gauge("motcua_ready", "Whether /readyz succeeds.", number(ready.Ready))
+	out.gauge("motcua_behind_entries", "The most entries that a reader of a district has yet to process.", float64(ready.Behind))
+	out.family("motcua_commit_duration_seconds", "summary", "The time to commit a batch of commands.")
+	metrics.WriteCounterFloat64(out, "motcua_commit_duration_seconds_sum", health.CommitTime.Seconds())
+	metrics.WriteCounterFloat64(out, "motcua_commit_duration_seconds_count", float64(health.Commits))
+
 	if pg := s.backend.Postgres; pg != nil {
 		pool := pg.Pool()
-		e.gauge("motcua_pool_max_connections", "The size of the pool of connections.", float64(pool.MaxOpenConnections))
-		e.gauge("motcua_pool_used_connections", "The connections in use.", float64(pool.InUse))
-		e.counter("motcua_pool_wait_seconds_total", "The time spent waiting for a connection.", pool.WaitDuration.Seconds())
+		out.gauge("motcua_pool_max_connections", "The size of the pool of connections.", float64(pool.MaxOpenConnections))
+		out.gauge("motcua_pool_used_connections", "The connections in use.", float64(pool.InUse))
+		out.counter("motcua_pool_wait_seconds_total", "The time spent waiting for a connection.", pool.WaitDuration.Seconds())
 	}
-	if t := totals(brief); t != nil {
-		e.gauge("motcua_districts", "The districts that responded.", float64(t.Districts))
-		e.gauge("motcua_cases_open", "The open cases of those districts.", float64(t.Open))
-		e.gauge("motcua_cases_overdue", "The open cases in which an office is late.", float64(t.Overdue))
+
+	if totals := awaitTotals(brief); totals != nil {
+		out.gauge("motcua_districts", "The districts that responded.", float64(totals.Districts))
+		out.gauge("motcua_cases_open", "The open cases of those districts.", float64(totals.Open))
+		out.gauge("motcua_cases_overdue", "The open cases in which an office is late.", float64(totals.Overdue))
 	}
-	e.family("motcua_http_request_duration_seconds", "histogram", "The duration of requests, by route and status.")
+
+	out.family("motcua_http_request_duration_seconds", "histogram", "The duration of requests, by route and status.")
 	s.durations.WritePrometheus(w)
 	metrics.WriteProcessMetrics(w)
 }

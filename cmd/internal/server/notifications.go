@@ -22,42 +22,56 @@ type NotificationSettings struct {
 // isInternal reports whether applicants cannot open the pages: the server has no address outside its own network,
 // or a certificate that their browsers do not trust. The applicants of a demo sit at its machine.
 func (s *Settings) isInternal() bool {
-	public, ok := httpapi.ParsePublicURL(s.PublicURL)
-	if s.Demo || !ok || s.https != nil && s.https.root != nil {
-		return !s.Demo
+	if s.Demo {
+		return false
 	}
+	public, hasPublicURL := httpapi.ParsePublicURL(s.PublicURL)
+	hasOwnRoot := s.https != nil && s.https.root != nil
+	if !hasPublicURL || hasOwnRoot {
+		return true
+	}
+
 	host := strings.ToLower(public.Hostname())
 	if ip, err := netip.ParseAddr(host); err == nil {
 		return ip.IsPrivate() || !ip.IsGlobalUnicast()
 	}
-	return !strings.Contains(host, ".") || slices.Contains([]string{".local", ".localhost", ".internal", ".lan"}, path.Ext(host))
+	privateDomains := []string{".local", ".localhost", ".internal", ".lan"}
+	return !strings.Contains(host, ".") || slices.Contains(privateDomains, path.Ext(host))
 }
 
 // Notifications returns the senders that the settings ask for, with links to site, and the faults of those settings.
 // A fault quotes no secret.
-func (s *Settings) Notifications(site string) (n notification.Config, faults []i18n.Text) {
+func (s *Settings) Notifications(site string) (config notification.Config, faults []i18n.Text) {
 	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
-	n.URL, n.IsInternal = site, s.isInternal()
-	switch sender, err := mail.NewSender(s.SMTP, s.From); {
-	case s.SMTP+s.From == "":
-	case errors.Is(err, mail.ErrFrom):
-		fault("--smtp needs --mail-from, like motcua@office.example")
-	case err != nil:
-		fault("--smtp must be like smtp://user:password@mail.ward.example:587, or smtps://…; percent-encode any /, # or ? in the password")
-	default:
-		n.Mail = sender
+	config.URL = site
+	config.IsInternal = s.isInternal()
+
+	if s.SMTP != "" || s.From != "" {
+		sender, err := mail.NewSender(s.SMTP, s.From)
+		switch {
+		case errors.Is(err, mail.ErrFrom):
+			fault("--smtp needs --mail-from, like motcua@office.example")
+		case err != nil:
+			fault("--smtp must be like smtp://user:password@mail.ward.example:587, or smtps://…; percent-encode any /, # or ? in the password")
+		default:
+			config.Mail = sender
+		}
 	}
-	switch gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret); {
-	case s.Gateway+s.Secret == "":
-	case gateway == nil:
-		fault("--notification-gateway needs --notification-secret: whsec_ and a key in base64")
-	case err != nil:
-		fault("--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
-	default:
-		n.Gateway = gateway
+
+	if s.Gateway != "" || s.Secret != "" {
+		gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret)
+		switch {
+		case gateway == nil: // only a malformed secret gives no gateway
+			fault("--notification-gateway needs --notification-secret: whsec_ and a key in base64")
+		case err != nil:
+			fault("--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
+		default:
+			config.Gateway = gateway
+		}
 	}
-	if s.Demo && (n.Mail != nil || n.Gateway != nil) {
+
+	if s.Demo && (config.Mail != nil || config.Gateway != nil) {
 		fault("--demo sends no notifications; omit --smtp and --notification-gateway")
 	}
-	return n, faults
+	return config, faults
 }

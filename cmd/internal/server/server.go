@@ -58,74 +58,114 @@ type Server struct {
 
 // New returns a server with the API and the pages. Its feeds end when ctx does. It refuses an empty database that
 // has backups; see [CheckNoBackups].
-func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*Server, error) {
-	var sessions signin.Config
+func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logger) (*Server, error) {
+	sessions := signin.Config{Log: log}
 	if settings.Demo { // sessions expire by the simulated clock, which is fast
-		sessions = signin.Config{Session: demoSession, Idle: demoSession}
+		sessions.Session = demoSession
+		sessions.Idle = demoSession
 	}
-	sessions.Log = log
-	auth, err := signin.New(b.Engine, sessions)
+	access, err := signin.New(backend.Engine, sessions)
 	if err != nil {
 		return nil, err
 	}
-	if isEmpty, _ := admin.IsEmpty(ctx, b.Engine); isEmpty { // the set-up link reports a failure
-		if err := CheckNoBackups(ctx, settings.Backups, b.Database); err != nil {
+
+	if isEmpty, _ := admin.IsEmpty(ctx, backend.Engine); isEmpty { // the set-up link reports a failure
+		if err := CheckNoBackups(ctx, settings.Backups, backend.Database); err != nil {
 			return nil, err
 		}
 	}
-	s := &Server{Engine: b.Engine, Log: log, backend: b, durations: metrics.NewSet()}
-	s.backups = Backups{
-		Folder: settings.Backups, Engine: b.Engine, Log: log,
-		Write: s.writeBackup,
-	}
-	s.backups.since.Store(new(time.Now()))
-	s.totals.maxRest = time.Minute
+
+	srv := &Server{Engine: backend.Engine, HTTPS: settings.https, Log: log, backend: backend, durations: metrics.NewSet()}
+	srv.backups = Backups{Folder: settings.Backups, Engine: backend.Engine, Log: log, Write: srv.writeBackup}
+	srv.backups.since.Store(new(time.Now()))
+	srv.totals.maxRest = time.Minute
+
 	if !settings.Demo { // a sample city has no operator
-		s.addSources()
-		s.watch(databaseFailure, auth.Alerts)
+		srv.addSources()
+		srv.watch(databaseFailure, access.Alerts)
 	}
 	if settings.Certificate != "" {
-		s.certificate = &certificateFiles{certificate: settings.Certificate, key: settings.Key}
-		if err := s.certificate.load(); err != nil {
+		srv.certificate = &certificateFiles{certificate: settings.Certificate, key: settings.Key}
+		if err := srv.certificate.load(); err != nil {
 			return nil, err
 		}
-		s.watch(certificateFailure, s.certificate.alerts)
+		srv.watch(certificateFailure, srv.certificate.alerts)
 	}
-	var root []byte
 	if settings.https != nil {
-		root = settings.https.root
-		s.watch(certificateFailure, settings.https.alerts)
+		srv.watch(certificateFailure, settings.https.alerts)
 	}
-	site := webui.Config{
-		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, IsInternal: settings.isInternal(), Systems: settings.Systems,
-		Export: b.Export, BackUp: s.backups.beforeConfirm, Demo: settings.Demo, Alerts: s.Alerts, Docs: b.Docs, Log: log,
-	}
-	if b.DemoClock != nil {
-		site.DemoClock = b.DemoClock
-		site.DemoStory = city.ChooseStory
-	}
-	pages, err := webui.New(b.Engine, site)
+
+	pages, err := webui.New(backend.Engine, srv.pagesConfig(&settings, access))
 	if err != nil {
 		return nil, err
 	}
-	if s.SetupLink, err = auth.NewSetupLink(ctx); err != nil { // a part of the database is down, and the rest can be served
+	srv.SetupLink, err = access.NewSetupLink(ctx)
+	if err != nil { // a part of the database is down, and the rest can be served
 		log.Warn("cannot tell whether the database needs a set-up link", "error", err)
 	}
-	s.HTTPS = settings.https
-	api := httpapi.Config{
-		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
-		Hosts: settings.Hosts, Origins: settings.Origins, Language: settings.Language,
-		Stopping: ctx.Done(), Demo: settings.Demo,
-	}
-	if api.TrustedProxies, err = parseRanges(settings.TrustedProxies); err != nil {
+
+	api, err := srv.apiConfig(ctx, &settings, access, pages)
+	if err != nil {
 		return nil, err
 	}
-	if settings.OpenID.Issuer != "" {
-		settings.OpenID.Title = i18n.Verbatim(settings.OpenIDTitle)
-		api.OpenID = &settings.OpenID
+	srv.Handler, err = httpapi.New(backend.Engine, api)
+	return srv, err
+}
+
+// pagesConfig returns the configuration of the web UI.
+func (s *Server) pagesConfig(settings *Settings, access *signin.Access) webui.Config {
+	config := webui.Config{
+		Access:     access,
+		Caller:     httpapi.Caller,
+		PublicURL:  settings.PublicURL,
+		IsInternal: settings.isInternal(),
+		Systems:    settings.Systems,
+		Export:     s.backend.Export,
+		BackUp:     s.backups.beforeConfirm,
+		Demo:       settings.Demo,
+		Alerts:     s.Alerts,
+		Docs:       s.backend.Docs,
+		Log:        s.Log,
 	}
-	s.Handler, err = httpapi.New(b.Engine, api)
-	return s, err
+
+	if settings.https != nil {
+		config.Root = settings.https.root
+	}
+	if s.backend.DemoClock != nil {
+		config.DemoClock = s.backend.DemoClock
+		config.DemoStory = city.ChooseStory
+	}
+	return config
+}
+
+// apiConfig returns the configuration of the API, which passes other paths on to pages. Its feeds end when ctx does.
+func (s *Server) apiConfig(
+	ctx context.Context, settings *Settings, access *signin.Access, pages http.Handler,
+) (httpapi.Config, error) {
+	proxies, err := parseRanges(settings.TrustedProxies)
+	if err != nil {
+		return httpapi.Config{}, err
+	}
+
+	config := httpapi.Config{
+		Access:         access,
+		Pages:          pages,
+		PublicURL:      settings.PublicURL,
+		Hosts:          settings.Hosts,
+		Origins:        settings.Origins,
+		TrustedProxies: proxies,
+		Language:       settings.Language,
+		Log:            s.Log,
+		Observe:        s.observe,
+		Stopping:       ctx.Done(),
+		Demo:           settings.Demo,
+	}
+	if settings.OpenID.Issuer != "" {
+		provider := settings.OpenID
+		provider.Title = i18n.Verbatim(settings.OpenIDTitle)
+		config.OpenID = &provider
+	}
+	return config, nil
 }
 
 // writeBackup writes a backup, unless the database file is damaged. A failed backup displaces no older one.
@@ -138,7 +178,7 @@ func (s *Server) writeBackup(ctx context.Context, file string) error {
 	return s.backend.Backup(ctx, file, backup.Options{})
 }
 
-// Limits of a request. A handler that needs longer, for papers or feeds, extends them with an
+// Limits of a request. A handler that needs longer, for attachments or feeds, extends them with an
 // [http.ResponseController].
 const (
 	headerTimeout  = 10 * time.Second
@@ -150,19 +190,21 @@ const (
 // shutdownTimeout is how long running requests may take after the server is told to stop.
 const shutdownTimeout = 20 * time.Second
 
-// Run serves until ctx ends. It then finishes the running requests, closes l and releases the engine's leases.
-func (s *Server) Run(ctx context.Context, l net.Listener) error {
+// Run serves until ctx ends. It then finishes the running requests, closes listener and releases the engine's leases.
+func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	if s.durations == nil {
 		s.durations = metrics.NewSet()
 	}
 	s.isServing.Store(true)
+
 	web := s.newHTTPServer(s.public())
 	manage := s.newHTTPServer(s.management())
 	defer manage.Close()
+
 	takeTurnsWhenCrowded(web, maxConnections)
-	l = netutil.LimitListener(l, maxConnections)
+	listener = netutil.LimitListener(listener, maxConnections)
 	if s.certificate != nil {
-		l = tls.NewListener(l, tlsConfig(s.certificate.get))
+		listener = tls.NewListener(listener, tlsConfig(s.certificate.get))
 	}
 	if s.HTTPS != nil {
 		s.HTTPS.guard(web)
@@ -172,23 +214,9 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	// Background work outlives the last request, whose command may need it.
 	working, stopWork := context.WithCancel(context.WithoutCancel(ctx))
 	worked := make(chan error, 1)
-	go func() {
-		var background sync.WaitGroup
-		background.Go(func() { s.backups.run(working) })
-		background.Go(func() { s.logAlerts(working) })
-		if s.backend.SQLite != nil {
-			background.Go(func() { _ = s.backend.SQLite.WatchFile(working) }) // rescueFile reports the damage
-		}
-		err := s.Engine.Run(working)
-		background.Wait()
-		if s.backend.SQLite != nil { // the file may have gone since the last check, and closing it would discard it
-			alerts, _ := s.rescueFile(context.WithoutCancel(ctx))
-			for _, a := range alerts {
-				s.logAlert(ctx, a)
-			}
-		}
-		worked <- err
-	}()
+	go func() { worked <- s.runBackgroundWork(working) }()
+
+	// Of the three listeners, only the main one ends Run when it fails.
 	if s.Manage != nil {
 		go func() {
 			if err := serve(manage, s.Manage); err != nil {
@@ -204,23 +232,51 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 		}()
 	}
 	served := make(chan error, 1)
-	go func() { served <- serve(web, l) }()
+	go func() { served <- serve(web, listener) }()
 
 	var err error
 	select {
 	case err = <-served:
 	case <-ctx.Done():
 		_ = manage.Close() // so that a balancer sends no more
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
-		if err := web.Shutdown(last); err != nil {
-			s.Log.Warn("requests were cut off by the shutdown", "error", err)
-			_ = web.Close() // the warning above covers it
-		}
-		cancel()
+		s.finishRequests(ctx, web)
 		err = <-served
 	}
+
 	stopWork()
 	return errors.Join(err, <-worked)
+}
+
+// runBackgroundWork runs the engine, the backups and the checks until ctx ends, and returns the engine's error.
+func (s *Server) runBackgroundWork(ctx context.Context) error {
+	var background sync.WaitGroup
+	background.Go(func() { s.backups.run(ctx) })
+	background.Go(func() { s.logAlerts(ctx) })
+	if s.backend.SQLite != nil {
+		background.Go(func() { _ = s.backend.SQLite.WatchFile(ctx) }) // rescueFile reports the damage
+	}
+	err := s.Engine.Run(ctx)
+	background.Wait()
+
+	// The file may have gone since the last check, and closing it would discard it.
+	if s.backend.SQLite != nil {
+		alerts, _ := s.rescueFile(context.WithoutCancel(ctx))
+		for _, alert := range alerts {
+			s.logAlert(ctx, alert)
+		}
+	}
+	return err
+}
+
+// finishRequests shuts a server down, although ctx has ended. It cuts off the requests that outlast shutdownTimeout.
+func (s *Server) finishRequests(ctx context.Context, web *http.Server) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
+	defer cancel()
+
+	if err := web.Shutdown(ctx); err != nil {
+		s.Log.Warn("requests were cut off by the shutdown", "error", err)
+		_ = web.Close() // the warning above covers it
+	}
 }
 
 func (s *Server) newHTTPServer(h http.Handler) *http.Server {

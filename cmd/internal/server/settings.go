@@ -17,20 +17,28 @@ import (
 // Settings are what an operator chooses for a server. The help of `motcua serve` describes each.
 type Settings struct {
 	Listen, PublicURL string
-	ManageListen      string   // the address of health and metrics; "" means Listen, for this machine only
-	Certificate, Key  string   // PEM files; without them the server uses HTTP
-	HTTPS             string   // a second address, served with a certificate that the server gets or makes; see [Settings.ListenHTTPS]
-	ACME              string   // the directory of the authority that issues it, or "letsencrypt"; "" means one of the server's own
-	Certificates      string   // the folder that keeps it
-	TrustedProxies    []string // IP addresses or ranges
-	WebhookRanges     []string // likewise; the internal addresses that webhooks may reach
-	Hosts, Origins    []string // see [httpapi.Config]
-	Backups           string   // the folder of nightly backups; "" means none
-	OpenID            httpapi.OpenID
-	OpenIDTitle       string
-	Systems           map[string]string // addresses of official systems, by name
-	Language          i18n.Lang         // of answers to requests that ask for none
-	Demo              bool              // the engine is that of [StartDemo], and anyone can sign in as anyone
+	// ManageListen is the address of health and metrics. "" means Listen, for this machine only.
+	ManageListen string
+
+	// Certificate and Key are PEM files. Without them the server uses HTTP.
+	Certificate, Key string
+	// HTTPS is a second address, served with a certificate that the server gets or makes; see [Settings.ListenHTTPS].
+	HTTPS string
+	// ACME is the directory of the authority that issues that certificate, or "letsencrypt". "" means an authority of
+	// the server's own.
+	ACME string
+	// Certificates is the folder that keeps that certificate.
+	Certificates string
+
+	TrustedProxies []string // IP addresses or ranges
+	WebhookRanges  []string // likewise; the internal addresses that webhooks may reach
+	Hosts, Origins []string // see [httpapi.Config]
+	Backups        string   // the folder of nightly backups; "" means none
+	OpenID         httpapi.OpenID
+	OpenIDTitle    string
+	Systems        map[string]string // addresses of official systems, by name
+	Language       i18n.Lang         // of answers to requests that ask for none
+	Demo           bool              // the engine is that of [StartDemo], and anyone can sign in as anyone
 
 	NotificationSettings
 
@@ -40,6 +48,7 @@ type Settings struct {
 // Check returns the faults in the settings.
 func (s *Settings) Check() (faults []i18n.Text) {
 	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
+
 	if (s.Certificate == "") != (s.Key == "") {
 		fault("--certificate and --key must be given together")
 	} else if s.Certificate != "" {
@@ -48,9 +57,22 @@ func (s *Settings) Check() (faults []i18n.Text) {
 		}
 	}
 	faults = append(faults, s.checkHTTPS()...)
+
+	// Without an issuer, New would silently ignore the other OpenID settings.
 	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
 		fault("--openid-issuer is required with the other --openid flags")
 	}
+
+	faults = append(faults, s.checkAddresses()...)
+	_, notificationFaults := s.Notifications("")
+	faults = append(faults, notificationFaults...)
+	return append(faults, s.checkListen()...)
+}
+
+// checkAddresses returns the faults in the form of URLs, host names and IP ranges.
+func (s *Settings) checkAddresses() (faults []i18n.Text) {
+	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
+
 	if _, ok := httpapi.ParsePublicURL(s.PublicURL); s.PublicURL != "" && !ok {
 		fault("--public-url must be a URL like https://motcua.ward.example or https://province.example/motcua")
 	}
@@ -60,34 +82,55 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	if _, err := parseRanges(s.WebhookRanges); err != nil {
 		fault("--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
-	if slices.ContainsFunc(s.Hosts, func(name string) bool { return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil }) {
+
+	isBadHost := func(name string) bool {
+		return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil // an IPv6 address has colons, but no port
+	}
+	if slices.ContainsFunc(s.Hosts, isBadHost) {
 		fault("--allow-host must be host names without a port, like motcua.internal")
 	}
-	if slices.ContainsFunc(s.Origins, func(address string) bool { _, ok := httpapi.ParseOrigin(address); return !ok }) {
+
+	isBadOrigin := func(address string) bool {
+		_, ok := httpapi.ParseOrigin(address)
+		return !ok
+	}
+	if slices.ContainsFunc(s.Origins, isBadOrigin) {
 		fault("--allow-origin must name each origin, without a path, like https://portal.example")
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(s.Systems)) {
 		if parseWebURL(s.Systems[name]) == nil {
 			fault("--systems: the address of %s must be a URL like https://cases.province.example", name)
 		}
 	}
-	if _, _, err := net.SplitHostPort(s.ManageListen); s.ManageListen != "" && err != nil {
+	if s.ManageListen != "" && !isHostPort(s.ManageListen) {
 		fault("--manage-listen must be a host and port like 127.0.0.1:8081")
 	}
-	_, notificationFaults := s.Notifications("")
-	faults = append(faults, notificationFaults...)
-	host, _, err := net.SplitHostPort(s.Listen)
-	ip := net.ParseIP(host)
-	loopback := host == "localhost" || ip != nil && ip.IsLoopback()
-	switch {
-	case err != nil:
-		fault("--listen must be a host and port like 127.0.0.1:8080")
-	case !loopback && s.Demo:
-		fault("--demo lets anyone sign in, so it listens on this machine only; omit --listen or use 127.0.0.1")
-	case !loopback && s.PublicURL == "":
-		fault("--public-url is required when other machines can reach the server; give the URL that users open")
-	}
 	return faults
+}
+
+// checkListen returns a fault if Listen is malformed, or if it admits other machines and the settings do not suit that.
+func (s *Settings) checkListen() []i18n.Text {
+	host, _, err := net.SplitHostPort(s.Listen)
+	if err != nil {
+		return []i18n.Text{i18n.T("--listen must be a host and port like 127.0.0.1:8080")}
+	}
+
+	switch {
+	case host == "localhost" || net.ParseIP(host).IsLoopback():
+		return nil
+	case s.Demo:
+		return []i18n.Text{i18n.T("--demo lets anyone sign in, so it listens on this machine only; omit --listen or use 127.0.0.1")}
+	case s.PublicURL == "":
+		return []i18n.Text{i18n.T("--public-url is required when other machines can reach the server; give the URL that users open")}
+	}
+	return nil
+}
+
+// isHostPort reports whether an address has the form host:port, where the host may be empty.
+func isHostPort(address string) bool {
+	_, _, err := net.SplitHostPort(address)
+	return err == nil
 }
 
 // WebhookSender returns the sender that WebhookRanges ask for. The settings must have no faults.
@@ -99,22 +142,31 @@ func (s *Settings) WebhookSender() *httppost.Sender {
 // parseRanges parses IP addresses and ranges.
 func parseRanges(words []string) (all []netip.Prefix, err error) {
 	for _, word := range words {
-		p, err := netip.ParsePrefix(word)
-		if single, notSingle := netip.ParseAddr(word); notSingle == nil {
-			p, err = single.Unmap().Prefix(single.Unmap().BitLen())
-		}
+		network, err := parseRange(word)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, p)
+		all = append(all, network)
 	}
 	return all, nil
+}
+
+// parseRange parses a range, or an IP address as the range that has only that address.
+func parseRange(word string) (netip.Prefix, error) {
+	if single, err := netip.ParseAddr(word); err == nil {
+		single = single.Unmap()
+		return single.Prefix(single.BitLen())
+	}
+	return netip.ParsePrefix(word)
 }
 
 // parseWebURL returns nil unless address is an absolute HTTP or HTTPS URL.
 func parseWebURL(address string) *url.URL {
 	u, err := url.Parse(address)
-	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+	if err != nil {
+		return nil
+	}
+	if u.Host == "" || (u.Scheme != "https" && u.Scheme != "http") {
 		return nil
 	}
 	return u

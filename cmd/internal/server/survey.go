@@ -30,10 +30,15 @@ type survey[T any] struct {
 func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest func(context.Context) T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if now := time.Now(); s.running == nil && !(mayRest && now.Before(s.next)) {
-		s.running, s.began = make(chan struct{}), now
+
+	now := time.Now()
+	isResting := mayRest && now.Before(s.next)
+	if s.running == nil && !isResting {
+		s.running = make(chan struct{})
+		s.began = now
 		go s.run(read)
 	}
+
 	running := s.running
 	if time.Since(s.began) > surveyWait { // it hangs, and callers need not all wait for it
 		running = nil
@@ -45,16 +50,19 @@ func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest fu
 			case <-ctx.Done():
 			}
 		}
+
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		return s.result
 	}
 }
 
+// run makes the reading that start has begun. It has a context of its own, because several callers share the result.
 func (s *survey[T]) run(read func(context.Context) T) {
 	ctx, cancel := context.WithTimeout(context.Background(), surveyTimeout)
 	defer cancel()
 	result := read(ctx)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.running)
