@@ -63,40 +63,73 @@ const (
 // New fails if the address or the endpoint is invalid. The error is an [i18n.Error], and does not quote the address,
 // which may contain a secret.
 func New(address string, getenv func(string) string) (*Bucket, error) {
-	u, err := url.Parse(address)
-	if err != nil || u.Scheme != "s3" || s3utils.CheckValidBucketName(u.Hostname()) != nil || u.Port() != "" {
+	location, ok := parseBucketAddress(address)
+	if !ok {
 		return nil, i18n.NewError("the address must look like s3://bucket/prefix")
 	}
-	query := u.Query()
+
+	query := location.Query()
 	endpoint := cmp.Or(query.Get("endpoint"), getenv("AWS_ENDPOINT_URL_S3"), getenv("AWS_ENDPOINT_URL"))
 	region := cmp.Or(query.Get("region"), getenv("AWS_REGION"))
 	query.Del("endpoint")
 	query.Del("region")
-	if u.User != nil || len(query) > 0 {
+	if location.User != nil || len(query) > 0 {
 		return nil, i18n.NewError("the address takes only endpoint and region; give the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	}
-	noServer := i18n.NewError("name the S3 server with ?endpoint=https://s3.example, or in AWS_ENDPOINT_URL")
-	server, err := url.Parse(endpoint)
-	if err != nil || server.Scheme != "https" && server.Scheme != "http" || server.User != nil || strings.Trim(server.Path, "/") != "" {
-		return nil, noServer
+
+	errNoServer := i18n.NewError("name the S3 server with ?endpoint=https://s3.example, or in AWS_ENDPOINT_URL")
+	server, ok := parseEndpoint(endpoint)
+	if !ok {
+		return nil, errNoServer
 	}
-	newClient := func(attempts int, timeout time.Duration) (*minio.Client, error) {
-		transport := http.DefaultTransport.(*http.Transport).Clone()
-		transport.ResponseHeaderTimeout = timeout
-		transport.DisableCompression = true
-		return minio.New(server.Host, &minio.Options{
-			Creds:  credentials.NewStaticV4(getenv("AWS_ACCESS_KEY_ID"), getenv("AWS_SECRET_ACCESS_KEY"), getenv("AWS_SESSION_TOKEN")),
-			Secure: server.Scheme == "https", Region: region, Transport: transport, MaxRetries: attempts,
-		})
+
+	client, err := newClient(server, region, getenv, attempts, answerTimeout)
+	if err != nil {
+		return nil, errNoServer
 	}
-	b := &Bucket{name: u.Host, prefix: strings.Trim(u.Path, "/")}
-	if b.client, err = newClient(attempts, answerTimeout); err != nil {
-		return nil, noServer
+	writer, err := newClient(server, region, getenv, 1, writeTimeout)
+	if err != nil {
+		return nil, errNoServer
 	}
-	if b.writer, err = newClient(1, writeTimeout); err != nil {
-		return nil, noServer
+	return &Bucket{client: client, writer: writer, name: location.Host, prefix: strings.Trim(location.Path, "/")}, nil
+}
+
+// parseBucketAddress parses an s3:// URL, whose host must be the name of a bucket.
+func parseBucketAddress(address string) (*url.URL, bool) {
+	u, err := url.Parse(address)
+	if err != nil {
+		return nil, false
 	}
-	return b, nil
+	return u, u.Scheme == "s3" && s3utils.CheckValidBucketName(u.Hostname()) == nil && u.Port() == ""
+}
+
+// parseEndpoint parses the URL of a server, which must be HTTP or HTTPS, without credentials or a path.
+func parseEndpoint(endpoint string) (*url.URL, bool) {
+	u, err := url.Parse(endpoint)
+	if err != nil {
+		return nil, false
+	}
+	isWeb := u.Scheme == "https" || u.Scheme == "http"
+	return u, isWeb && u.User == nil && strings.Trim(u.Path, "/") == ""
+}
+
+// newClient returns a client that tries each request up to maxAttempts times, and waits timeout for each answer.
+func newClient(
+	server *url.URL, region string, getenv func(string) string, maxAttempts int, timeout time.Duration,
+) (*minio.Client, error) {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.ResponseHeaderTimeout = timeout
+	transport.DisableCompression = true
+
+	keyID := getenv("AWS_ACCESS_KEY_ID")
+	secret := getenv("AWS_SECRET_ACCESS_KEY")
+	return minio.New(server.Host, &minio.Options{
+		Creds:      credentials.NewStaticV4(keyID, secret, getenv("AWS_SESSION_TOKEN")),
+		Secure:     server.Scheme == "https",
+		Region:     region,
+		Transport:  transport,
+		MaxRetries: maxAttempts,
+	})
 }
 
 // contentKey returns the key of an attachment's content.
@@ -112,10 +145,12 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 	if err != nil {
 		return unavailable(err)
 	}
-	if os.Remove(file.Name()) != nil { // Windows cannot remove an open file; elsewhere not even a crash leaves it behind
+	// Remove the file at once, so that not even a crash leaves it behind. Windows cannot remove an open file.
+	if err := os.Remove(file.Name()); err != nil {
 		defer os.Remove(file.Name())
 	}
 	defer file.Close()
+
 	name, err := write(file)
 	if err != nil {
 		return err
@@ -127,6 +162,7 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 	if err != nil {
 		return unavailable(err)
 	}
+
 	// The mark is written first, so that Unattached finds whatever an interrupted Put leaves behind.
 	if err := b.put(ctx, b.markKey(name), strings.NewReader(""), 0); err != nil {
 		return err
@@ -136,7 +172,8 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 
 // put writes an object in one request, whose checksum the server verifies.
 func (b *Bucket) put(ctx context.Context, key string, content io.Reader, size int64) error {
-	_, err := b.writer.PutObject(ctx, b.name, key, content, size, minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true})
+	options := minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true}
+	_, err := b.writer.PutObject(ctx, b.name, key, content, size, options)
 	return unavailable(err)
 }
 
@@ -146,16 +183,18 @@ func (b *Bucket) Open(ctx context.Context, name string) (*store.Attachment, erro
 	if err != nil {
 		return nil, err
 	}
+
 	_, err = b.stat(ctx, b.markKey(name))
-	attached := errors.Is(err, store.ErrNotFound)
-	if err != nil && !attached {
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
 	}
+	hasMark := err == nil
+
 	content, err := b.client.GetObject(ctx, b.name, info.Key, minio.GetObjectOptions{})
 	if err != nil {
 		return nil, unavailable(err)
 	}
-	return &store.Attachment{ReadSeekCloser: content, Size: info.Size, Stored: info.LastModified, Attached: attached}, nil
+	return &store.Attachment{ReadSeekCloser: content, Size: info.Size, Stored: info.LastModified, Attached: !hasMark}, nil
 }
 
 // Attach implements [store.Attachments].
@@ -188,9 +227,13 @@ func (b *Bucket) remove(ctx context.Context, key string) error {
 		if err != nil {
 			return err
 		}
+
 		err = b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{VersionID: info.VersionID})
-		if err != nil || info.VersionID == "" {
+		if err != nil {
 			return unavailable(err)
+		}
+		if info.VersionID == "" { // the bucket keeps no versions
+			return nil
 		}
 	}
 }
@@ -205,15 +248,18 @@ func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []stri
 		if !mark.LastModified.Before(before) || store.CheckAttachmentName(name) != nil {
 			continue
 		}
-		switch _, err = b.statContent(ctx, name); {
-		case err == nil:
-			names = append(names, name)
-		case errors.Is(err, store.ErrNotFound):
-			err = b.remove(ctx, mark.Key)
+
+		_, err := b.statContent(ctx, name)
+		if errors.Is(err, store.ErrNotFound) { // an interrupted Put or Remove has left only the mark
+			if err := b.remove(ctx, mark.Key); err != nil {
+				return nil, err
+			}
+			continue
 		}
 		if err != nil {
 			return nil, err
 		}
+		names = append(names, name)
 	}
 	return names, unavailable(ctx.Err())
 }
@@ -230,9 +276,13 @@ func (b *Bucket) statContent(ctx context.Context, name string) (minio.ObjectInfo
 // must not be mistaken for an erased attachment.
 func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error) {
 	info, err := b.client.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
-	if err == nil || minio.ToErrorResponse(err).StatusCode != http.StatusNotFound {
+	if err == nil {
+		return info, nil
+	}
+	if minio.ToErrorResponse(err).StatusCode != http.StatusNotFound {
 		return info, unavailable(err)
 	}
+
 	if !b.exists.Load() {
 		exists, err := b.client.BucketExists(ctx, b.name)
 		if err != nil {

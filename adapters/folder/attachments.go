@@ -19,8 +19,8 @@ import (
 
 var _ store.Attachments = (*Attachments)(nil)
 
-// Attachments is a folder of attachments. It implements [store.Attachments], and is safe for concurrent use. Its methods
-// report a failure of the file system as [store.ErrUnavailable].
+// Attachments is a folder of attachments. It implements [store.Attachments], and is safe for concurrent use. Its
+// methods report a failure of the file system as [store.ErrUnavailable].
 //
 // An upload stays in the subfolder "new" until a case refers to it. It then moves to one of 256 subfolders, which is
 // named after the first two digits of the attachment's name. The folder holds only the files; the database records
@@ -43,23 +43,28 @@ func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, er
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return translate(err)
 	}
-	return f.withRoot(func(r *os.Root) error {
-		if err := ensureDir(r, incoming); err != nil {
+
+	return f.withRoot(func(root *os.Root) error {
+		if err := ensureDir(root, incoming); err != nil {
 			return translate(err)
 		}
+
+		// The attachment's name is known only after all of it has been written.
 		draft := path.Join(incoming, uuid.NewString()+partSuffix)
-		file, err := r.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		file, err := root.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return translate(err)
 		}
-		name, err := writeDraft(file, write)
-		if err := errors.Join(err, translate(file.Close())); err != nil {
-			return errors.Join(err, r.Remove(draft))
+		name, writeErr := writeDraft(file, write)
+		closeErr := translate(file.Close())
+		if err := errors.Join(writeErr, closeErr); err != nil {
+			return errors.Join(err, root.Remove(draft))
 		}
-		if err := r.Rename(draft, path.Join(incoming, name)); err != nil {
-			return errors.Join(translate(err), r.Remove(draft))
+
+		if err := root.Rename(draft, path.Join(incoming, name)); err != nil {
+			return errors.Join(translate(err), root.Remove(draft))
 		}
-		return translate(syncDir(r, incoming))
+		return translate(syncDir(root, incoming))
 	})
 }
 
@@ -86,6 +91,7 @@ func (f *Attachments) Open(ctx context.Context, name string) (opened *store.Atta
 		if err != nil {
 			return errors.Join(err, file.Close())
 		}
+
 		opened = &store.Attachment{ReadSeekCloser: file, Size: info.Size(), Stored: info.ModTime(), Attached: attached}
 		return nil
 	})
@@ -94,17 +100,21 @@ func (f *Attachments) Open(ctx context.Context, name string) (opened *store.Atta
 
 // Attach implements [store.Attachments].
 func (f *Attachments) Attach(ctx context.Context, name string) error {
-	return f.find(name, func(r *os.Root, relPath string, attached bool) error {
-		if _, err := r.Stat(relPath); err != nil || attached {
+	return f.find(name, func(root *os.Root, relPath string, attached bool) error {
+		if _, err := root.Stat(relPath); err != nil {
 			return err
 		}
-		if err := ensureDir(r, shard(name)); err != nil {
+		if attached {
+			return nil
+		}
+
+		if err := ensureDir(root, shard(name)); err != nil {
 			return err
 		}
-		if err := r.Rename(relPath, path.Join(shard(name), name)); err != nil {
+		if err := root.Rename(relPath, path.Join(shard(name), name)); err != nil {
 			return err
 		}
-		return syncDir(r, shard(name))
+		return syncDir(root, shard(name))
 	})
 }
 
@@ -123,29 +133,34 @@ func (f *Attachments) Remove(ctx context.Context, name string) error {
 
 // Unattached implements [store.Attachments].
 func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
-	err = f.withRoot(func(r *os.Root) error {
-		files, err := fs.ReadDir(r.FS(), incoming)
+	err = f.withRoot(func(root *os.Root) error {
+		files, listErr := fs.ReadDir(root.FS(), incoming) // after an error, it returns what it has read
 		for _, file := range files {
 			info, err := file.Info()
-			if errors.Is(err, fs.ErrNotExist) || err == nil && !info.ModTime().Before(before) {
+			if errors.Is(err, fs.ErrNotExist) { // renamed or removed since it was listed
 				continue
 			}
 			if err != nil {
 				return translate(err)
 			}
-			if strings.HasSuffix(file.Name(), partSuffix) {
-				err = r.Remove(path.Join(incoming, file.Name()))
-			} else if store.CheckAttachmentName(file.Name()) == nil {
-				names = append(names, file.Name())
+			if !info.ModTime().Before(before) {
+				continue
 			}
-			if err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return translate(err)
+
+			name := file.Name()
+			if strings.HasSuffix(name, partSuffix) { // an upload that was never completed
+				if err := root.Remove(path.Join(incoming, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+					return translate(err)
+				}
+			} else if store.CheckAttachmentName(name) == nil {
+				names = append(names, name)
 			}
 		}
-		return translate(err)
+		return translate(listErr)
 	})
+
 	if errors.Is(err, store.ErrNotFound) { // the folder has not been created yet
-		err = nil
+		return names, nil
 	}
 	return names, err
 }
@@ -156,6 +171,7 @@ func (f *Attachments) find(name string, do func(r *os.Root, relPath string, atta
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
 	}
+
 	return f.withRoot(func(r *os.Root) error {
 		err := do(r, path.Join(incoming, name), false)
 		if errors.Is(err, fs.ErrNotExist) {

@@ -37,6 +37,7 @@ func (f Seals) Districts() (districts []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, e := range entries {
 		if !e.IsDir() {
 			continue
@@ -59,6 +60,7 @@ func (f Seals) Seals(district string) ([]seal.Kept, error) {
 	if err != nil {
 		return all, err
 	}
+
 	for i, name := range names {
 		if all[i], err = f.read(district, name); err != nil {
 			return all, err
@@ -90,38 +92,52 @@ func (f Seals) last(district string, names []string) (seal.Kept, error) {
 //
 // After a contradiction, later seals are still verified against the earlier one, so the alarm
 // persists. It stops only if the district has recorded a restore, which an audit then reports.
-func (f Seals) Keep(s seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
-	doc := view.WitnessedSeal{District: s.District, Status: view.SealFirst, Entries: s.Log.N, Received: s.Received.UTC().Truncate(time.Microsecond)}
-	names, err := f.files(s.District)
+func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
+	doc := view.WitnessedSeal{
+		District: next.District,
+		Status:   view.SealFirst,
+		Entries:  next.Log.N,
+		Received: next.Received.UTC().Truncate(time.Microsecond),
+	}
+
+	names, err := f.files(next.District)
 	if err != nil {
 		return doc, err
 	}
-	last, err := f.last(s.District, names)
+	last, err := f.last(next.District, names)
 	if err != nil {
 		return doc, err
 	}
+
 	suffix := ending
 	if last.Text != "" {
-		doc.Status, doc.Earlier = view.SealProved, &last.Received
-		switch err := s.Extends(last.Seal, proof); {
-		case err != nil && s.Epoch != last.Epoch && s.Epoch != "" && s.Key == last.Key:
+		doc.Earlier = &last.Received
+		declaresRestore := next.Epoch != last.Epoch && next.Epoch != "" && next.Key == last.Key
+		contradiction := next.Extends(last.Seal, proof)
+		switch {
+		case contradiction != nil && declaresRestore:
+			// The file gets the usual ending, so later seals are verified against this one.
 			doc.Status = view.SealContradicts
-			doc.Message = i18n.T("%v; the district declares a restore", err)
-		case err != nil:
+			doc.Message = i18n.T("%v; the district declares a restore", contradiction)
+		case contradiction != nil:
 			doc.Status = view.SealContradicts
-			doc.Message = i18n.ErrorText(err)
+			doc.Message = i18n.ErrorText(contradiction)
 			suffix = contradicting
-		case proof == nil && s.Checkpoint != last.Checkpoint:
+		case proof == nil && next.Checkpoint != last.Checkpoint:
 			doc.Status = view.SealUnproved
+		default:
+			doc.Status = view.SealProved
 		}
 	}
-	if len(names) > 0 { // names must stay distinct and in the order of receipt, even if the clock was set back
+
+	// Names must stay distinct and in the order of receipt, even if the clock was set back.
+	if len(names) > 0 {
 		if latest, _ := receivedAt(names[len(names)-1]); !doc.Received.After(latest) {
 			doc.Received = latest.Add(time.Microsecond)
 		}
 	}
-	doc.File = filepath.Join(string(f), s.District, doc.Received.Format(timeLayout)+suffix)
-	return doc, writeSeal(doc.File, s.Text)
+	doc.File = filepath.Join(string(f), next.District, doc.Received.Format(timeLayout)+suffix)
+	return doc, writeSeal(doc.File, next.Text)
 }
 
 // files returns the names of a district's seals, the oldest first.
@@ -138,21 +154,27 @@ func (f Seals) files(district string) (names []string, err error) {
 	return names, err
 }
 
-func (f Seals) read(district, name string) (k seal.Kept, err error) {
+// read returns the seal in one of a district's files. The file's name says when the seal was received, and whether it
+// contradicted an earlier one.
+func (f Seals) read(district, name string) (kept seal.Kept, err error) {
 	path := filepath.Join(string(f), district, name)
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return k, err
+		return kept, err
 	}
-	if k.Seal, err = seal.Parse(string(text)); err != nil {
-		return k, i18n.NewError("%s: %v", path, err)
+	kept.Seal, err = seal.Parse(string(text))
+	if err != nil {
+		return kept, i18n.NewError("%s: %v", path, err)
 	}
-	k.Contradicts = strings.HasSuffix(name, contradicting)
-	k.Received, err = receivedAt(name)
-	if err != nil || k.District != district {
-		return k, i18n.NewError("%s: the file was renamed or moved", path)
+
+	kept.Contradicts = strings.HasSuffix(name, contradicting)
+	kept.Received, err = receivedAt(name)
+	isRenamed := err != nil
+	isMoved := kept.District != district
+	if isRenamed || isMoved {
+		return kept, i18n.NewError("%s: the file was renamed or moved", path)
 	}
-	return k, nil
+	return kept, nil
 }
 
 // receivedAt returns the time in the name of a file.
@@ -170,6 +192,7 @@ func writeSeal(path, text string) error {
 		return err
 	}
 	defer os.Remove(draft.Name()) // it is gone already unless something failed
+
 	_, err = draft.WriteString(text)
 	if err := errors.Join(err, draft.Chmod(0o644), draft.Sync(), draft.Close()); err != nil {
 		return err

@@ -70,12 +70,15 @@ func newPolicy(allowed []netip.Prefix) policy {
 func (p *policy) check(scheme string, ip netip.Addr) error {
 	ip = ip.Unmap().WithZone("")
 	contains := func(network netip.Prefix) bool { return network.Contains(ip) }
-	switch {
-	case slices.ContainsFunc(p.allowed, contains):
+	if slices.ContainsFunc(p.allowed, contains) {
 		return nil
-	case !ip.IsGlobalUnicast() || ip.IsPrivate() || ip.Is6() && !contains(globalIPv6) || slices.ContainsFunc(p.closed, contains):
+	}
+
+	isNonPublicIPv6 := ip.Is6() && !contains(globalIPv6)
+	if !ip.IsGlobalUnicast() || ip.IsPrivate() || isNonPublicIPv6 || slices.ContainsFunc(p.closed, contains) {
 		return ErrInternal
-	case scheme != "https":
+	}
+	if scheme != "https" {
 		return ErrPlain
 	}
 	return nil

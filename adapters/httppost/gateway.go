@@ -23,10 +23,14 @@ func (s *Sender) Gateway(address, secret string) (*Gateway, error) {
 	return &Gateway{s, address, secret}, s.Check(address)
 }
 
-// SendNotification makes one attempt to post a JSON object with three members: "type" is "notification", "timestamp" is the
-// time of this attempt, and "data" is the notification. The errors are those of [Sender.Send].
+// SendNotification makes one attempt to post a JSON object with three members: "type" is "notification", "timestamp" is
+// the time of this attempt, and "data" is the notification. The errors are those of [Sender.Send].
 func (g *Gateway) SendNotification(ctx context.Context, n view.Notification) error {
-	body, err := json.Marshal(map[string]any{"type": "notification", "timestamp": time.Now().UTC().Truncate(time.Second), "data": n})
+	body, err := json.Marshal(map[string]any{
+		"type":      "notification",
+		"timestamp": time.Now().UTC().Truncate(time.Second),
+		"data":      n,
+	})
 	if err != nil {
 		return err
 	}

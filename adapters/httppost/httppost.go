@@ -57,25 +57,21 @@ type Sender struct {
 // sender then looks up the host name itself, and refuses it unless all its addresses are public. The proxy may resolve
 // the name differently, but an internal server has no certificate for an outsider's name, so the TLS handshake fails.
 func NewSender(allowed []netip.Prefix) *Sender {
-	s := &Sender{policy: newPolicy(allowed), transports: map[string]*http.Transport{}, proxyFor: http.ProxyFromEnvironment}
-	for _, scheme := range []string{"http", "https"} {
-		dialer := &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error {
-			to, err := netip.ParseAddrPort(address)
-			if err != nil {
-				return err
-			}
-			return s.policy.check(scheme, to.Addr())
-		}}
-		s.transports[scheme] = &http.Transport{
-			DialContext: dialer.DialContext, ForceAttemptHTTP2: true, DisableCompression: true, TLSHandshakeTimeout: timeout,
-			MaxIdleConns: 256, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: maxResponse,
-		}
+	s := &Sender{policy: newPolicy(allowed), proxyFor: http.ProxyFromEnvironment}
+	s.transports = map[string]*http.Transport{
+		"http":  s.newDirectTransport("http"),
+		"https": s.newDirectTransport("https"),
 	}
+
+	// This transport checks no address, so it must never connect directly.
 	s.proxied = s.transports["https"].Clone()
 	s.proxied.DialContext = nil
 	s.proxied.Proxy = func(req *http.Request) (*url.URL, error) {
 		proxy, err := s.proxyFor(req)
-		if proxy == nil || err != nil { // this transport checks no address, so it must never connect directly
+		if err != nil {
+			return nil, errProxy
+		}
+		if proxy == nil {
 			return nil, errProxy
 		}
 		return proxy, nil
@@ -83,12 +79,36 @@ func NewSender(allowed []netip.Prefix) *Sender {
 	return s
 }
 
+// newDirectTransport returns a transport that connects only to the IP addresses that may be reached with a scheme.
+func (s *Sender) newDirectTransport(scheme string) *http.Transport {
+	dialer := &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error {
+		to, err := netip.ParseAddrPort(address)
+		if err != nil {
+			return err
+		}
+		return s.policy.check(scheme, to.Addr())
+	}}
+
+	return &http.Transport{
+		DialContext:            dialer.DialContext,
+		ForceAttemptHTTP2:      true,
+		DisableCompression:     true,
+		TLSHandshakeTimeout:    timeout,
+		MaxIdleConns:           256,
+		MaxIdleConnsPerHost:    32,
+		IdleConnTimeout:        time.Minute,
+		MaxResponseHeaderBytes: maxResponse,
+	}
+}
+
 // transportFor returns the transport of a request whose scheme is known.
 func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 	direct := s.transports[req.URL.Scheme]
-	if proxy, err := s.proxyFor(req); req.URL.Scheme != "https" || proxy == nil && err == nil {
+	if !s.wantsProxy(req) || req.URL.Scheme != "https" {
 		return direct, nil
 	}
+
+	// The proxy would make the connection, so the addresses must be checked beforehand.
 	addresses, err := net.DefaultResolver.LookupNetIP(req.Context(), "ip", req.URL.Hostname())
 	if err != nil {
 		return nil, err
@@ -104,6 +124,16 @@ func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 	return s.proxied, nil
 }
 
+// wantsProxy reports whether the environment asks for a proxy for a request. A faulty setting counts too, so that the
+// request does not bypass the proxy.
+func (s *Sender) wantsProxy(req *http.Request) bool {
+	proxy, err := s.proxyFor(req)
+	if err != nil {
+		return true
+	}
+	return proxy != nil
+}
+
 // endsInNumber matches a host that is not a domain name. Some resolvers read "0x7f000001" or "127.1" as an IP address.
 var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
 
@@ -111,9 +141,14 @@ var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
 // HTTPS URL, and [ErrInternal] or [ErrPlain] if the URL alone shows that [Sender.Send] would return that error.
 func (s *Sender) Check(address string) error {
 	u, err := url.Parse(address)
-	if err != nil || s.transports[u.Scheme] == nil {
+	if err != nil {
 		return errAddress
 	}
+	if s.transports[u.Scheme] == nil {
+		return errAddress
+	}
+
+	// localhost passes if either of its two addresses does.
 	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
 	if host == "localhost" || strings.HasSuffix(host, ".localhost") {
 		if s.policy.check(u.Scheme, netip.IPv6Loopback()) == nil {
@@ -127,6 +162,8 @@ func (s *Sender) Check(address string) error {
 	if endsInNumber.MatchString(host) {
 		return errAddress
 	}
+
+	// A name may resolve into an allowed range, so HTTP is sure to fail only if there is no such range.
 	if u.Scheme == "http" && len(s.policy.allowed) == 0 {
 		return ErrPlain
 	}
@@ -138,27 +175,28 @@ func (s *Sender) Check(address string) error {
 //
 // Send succeeds only if the receiver responds with a 2xx status within 15 seconds. It follows no redirect. The statuses
 // 400, 409, 413 and 422 concern the message, and give an *errs.RejectedError. Any other failure of the post gives an
-// *errs.UnreachableError with the receiver's Retry-After. That matches [ErrInternal] or [ErrPlain] if the address may not
-// be reached. An error never quotes the response, nor the path and query of the address, which may be secret.
+// *errs.UnreachableError with the receiver's Retry-After. That matches [ErrInternal] or [ErrPlain] if the address may
+// not be reached. An error never quotes the response, nor the path and query of the address, which may be secret.
 func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
-	if err != nil || s.transports[req.URL.Scheme] == nil {
+	if err != nil {
 		return errAddress
 	}
+	if s.transports[req.URL.Scheme] == nil {
+		return errAddress
+	}
+
 	key, err := parseSecret(secret)
 	if err != nil {
 		return err
 	}
-	now := strconv.FormatInt(time.Now().Unix(), 10)
-	mac := hmac.New(sha256.New, key)
-	fmt.Fprintf(mac, "%s.%s.%s", id, now, body)
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "motcua")
-	req.Header.Set("Webhook-Id", id)
-	req.Header.Set("Webhook-Timestamp", now)
-	req.Header.Set("Webhook-Signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
+	addSignature(req.Header, key, id, body)
+
 	transport, err := s.transportFor(req)
 	if err != nil {
 		return &errs.UnreachableError{Err: explain(err)}
@@ -171,11 +209,29 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 		return &errs.UnreachableError{Err: explain(err)}
 	}
 	defer response.Body.Close()
+
 	_, _ = io.CopyN(io.Discard, response.Body, maxResponse) // only the status counts
+	return statusError(response)
+}
+
+// addSignature sets the three headers of Standard Webhooks.
+func addSignature(header http.Header, key []byte, id string, body []byte) {
+	now := strconv.FormatInt(time.Now().Unix(), 10)
+	mac := hmac.New(sha256.New, key)
+	fmt.Fprintf(mac, "%s.%s.%s", id, now, body)
+
+	header.Set("Webhook-Id", id)
+	header.Set("Webhook-Timestamp", now)
+	header.Set("Webhook-Signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
+}
+
+// statusError returns the error that [Sender.Send] documents for the status of a response, or nil for 2xx.
+func statusError(response *http.Response) error {
 	if response.StatusCode/100 == 2 {
 		return nil
 	}
-	err = i18n.NewError("the receiver answered %d %s", response.StatusCode, http.StatusText(response.StatusCode))
+
+	err := i18n.NewError("the receiver answered %d %s", response.StatusCode, http.StatusText(response.StatusCode))
 	switch response.StatusCode {
 	case http.StatusBadRequest, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
 		return &errs.RejectedError{Err: err}
@@ -195,7 +251,10 @@ func retryAfter(header string) time.Duration {
 // parseSecret returns the signing key in a secret.
 func parseSecret(secret string) ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
-	if err != nil || len(key) == 0 {
+	if err != nil {
+		return nil, errSecret
+	}
+	if len(key) == 0 {
 		return nil, errSecret
 	}
 	return key, nil
@@ -213,6 +272,7 @@ func explain(err error) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return i18n.NewError("no answer within %s", timeout)
 	}
+
 	if op, ok := errors.AsType[*net.OpError](err); ok {
 		err = op.Err
 	}

@@ -53,39 +53,62 @@ type Sender struct {
 // sender greets the server with the domain of that address, because many servers refuse a machine's short name.
 func NewSender(server, from string) (*Sender, error) {
 	u, err := url.Parse(server)
-	if err != nil || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.RawQuery+u.Fragment != "" {
+	if err != nil {
 		return nil, ErrServer
 	}
-	port, err := strconv.ParseUint(cmp.Or(u.Port(), map[string]string{"smtp": "587", "smtps": "465", "smtp+plain": "25"}[u.Scheme]), 10, 16)
-	if err != nil || port == 0 {
+	if u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" {
 		return nil, ErrServer
 	}
-	s := &Sender{host: u.Hostname(), options: []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(timeout), mail.WithoutRset()}}
-	ip, _ := netip.ParseAddr(s.host)
-	isLocal := s.host == "localhost" || ip.IsLoopback()
-	auth := mail.SMTPAuthAutoDiscover
-	switch {
-	case u.Scheme == "smtps":
-		s.options = append(s.options, mail.WithSSL())
-	case u.Scheme == "smtp" && !isLocal:
-		s.options = append(s.options, mail.WithTLSPolicy(mail.TLSMandatory))
-	case u.Scheme == "smtp" || u.Scheme == "smtp+plain" && (isLocal || u.User == nil):
-		s.options = append(s.options, mail.WithTLSPolicy(mail.NoTLS))
-		auth = mail.SMTPAuthPlainNoEnc
-	default:
-		return nil, ErrServer
+	options, err := connectionOptions(u)
+	if err != nil {
+		return nil, err
 	}
-	if u.User != nil {
-		password, _ := u.User.Password()
-		s.options = append(s.options, mail.WithSMTPAuth(auth), mail.WithUsername(u.User.Username()), mail.WithPassword(password))
-	}
+
 	address, err := netmail.ParseAddress(from)
 	if err != nil {
 		return nil, ErrFrom
 	}
-	s.from = *address
-	s.options = append(s.options, mail.WithHELO(s.domain()))
-	return s, nil
+
+	sender := &Sender{host: u.Hostname(), from: *address}
+	sender.options = append(options, mail.WithHELO(sender.domain()))
+	return sender, nil
+}
+
+// defaultPorts has the port of each scheme.
+var defaultPorts = map[string]string{"smtp": "587", "smtps": "465", "smtp+plain": "25"}
+
+// connectionOptions returns the port, the encryption and the credentials for a server, by the rules of [NewSender].
+func connectionOptions(server *url.URL) ([]mail.Option, error) {
+	port, err := strconv.ParseUint(cmp.Or(server.Port(), defaultPorts[server.Scheme]), 10, 16)
+	if err != nil {
+		return nil, ErrServer
+	}
+	if port == 0 {
+		return nil, ErrServer
+	}
+	options := []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(timeout), mail.WithoutRset()}
+
+	ip, _ := netip.ParseAddr(server.Hostname())
+	isLocal := server.Hostname() == "localhost" || ip.IsLoopback()
+	exposesPassword := server.User != nil && !isLocal // if the connection is not encrypted
+	auth := mail.SMTPAuthAutoDiscover
+	switch {
+	case server.Scheme == "smtps":
+		options = append(options, mail.WithSSL())
+	case server.Scheme == "smtp" && !isLocal:
+		options = append(options, mail.WithTLSPolicy(mail.TLSMandatory))
+	case server.Scheme == "smtp", server.Scheme == "smtp+plain" && !exposesPassword:
+		options = append(options, mail.WithTLSPolicy(mail.NoTLS))
+		auth = mail.SMTPAuthPlainNoEnc
+	default:
+		return nil, ErrServer
+	}
+
+	if user := server.User; user != nil {
+		password, _ := user.Password()
+		options = append(options, mail.WithSMTPAuth(auth), mail.WithUsername(user.Username()), mail.WithPassword(password))
+	}
+	return options, nil
 }
 
 // domain returns the domain of the sender's address.
@@ -96,17 +119,12 @@ func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.fro
 //
 // The error is an *errs.RejectedError if the server has refused the recipient or the message permanently, and a plain
 // error if it has deferred only this one. Any other failure is an *errs.UnreachableError.
-func (s *Sender) SendNotification(ctx context.Context, n view.Notification) error {
-	m := mail.NewMsg(mail.WithNoDefaultUserAgent())
-	m.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, n.Sender), Address: s.from.Address})
-	if strings.Contains(n.To.Email, `"`) || m.To(n.To.Email) != nil { // quotes could hide parameters of the SMTP command
-		return &errs.RejectedError{Err: errors.New("the recipient's address is invalid"), IsAddress: true}
+func (s *Sender) SendNotification(ctx context.Context, notification view.Notification) error {
+	message, err := s.compose(notification)
+	if err != nil {
+		return err
 	}
-	m.Subject(n.Subject)
-	m.SetMessageIDWithValue(n.ID + "@" + s.domain())
-	m.SetGenHeader("Auto-Submitted", "auto-generated") // so that nobody's absence note answers
-	m.SetGenHeader(mail.HeaderContentLang, string(n.Language))
-	m.SetBodyString(mail.TypeTextPlain, n.Text)
+
 	client, err := mail.NewClient(s.host, s.options...)
 	if err != nil {
 		return err
@@ -116,54 +134,95 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 		return &errs.UnreachableError{Err: fmt.Errorf("cannot use the SMTP server: %w", err)}
 	}
 	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { _ = conn.Text.Close() })()
-	err = client.SendWithSMTPClient(conn, m)
-	if m.IsDelivered() { // whatever fails afterwards must not make it come twice
+
+	// Sending takes no context, so closing the connection is the way to interrupt it.
+	stop := context.AfterFunc(ctx, func() { _ = conn.Text.Close() })
+	defer stop()
+	err = client.SendWithSMTPClient(conn, message)
+	if message.IsDelivered() { // whatever fails afterwards must not make it come twice
 		_ = conn.Quit()
 		return nil
 	}
+
 	if failure, ok := errors.AsType[*mail.SendError](err); ok {
-		return classify(failure, n.To.Email)
+		return classify(failure, notification.To.Email)
 	}
 	return &errs.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
+}
+
+// compose returns the e-mail for a notification, or an *errs.RejectedError if the recipient's address is invalid.
+func (s *Sender) compose(notification view.Notification) (*mail.Msg, error) {
+	message := mail.NewMsg(mail.WithNoDefaultUserAgent())
+	message.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, notification.Sender), Address: s.from.Address})
+
+	errRecipient := &errs.RejectedError{Err: errors.New("the recipient's address is invalid"), IsAddress: true}
+	if strings.Contains(notification.To.Email, `"`) { // quotes could hide parameters of the SMTP command
+		return nil, errRecipient
+	}
+	if err := message.To(notification.To.Email); err != nil {
+		return nil, errRecipient
+	}
+
+	message.Subject(notification.Subject)
+	message.SetMessageIDWithValue(notification.ID + "@" + s.domain())
+	message.SetGenHeader("Auto-Submitted", "auto-generated") // so that nobody's absence note answers
+	message.SetGenHeader(mail.HeaderContentLang, string(notification.Language))
+	message.SetBodyString(mail.TypeTextPlain, notification.Text)
+	return message, nil
 }
 
 var (
 	// enhancedCode finds a status code of RFC 3463, which some servers give without announcing it.
 	enhancedCode = regexp.MustCompile(`\b[45]\d\d[ -]"?([45]\.\d{1,3}\.\d{1,3})\b`)
-	// aboutAddress matches the status codes that say that the recipient does not exist, and aboutMailbox those of a mailbox
-	// that takes no such message at present.
+	// aboutAddress matches the status codes that say that the recipient does not exist, and aboutMailbox those of a
+	// mailbox that takes no such message at present.
 	aboutAddress = regexp.MustCompile(`^.\.(1\.([1-46]|10)|2\.1)$`)
 	aboutMailbox = regexp.MustCompile(`^.\.2\.[023]$`)
 	// aboutClient matches the words of a server that gives no status code, and refuses this client whatever the recipient.
 	aboutClient = regexp.MustCompile(`(?i)\s(relay|auth|sender|helo|ehlo)`)
 )
 
-// classify says whether a failure concerns the server or one message. Many servers report a fault of the client, such as
-// its greeting or a missing password, only in their answer to the recipient. That must not condemn the address.
+// classify says whether a failure concerns the server or one message. Many servers report a fault of the client, such
+// as its greeting or a missing password, only in their answer to the recipient. That must not condemn the address.
 func classify(failure *mail.SendError, recipient string) error {
 	code := failure.ErrorCode()
-	status := ""
-	answer := strings.ReplaceAll(failure.Error(), recipient, "")
-	if found := enhancedCode.FindStringSubmatch(answer); found != nil && !strings.HasSuffix(found[1], ".0.0") { // that says nothing
-		status = found[1]
-	}
-	err := fmt.Errorf("the SMTP server failed at %s, with the code %s", failure.Reason, strings.TrimSpace(fmt.Sprint(code, " ", status)))
-	isAddress, isMessage := false, false
+	answer := strings.ReplaceAll(failure.Error(), recipient, "") // the patterns must not match within the address
+	status := enhancedStatus(answer)
+
+	var isAboutAddress, isAboutMessage bool
 	switch failure.Reason {
 	case mail.ErrSMTPRcptTo:
-		isBare := status == "" && !aboutClient.MatchString(answer)
-		isAddress = aboutAddress.MatchString(status) || isBare && slices.Contains([]int{501, 550, 551, 553}, code)
-		isMessage = aboutMailbox.MatchString(status) || code == 450 || isBare && (code == 452 || code == 552)
+		// Without an enhanced status the basic code decides, unless the words blame this client.
+		goesByCode := status == "" && !aboutClient.MatchString(answer)
+		isUnknownMailbox := goesByCode && slices.Contains([]int{501, 550, 551, 553}, code)
+		isFullMailbox := goesByCode && (code == 452 || code == 552)
+		isBusyMailbox := code == 450
+		isAboutAddress = aboutAddress.MatchString(status) || isUnknownMailbox
+		isAboutMessage = aboutMailbox.MatchString(status) || isBusyMailbox || isFullMailbox
 	case mail.ErrSMTPDataClose:
-		isAddress = aboutAddress.MatchString(status)
-		isMessage = code != 0 && code != 421 && !strings.HasSuffix(status, ".4.5") // that is congestion, or the sender's quota
+		isServerGone := code == 0 || code == 421         // no reply, or the server is closing the connection
+		isCongested := strings.HasSuffix(status, ".4.5") // or the sender's quota is used up
+		isAboutAddress = aboutAddress.MatchString(status)
+		isAboutMessage = !isServerGone && !isCongested
 	}
+
+	codes := strings.TrimSpace(fmt.Sprint(code, " ", status))
+	err := fmt.Errorf("the SMTP server failed at %s, with the code %s", failure.Reason, codes)
 	switch {
-	case !isAddress && !isMessage:
+	case !isAboutAddress && !isAboutMessage:
 		return &errs.UnreachableError{Err: err}
-	case code >= 500:
-		return &errs.RejectedError{Err: err, IsAddress: isAddress}
+	case code >= 500: // permanent
+		return &errs.RejectedError{Err: err, IsAddress: isAboutAddress}
 	}
 	return err
+}
+
+// enhancedStatus returns the status code of RFC 3463 in a server's answer. It returns "" if there is none, or only
+// X.0.0, which says nothing.
+func enhancedStatus(answer string) string {
+	match := enhancedCode.FindStringSubmatch(answer)
+	if match == nil || strings.HasSuffix(match[1], ".0.0") {
+		return ""
+	}
+	return match[1]
 }
