@@ -57,31 +57,42 @@ func (s *server) mountAdmin(mux *http.ServeMux) {
 
 // about adapts the handler of a page about a district.
 func about(handler func(*administration) error) func(*request) error {
-	return func(req *request) (err error) {
-		a := &administration{request: req}
-		a.client = req.client.Within(cmp.Or(req.r.URL.Query().Get("district"), req.home.ContinuedBy, req.user.District))
-		if a.district, err = a.client.District(req.ctx()); err != nil {
+	return func(req *request) error {
+		id := cmp.Or(req.r.URL.Query().Get("district"), req.home.ContinuedBy, req.user.District)
+		client := req.client.Within(id)
+
+		district, err := client.District(req.ctx())
+		if err != nil {
 			return err
 		}
-		if a.cal, err = a.client.Calendar(req.ctx(), ""); err != nil {
+		cal, err := client.Calendar(req.ctx(), "")
+		if err != nil {
 			return err
 		}
-		a.today = a.cal.DateOf(req.now)
-		return handler(a)
+
+		return handler(&administration{
+			request:  req,
+			client:   client,
+			district: district,
+			cal:      cal,
+			today:    cal.DateOf(req.now),
+		})
 	}
 }
 
 // administer is about for a page that needs the district's file, and so the right to load one.
 func administer(handler func(*administration) error) func(*request) error {
-	return about(func(a *administration) (err error) {
-		a.exported, err = admin.For(a.client).DistrictFile(a.ctx())
+	return about(func(a *administration) error {
+		exported, err := admin.For(a.client).DistrictFile(a.ctx())
 		if errors.Is(err, engine.ErrDenied) {
 			return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("this page is only for the district's administrators")}
 		}
 		if err != nil {
 			return err
 		}
-		a.file = source.District("", []byte(a.exported.File)).File
+
+		a.exported = exported
+		a.file = source.District("", []byte(exported.File)).File
 		return handler(a)
 	})
 }
@@ -145,33 +156,50 @@ func (a *administration) link(msg i18n.Msg, path string, query ...string) link {
 	return link{a.say(msg), a.url(path, query...)}
 }
 
-func (a *administration) showAdmin() (err error) {
-	p := adminPage{adminLayout: a.newAdminLayout(a.say("Administration")), Staff: len(a.file.People()), Runs: len(a.district.Procedures)}
-	q := a.r.URL.Query()
-	if on, isPlanned := calendar.ParseDate(q.Get("planned")); isPlanned {
-		p.Notice = &banner{Text: a.say("The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
-	} else if q.Has("recorded") {
-		p.Notice = &banner{Text: a.say("The change is recorded.")}
+// showAdmin renders the administrator's overview of a district.
+func (a *administration) showAdmin() error {
+	page := adminPage{
+		adminLayout: a.newAdminLayout(a.say("Administration")),
+		Staff:       len(a.file.People()),
+		Runs:        len(a.district.Procedures),
+		HasVacancy:  slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 }),
+		Columns: [2][]adminSection{
+			{a.staffSection(), a.unitSection()},
+			{a.wardSection(), a.calendarSection(), a.procedureSection()},
+		},
 	}
-	p.HasVacancy = slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 })
-	p.Columns = [2][]adminSection{{a.staffSection(), a.unitSection()}, {a.wardSection(), a.calendarSection(), a.procedureSection()}}
-	if p.Approval, err = a.newApprovalForm(); err != nil {
+
+	// A form that has changed the district redirects here, and says so in the query.
+	query := a.r.URL.Query()
+	if on, isPlanned := calendar.ParseDate(query.Get("planned")); isPlanned {
+		page.Notice = &banner{Text: a.say("The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
+	} else if query.Has("recorded") {
+		page.Notice = &banner{Text: a.say("The change is recorded.")}
+	}
+
+	approval, err := a.newApprovalForm()
+	if err != nil {
 		return err
 	}
-	if p.Approval != nil && p.AwaitsApproval && a.district.District == a.home.District {
-		p.Epoch, p.AwaitsApproval = "", false // the form says both
+	page.Approval = approval
+	if approval != nil && page.AwaitsApproval && a.district.District == a.home.District {
+		// The form says both already, so the layout need not.
+		page.Epoch = ""
+		page.AwaitsApproval = false
 	}
-	if rows := a.alertRows(p.Approval != nil); rows != nil {
-		p.Alerts = &adminSection{Title: a.say("Needs attention now"), Rows: rows}
+
+	if rows := a.alertRows(approval != nil); rows != nil {
+		page.Alerts = &adminSection{Title: a.say("Needs attention now"), Rows: rows}
 	}
-	p.Columns[1] = append(p.Columns[1], a.serverSection())
-	if p.History, err = a.history(5, 0); err != nil {
+	page.Columns[1] = append(page.Columns[1], a.serverSection())
+
+	if page.History, err = a.history(5, 0); err != nil {
 		return err
 	}
-	if p.Elsewhere, err = a.othersAdministered(); err != nil {
+	if page.Elsewhere, err = a.othersAdministered(); err != nil {
 		return err
 	}
-	return a.render(http.StatusOK, "admin.html", p)
+	return a.render(http.StatusOK, "admin.html", page)
 }
 
 // maxAlertRows is how many alerts of one kind the overview shows for other districts.
@@ -179,30 +207,39 @@ const maxAlertRows = 5
 
 // alertRows returns the alerts on which somebody must act now, as far as the user may see them.
 // It omits the one that would only send the user to the approval form on the same page.
-func (a *administration) alertRows(hasApprovalForm bool) (rows []adminRow) {
+func (a *administration) alertRows(hasApprovalForm bool) []adminRow {
 	if a.Alerts == nil {
 		return nil
 	}
-	elsewhere, isCut := map[string]int{}, false
+
+	var rows []adminRow
+	countElsewhere := map[string]int{} // by kind of alert
+	isTruncated := false
 	for _, alert := range a.Alerts(a.ctx()) {
+		if !alert.IsDue() {
+			continue
+		}
 		isElsewhere := alert.District != "" && alert.District != a.district.District
-		if !alert.IsDue() || isElsewhere && !a.can(auth.OpDistrictLoad, alert.District) {
+		if isElsewhere && !a.can(auth.OpDistrictLoad, alert.District) {
 			continue
 		}
 		if hasApprovalForm && alert.What == "approval" && !isElsewhere {
 			continue
 		}
+
 		row := adminRow{Warning: alert.Cause.In(a.lang), Detail: alert.Remedy.In(a.lang)}
 		if isElsewhere {
-			if elsewhere[alert.What]++; elsewhere[alert.What] > maxAlertRows {
-				isCut = true
+			countElsewhere[alert.What]++
+			if countElsewhere[alert.What] > maxAlertRows {
+				isTruncated = true
 				continue
 			}
 			row.Actions = []link{{alert.District, buildURL("/admin", url.Values{"district": {alert.District}})}}
 		}
 		rows = append(rows, row)
 	}
-	if isCut {
+
+	if isTruncated {
 		rows = append(rows, adminRow{Detail: a.say("More districts have these alerts; the server log lists them all.")})
 	}
 	return rows
@@ -211,34 +248,53 @@ func (a *administration) alertRows(hasApprovalForm bool) (rows []adminRow) {
 // serverSection is for whoever runs the server. It names what the server cannot do as it was started, and leads to the
 // technical pages.
 func (a *administration) serverSection() adminSection {
-	s := adminSection{Title: a.say("The server"), Links: []link{
+	section := adminSection{Title: a.say("The server"), Links: []link{
 		a.link("Connect other programs", "/admin/tokens"),
 		a.link("Download the district file", "/admin/district.yaml"),
 		a.link("Upload a district file", "/admin/file"),
 	}}
-	if n, err := notification.For(a.request.client).Settings(a.ctx(), ""); err == nil && !n.HasMail && !n.HasGateway { // the page does without
-		s.Rows = append(s.Rows, adminRow{Title: a.say("No notifications are sent"), Detail: a.say(
-			"Officers and applicants get no notifications. The server's operator can turn them on with --smtp and --mail-from.")})
+
+	if a.sendsNoNotifications() {
+		section.Rows = append(section.Rows, adminRow{
+			Title:  a.say("No notifications are sent"),
+			Detail: a.say("Officers and applicants get no notifications. The server's operator can turn them on with --smtp and --mail-from."),
+		})
 	}
 	if a.IsInternal {
-		s.Rows = append(s.Rows, adminRow{Title: a.say("Applicants cannot look up a case from home"), Detail: a.say(
-			"Receipts say whom to ask, and print no address. The server needs a public name (--public-url) and a certificate that browsers trust (--acme).")})
+		section.Rows = append(section.Rows, adminRow{
+			Title:  a.say("Applicants cannot look up a case from home"),
+			Detail: a.say("Receipts say whom to ask, and print no address. The server needs a public name (--public-url) and a certificate that browsers trust (--acme)."),
+		})
 	}
-	return s
+	return section
+}
+
+// sendsNoNotifications reports whether the server is known to have neither mail nor a gateway.
+func (a *administration) sendsNoNotifications() bool {
+	settings, err := notification.For(a.request.client).Settings(a.ctx(), "")
+	if err != nil {
+		return false // the page is still useful without the warning
+	}
+	return !settings.HasMail && !settings.HasGateway
 }
 
 // othersAdministered links to the wards of somebody in a city's offices, which run no procedures.
-func (a *administration) othersAdministered() (links []link, err error) {
+func (a *administration) othersAdministered() ([]link, error) {
 	if len(a.district.Procedures) > 0 {
 		return nil, nil
 	}
 	all, err := a.client.Within("").Districts(a.ctx())
+	if err != nil {
+		return nil, err
+	}
+
+	var links []link
 	for _, d := range all.Districts {
 		if d.District != a.district.District && a.can(auth.OpDistrictLoad, d.District) {
 			links = append(links, link{d.Title, buildURL("/admin", url.Values{"district": {d.District}})})
 		}
 	}
-	return links, err
+	return links, nil
 }
 
 func (a *administration) wardSection() adminSection {
@@ -251,106 +307,154 @@ func (a *administration) wardSection() adminSection {
 }
 
 func (a *administration) staffSection() adminSection {
-	s := adminSection{Title: a.say("Staff"), Actions: []link{
-		a.link("Add an officer", "/admin/officer"), a.link("Print invitations", "/admin/invitation"),
+	section := adminSection{Title: a.say("Staff"), Actions: []link{
+		a.link("Add an officer", "/admin/officer"),
+		a.link("Print invitations", "/admin/invitation"),
 	}}
 	for _, officer := range a.officers() {
-		id, row := officer.Value, adminRow{Title: officer.Title}
-		var details []string
-		var posts []link
-		row.Actions = []link{a.link("Record an absence", "/admin/absence", "officer", id)}
-		for _, u := range a.file.Units {
-			title := u.Title.In(a.lang)
-			if u.ListsOfficer(id) {
-				posts = append(posts, link{a.say("Edit the post in %s", title), a.url("/admin/officer", "officer", id, "unit", u.ID)})
-			}
-			if u.Head == id {
-				details = append(details, a.say("%s (head)", title))
-			} else if u.ListsOfficer(id) {
-				details = append(details, title)
-			}
+		section.Rows = append(section.Rows, a.officerRow(officer.Value, officer.Title))
+	}
+	return section
+}
+
+// officerRow returns an officer with their units, their absences that are not over, and the links that change these.
+func (a *administration) officerRow(id, name string) adminRow {
+	var details []string
+	var editPosts []link
+	for _, unit := range a.file.Units {
+		title := unit.Title.In(a.lang)
+		hasPost := unit.ListsOfficer(id)
+		if hasPost {
+			address := a.url("/admin/officer", "officer", id, "unit", unit.ID)
+			editPosts = append(editPosts, link{a.say("Edit the post in %s", title), address})
 		}
-		if len(posts) == 1 {
-			posts[0].Title = a.say("Edit name, unit and roles")
+
+		if unit.Head == id { // a head need not have a post in the unit
+			details = append(details, a.say("%s (head)", title))
+		} else if hasPost {
+			details = append(details, title)
 		}
-		for _, l := range a.file.Leave {
-			if days := dateRange(a.cal.Zone(), l.From, l.To); l.Officer == id && l.To >= a.today {
-				details = append(details, a.say("away %s", days))
-				row.Actions = append(row.Actions, link{a.say("Edit the absence %s", days), a.url("/admin/absence", "officer", id, "from", l.From.String())})
-			}
+	}
+
+	if len(editPosts) == 1 {
+		editPosts[0].Title = a.say("Edit name, unit and roles")
+	}
+
+	editAbsences := []link{a.link("Record an absence", "/admin/absence", "officer", id)}
+	for _, leave := range a.file.Leave {
+		if leave.Officer != id || leave.To < a.today {
+			continue
 		}
-		row.Detail = strings.Join(details, "; ")
-		row.Actions = slices.Concat(row.Actions, posts, []link{
+		days := dateRange(a.cal.Zone(), leave.From, leave.To)
+		address := a.url("/admin/absence", "officer", id, "from", leave.From.String())
+		details = append(details, a.say("away %s", days))
+		editAbsences = append(editAbsences, link{a.say("Edit the absence %s", days), address})
+	}
+
+	return adminRow{
+		Title:  name,
+		Detail: strings.Join(details, "; "),
+		Actions: slices.Concat(editAbsences, editPosts, []link{
 			a.link("Add a post in another unit", "/admin/officer", "officer", id),
 			a.link("Reset the password", "/admin/invitation", "officer", id),
 			a.link("Leaves the office", "/admin/departure", "officer", id),
-		})
-		s.Rows = append(s.Rows, row)
+		}),
 	}
-	return s
 }
 
+// calendarSection has a row for this year and for the next, followed by the days that the district has closed.
 func (a *administration) calendarSection() adminSection {
-	s := adminSection{Title: a.say("Days off"), Actions: []link{a.link("Close a day", "/admin/closure")}}
+	section := adminSection{Title: a.say("Days off"), Actions: []link{a.link("Close a day", "/admin/closure")}}
 	for year := a.today.Year(); year <= a.today.Year()+1; year++ {
-		row := adminRow{Title: a.say("Year %d", year)}
-		first := calendar.DateOf(year, time.January, 1)
-		edit := link{a.say("Edit the days off of %d", year), a.url("/admin/year", "year", strconv.Itoa(year))}
-		if a.cal.Provisional(first) {
-			row.Detail = a.say("Due dates are calculated with a provisional calendar")
-			edit.Title = a.say("Enter the days off of %d", year)
-		} else if y, err := a.cal.Year(year); err == nil {
-			row.Detail = a.say("%d {day|days} off, %d worked by swap", len(y.Closures), len(y.Worked))
-		} else {
-			continue // the calendar ends before
+		if row, ok := a.yearRow(year); ok {
+			section.Rows = append(section.Rows, row)
 		}
+	}
+
+	for _, closure := range slices.SortedFunc(slices.Values(a.file.Closures), compareClosureDates) {
+		// The file has all holidays of an announced year. Its row counts them, so only the near ones are listed.
+		isLongPast := closure.Date < a.today-30
+		isDistantHoliday := closure.Date > a.today+30 && slices.Contains(a.file.Announced, closure.Date.Year())
+		if isLongPast || isDistantHoliday {
+			continue
+		}
+		section.Rows = append(section.Rows, adminRow{
+			Title:   a.cal.Zone().FormatDate(closure.Date) + view.FormatSpans(closure.Hours),
+			Detail:  closure.Title.In(a.lang),
+			Actions: []link{a.link("Open it again", "/admin/reopening", "date", closure.Date.String())},
+		})
+	}
+	return section
+}
+
+// yearRow returns the row for the days off of a year. It reports false if the calendar ends before that year.
+func (a *administration) yearRow(year int) (adminRow, bool) {
+	row := adminRow{Title: a.say("Year %d", year)}
+	editURL := a.url("/admin/year", "year", strconv.Itoa(year))
+
+	if a.cal.Provisional(calendar.DateOf(year, time.January, 1)) {
+		row.Detail = a.say("Due dates are calculated with a provisional calendar")
+		row.Actions = []link{{a.say("Enter the days off of %d", year), editURL}}
 		// Next year's days off are announced in the autumn.
-		if row.Actions = []link{edit}; year == (a.today+90).Year() && a.cal.Provisional(first) {
+		if year == (a.today + 90).Year() {
 			row.Warning = a.say("Not entered yet")
 		}
-		s.Rows = append(s.Rows, row)
+		return row, true
 	}
-	for _, c := range slices.SortedFunc(slices.Values(a.file.Closures), func(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }) {
-		if a.today-30 <= c.Date && (c.Date <= a.today+30 || !slices.Contains(a.file.Announced, c.Date.Year())) {
-			s.Rows = append(s.Rows, adminRow{
-				Title: a.cal.Zone().FormatDate(c.Date) + view.FormatSpans(c.Hours), Detail: c.Title.In(a.lang),
-				Actions: []link{a.link("Open it again", "/admin/reopening", "date", c.Date.String())},
-			})
-		}
+
+	days, err := a.cal.Year(year)
+	if err != nil {
+		return adminRow{}, false
 	}
-	return s
+	row.Detail = a.say("%d {day|days} off, %d worked by swap", len(days.Closures), len(days.Worked))
+	row.Actions = []link{{a.say("Edit the days off of %d", year), editURL}}
+	return row, true
 }
 
 func (a *administration) unitSection() adminSection {
-	s := adminSection{Title: a.say("Units"), Actions: []link{a.link("Add a unit", "/admin/unit")}}
-	for _, c := range a.units("") {
-		u := a.file.Unit(c.Value)
-		row := adminRow{Title: c.Title, Detail: a.say("%d {officer|officers}", len(u.Officers)), Actions: []link{
-			a.link("Edit", "/admin/unit", "unit", u.ID), a.link("Merge into another unit", "/admin/merger", "unit", u.ID),
-		}}
-		if row.Warning = a.district.Vacancy(u.ID, a.lang); u.Head != "" {
-			row.Detail += a.say("; head: %s", a.district.OfficerName(u.Head))
+	section := adminSection{Title: a.say("Units"), Actions: []link{a.link("Add a unit", "/admin/unit")}}
+	for _, choice := range a.units("") {
+		unit := a.file.Unit(choice.Value)
+		row := adminRow{
+			Title:   choice.Title,
+			Detail:  a.say("%d {officer|officers}", len(unit.Officers)),
+			Warning: a.district.Vacancy(unit.ID, a.lang),
+			Actions: []link{
+				a.link("Edit", "/admin/unit", "unit", unit.ID),
+				a.link("Merge into another unit", "/admin/merger", "unit", unit.ID),
+			},
 		}
-		s.Rows = append(s.Rows, row)
+		if unit.Head != "" {
+			row.Detail += a.say("; head: %s", a.district.OfficerName(unit.Head))
+		}
+		section.Rows = append(section.Rows, row)
 	}
-	return s
+	return section
 }
 
 // maxProcedureRows is how many procedures the overview names.
 const maxProcedureRows = 10
 
 func (a *administration) procedureSection() adminSection {
-	s := adminSection{Title: a.say("Procedures in force"), Actions: []link{a.link("Choose procedures", "/admin/procedures")}}
-	runs := slices.SortedFunc(slices.Values(a.district.Procedures), func(x, y view.DistrictProcedure) int { return compareTitles(x.Title, y.Title) })
-	for _, p := range firstN(runs, maxProcedureRows) {
-		s.Rows = append(s.Rows, adminRow{
-			Title: p.Title, Detail: a.say("Version %d", p.Version), Actions: []link{{a.say("Show"), "/procedures/" + url.PathEscape(p.Procedure)}},
+	section := adminSection{
+		Title:   a.say("Procedures in force"),
+		Actions: []link{a.link("Choose procedures", "/admin/procedures")},
+	}
+
+	inForce := slices.SortedFunc(slices.Values(a.district.Procedures), func(x, y view.DistrictProcedure) int {
+		return compareTitles(x.Title, y.Title)
+	})
+	for _, p := range firstN(inForce, maxProcedureRows) {
+		section.Rows = append(section.Rows, adminRow{
+			Title:   p.Title,
+			Detail:  a.say("Version %d", p.Version),
+			Actions: []link{{a.say("Show"), "/procedures/" + url.PathEscape(p.Procedure)}},
 		})
 	}
-	if more := len(runs) - maxProcedureRows; more > 0 {
-		s.Rows = append(s.Rows, adminRow{Detail: a.say("procedures::and %d more", more)})
+	if more := len(inForce) - maxProcedureRows; more > 0 {
+		section.Rows = append(section.Rows, adminRow{Detail: a.say("procedures::and %d more", more)})
 	}
-	return s
+	return section
 }
 
 // officers returns the officers of the file, by name.

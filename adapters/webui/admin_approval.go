@@ -22,22 +22,30 @@ const maxLossRows = 10
 // newApprovalForm returns nil if nothing awaits approval.
 func (a *administration) newApprovalForm() (*approvalForm, error) {
 	doc, err := admin.For(a.client.Within("")).Approval(a.ctx())
-	if err != nil || len(doc.Epochs) == 0 {
+	if err != nil {
 		return nil, err
 	}
+	if len(doc.Epochs) == 0 {
+		return nil, nil
+	}
+
 	form := &approvalForm{
-		Effects: doc.Effects().In(a.lang), Base: doc.Base,
-		Action: a.url("/admin/approval"), TokensURL: a.url("/admin/tokens"),
+		Effects:   doc.Effects().In(a.lang),
+		Base:      doc.Base,
+		Action:    a.url("/admin/approval"),
+		TokensURL: a.url("/admin/tokens"),
 	}
 	for _, precaution := range doc.Precautions() {
 		form.Precautions = append(form.Precautions, precaution.In(a.lang))
 	}
-	for _, e := range firstN(doc.Epochs, maxLossRows) {
-		d, err := a.client.Within(e.District).District(a.ctx())
+
+	for _, epoch := range firstN(doc.Epochs, maxLossRows) {
+		district, err := a.client.Within(epoch.District).District(a.ctx())
 		if err != nil {
 			return nil, err
 		}
-		form.Losses = append(form.Losses, adminRow{Title: d.Title, Detail: view.Capitalise(e.Message().In(a.lang))})
+		loss := view.Capitalise(epoch.Message().In(a.lang))
+		form.Losses = append(form.Losses, adminRow{Title: district.Title, Detail: loss})
 	}
 	if more := len(doc.Epochs) - maxLossRows; more > 0 {
 		form.Losses = append(form.Losses, adminRow{Detail: a.say("items::and %d more", more)})
@@ -54,10 +62,12 @@ func (a *administration) approve() error {
 	if base == "" { // it would approve what nobody has seen
 		return a.redirect(a.url("/admin"))
 	}
-	switch _, err := admin.For(a.client.Within("")).Approve(a.ctx(), base); {
-	case errors.Is(err, engine.ErrConflict):
+
+	_, err := admin.For(a.client.Within("")).Approve(a.ctx(), base)
+	if errors.Is(err, engine.ErrConflict) {
 		return a.redirect(a.url("/admin"))
-	case err != nil:
+	}
+	if err != nil {
 		return err
 	}
 	return a.redirect(a.url("/admin", "recorded", ""))

@@ -22,44 +22,67 @@ import (
 // maxClosedDays is the longest closure that a form takes. A longer one is a mistyped date.
 const maxClosedDays = 60
 
+// closeDays closes the office on one day or on several in a row, all day or for one session.
 func (c *change) closeDays() error {
 	c.title = c.say("Close a day")
 	c.lead = c.say("The due dates of open cases are recalculated.")
+
 	first := c.ask("date", "date", c.say("Date"), "").required()
 	last := c.ask("to", "date", c.say("Last day"), "").hint(c.say("If there are several."))
-	from, to := first.date(), cmp.Or(last.date(), first.date())
-	var sessions []view.Choice
-	for _, s := range slices.Concat(c.cal.Data().Sessions, c.cal.Data().Counter) {
-		for _, span := range s.Hours {
-			if choice := (view.Choice{Value: span.String(), Title: span.String()}); !slices.Contains(sessions, choice) {
-				sessions = append(sessions, choice)
-			}
-		}
-	}
+	from := first.date()
+	to := cmp.Or(last.date(), from)
+
 	var closure calendar.Closure
-	if span, ok := calendar.ParseSpan(c.choose("hours", c.say("Hours"), "", c.say("All day"), sessions).Value()); ok {
+	hours := c.choose("hours", c.say("Hours"), "", c.say("All day"), c.openingHours())
+	if span, ok := calendar.ParseSpan(hours.Value()); ok {
 		closure.Hours = []calendar.Span{span}
 	}
 	closure.Title = c.ask("reason", "text", c.say("Reason"), "").required().title(i18n.Text{})
-	if to < from || to-from >= maxClosedDays {
+
+	if !isClosablePeriod(from, to) {
 		last.refuse("The last day must follow the first, by at most %d days.", maxClosedDays)
 		return nil
 	}
-	for closure.Date = from; closure.Date <= to; closure.Date++ {
-		if slices.ContainsFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
-			first.refuse("%s is closed already; to change that, open it again first.", c.cal.Zone().FormatDate(closure.Date))
+
+	for day := from; day <= to; day++ {
+		if hasClosureOn(c.file.Closures, day) {
+			first.refuse("%s is closed already; to change that, open it again first.", c.cal.Zone().FormatDate(day))
 		}
+		closure.Date = day
 		c.file.Closures = append(c.file.Closures, closure)
 	}
 	return c.findListed(from, to)
 }
 
-// findListed adds to the preview the dossiers of the latest official list that are due on closed days.
+// openingHours returns each span in which the office or its counter is open on some day, once.
+func (c *change) openingHours() []view.Choice {
+	var choices []view.Choice
+	for _, session := range slices.Concat(c.cal.Data().Sessions, c.cal.Data().Counter) {
+		for _, span := range session.Hours {
+			if !hasChoice(choices, span.String()) {
+				choices = append(choices, view.Choice{Value: span.String(), Title: span.String()})
+			}
+		}
+	}
+	return choices
+}
+
+// isClosablePeriod reports whether a form accepts two dates as the first and the last day of a closure.
+func isClosablePeriod(from, to calendar.Date) bool { return from <= to && to-from < maxClosedDays }
+
+func hasClosureOn(closures []calendar.Closure, day calendar.Date) bool {
+	return slices.ContainsFunc(closures, func(x calendar.Closure) bool { return x.Date == day })
+}
+
+func compareClosureDates(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }
+
+// findListed adds to the preview the cases of the latest official list that are due on closed days.
 func (c *change) findListed(from, to calendar.Date) error {
-	if from == 0 {
+	if from == 0 { // the form has no date yet
 		return nil
 	}
-	m, err := external.For(c.client).DailyReport(c.ctx())
+
+	daily, err := external.For(c.client).DailyReport(c.ctx())
 	switch {
 	case errors.Is(err, engine.ErrNotFound):
 		return nil
@@ -68,34 +91,46 @@ func (c *change) findListed(from, to calendar.Date) error {
 	case err != nil:
 		return err
 	}
-	for snapshots := range m.All() {
-		if d := m.Latest(snapshots[0].Code); d != nil && d.Condition == externallist.InProgress && from <= d.Due.Date && d.Due.Date <= to {
-			c.listed = append(c.listed, touchedCase{Number: d.Code, Effects: []string{c.say(
-				"still due %s on the official list: finish it before the closure, or move the due date in that system", c.cal.Zone().FormatDate(d.Due.Date))}})
+
+	for snapshots := range daily.All() {
+		latest := daily.Latest(snapshots[0].Code)
+		if latest == nil || latest.Condition != externallist.InProgress {
+			continue
+		}
+		if due := latest.Due.Date; from <= due && due <= to {
+			date := c.cal.Zone().FormatDate(due)
+			effect := c.say("still due %s on the official list: finish it before the closure, or move the due date in that system", date)
+			c.listed = append(c.listed, touchedCase{Number: latest.Code, Effects: []string{effect}})
 		}
 	}
 	return nil
 }
 
-// warnOfLists stands in for [change.findListed] if the user sees no dossiers.
+// warnOfLists stands in for [change.findListed] if the user may not see the cases of the lists.
 func (c *change) warnOfLists() error {
 	if !c.can(auth.OpCaseExternal, c.district.District) {
 		return nil
 	}
 	listed, err := external.For(c.client).CheckLists(c.ctx(), "", nil)
+	if err != nil {
+		return err
+	}
+
 	if len(listed.Systems) > 0 {
 		c.warnings = append(c.warnings, c.say(
 			"Due dates on official lists do not move: a case that is due on a closed day must be finished before it. Those cases are not counted here."))
 	}
-	return err
+	return nil
 }
 
+// reopenDay removes the closure on the date of the URL.
 func (c *change) reopenDay() error {
 	day, _ := calendar.ParseDate(c.r.URL.Query().Get("date"))
 	i := slices.IndexFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == day })
 	if i < 0 {
 		return errGone
 	}
+
 	c.title = c.say("Open %s again", c.cal.Zone().FormatDate(day))
 	c.lead = c.say("The due dates of open cases may move earlier.")
 	c.file.Closures = slices.Delete(c.file.Closures, i, i+1)
@@ -110,34 +145,43 @@ func (c *change) editYear() error {
 	if err != nil {
 		return errNoPage
 	}
-	f, local := c.file, c.cal.Zone()
-	isOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
-	closed := slices.Clone(f.Closures)
-	worked := slices.Clone(f.Worked)
-	c.title = c.say("Days off of %d", year)
-	c.lead = c.say("The common calendar has this year's holidays. List only additional days off.")
+
+	file := c.file
+	zone := c.cal.Zone()
+	isWholeDayOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
+
+	// The form starts from the district's own days or, in a provisional year, from the proposed ones.
+	closed := slices.Clone(file.Closures)
+	worked := slices.Clone(file.Worked)
 	if inForce.Provisional {
 		closed = inForce.Closures
 		worked = inForce.Worked
-		f.Announced = append(f.Announced, year)
+		file.Announced = append(file.Announced, year)
 	}
-	if slices.Contains(f.Announced, year) {
-		c.lead = c.say("Make this match the official announcement. Office hours do not change.")
-	}
-	closed = slices.DeleteFunc(closed, func(x calendar.Closure) bool { return !isOfYear(x) })
+	closed = slices.DeleteFunc(closed, func(x calendar.Closure) bool { return !isWholeDayOfYear(x) })
 	var swaps []string
-	for _, w := range worked {
-		if w.Date.Year() == year {
-			swaps = append(swaps, c.say("%s instead of %s", local.FormatDate(w.Date), local.FormatDate(w.For)))
+	for _, day := range worked {
+		if day.Date.Year() == year {
+			swaps = append(swaps, c.say("%s instead of %s", zone.FormatDate(day.Date), zone.FormatDate(day.For)))
 		}
 	}
-	february := func(day int) string { return local.FormatDate(calendar.DateOf(year, time.February, day)) }
-	off := c.ask("closed", "long", c.say("Days off"), formatClosures(closed, c.lang, local)).
+
+	c.title = c.say("Days off of %d", year)
+	c.lead = c.say("The common calendar has this year's holidays. List only additional days off.")
+	if slices.Contains(file.Announced, year) {
+		c.lead = c.say("Make this match the official announcement. Office hours do not change.")
+	}
+
+	february := func(day int) string { return zone.FormatDate(calendar.DateOf(year, time.February, day)) }
+	off := c.ask("closed", "long", c.say("Days off"), formatClosures(closed, c.lang, zone)).
 		hint(c.say("One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
 	swapped := c.ask("worked", "long", c.say("Days worked by swap"), strings.Join(swaps, "\n")).
 		hint(c.say("One day on each line, like: %s instead of %s", february(20), february(19)))
-	f.Closures = append(slices.DeleteFunc(f.Closures, isOfYear), readClosures(off, year, closed, local)...)
-	f.Worked = slices.DeleteFunc(f.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
+
+	// The answers replace what the file has for the year. The days off come first, because readSwaps looks them up.
+	file.Closures = slices.DeleteFunc(file.Closures, isWholeDayOfYear)
+	file.Closures = append(file.Closures, readClosures(off, year, closed, zone)...)
+	file.Worked = slices.DeleteFunc(file.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
 	c.readSwaps(swapped, year, worked)
 	if inForce.Provisional {
 		off.required()
@@ -147,7 +191,8 @@ func (c *change) editYear() error {
 
 // formatClosures writes one line for each run of days with the same title.
 func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone) string {
-	slices.SortFunc(list, func(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) })
+	slices.SortFunc(list, compareClosureDates)
+
 	var lines []string
 	for len(list) > 0 {
 		n := 1
@@ -155,36 +200,50 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 			n++
 		}
 		days := dateRange(local, list[0].Date, list[n-1].Date)
+
+		// Quote a title that would not be read back as it is, such as one that begins like a date.
 		title := list[0].Title.In(lang)
-		if _, _, words := readDays(days+" "+title, list[0].Date.Year(), local); words != title { // it begins like a date, for example
+		if _, _, words := readDays(days+" "+title, list[0].Date.Year(), local); words != title {
 			title = "«" + title + "»"
 		}
-		lines, list = append(lines, days+" "+title), list[n:]
+
+		lines = append(lines, days+" "+title)
+		list = list[n:]
 	}
 	return strings.Join(lines, "\n")
 }
 
 // readClosures reads what formatClosures writes. A title of known keeps its other language and its basis.
-func readClosures(in *input, year int, known []calendar.Closure, local calendar.Zone) (list []calendar.Closure) {
+func readClosures(in *input, year int, known []calendar.Closure, local calendar.Zone) []calendar.Closure {
+	var list []calendar.Closure
 	for line := range strings.Lines(in.Value()) {
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
+
 		from, to, words := readDays(line, year, local)
-		title, ok := i18n.Parse(words)
-		if to = cmp.Or(to, from); !ok || from.Year() != year || to.Year() != year || to < from || to-from >= maxClosedDays {
+		to = cmp.Or(to, from)
+		title, hasTitle := i18n.Parse(words)
+		isInYear := from.Year() == year && to.Year() == year
+		if !hasTitle || !isInYear || !isClosablePeriod(from, to) {
 			in.refuse("Cannot read «%s». Write one or two dates of %d, and then the name of the holiday.", line, year)
 			continue
 		}
+
 		closure := calendar.Closure{Title: title}
-		if i := slices.IndexFunc(known, func(x calendar.Closure) bool { return x.Title.In(in.form.language) == words }); i >= 0 {
+		hasSameTitle := func(x calendar.Closure) bool { return x.Title.In(in.form.language) == words }
+		if i := slices.IndexFunc(known, hasSameTitle); i >= 0 {
 			closure = known[i]
 		}
-		for closure.Date = from; closure.Date <= to; closure.Date++ {
-			if slices.ContainsFunc(list, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
-				in.refuse("%s appears twice.", local.FormatDate(closure.Date))
+
+		// The file has one closure for each day of the period.
+		for day := from; day <= to; day++ {
+			if hasClosureOn(list, day) {
+				in.refuse("%s appears twice.", local.FormatDate(day))
 				return nil
 			}
+			closure.Date = day
 			list = append(list, closure)
 		}
 	}
@@ -194,15 +253,20 @@ func readClosures(in *input, year int, known []calendar.Closure, local calendar.
 // readSwaps adds to the file the days that are worked in exchange for a day off.
 func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 	for line := range strings.Lines(in.Value()) {
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
+
 		day, dayOff, _ := readDays(line, year, c.cal.Zone())
-		w := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Worked by swap")}
-		if i := slices.IndexFunc(known, func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }); i >= 0 {
-			w = known[i]
+		swap := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Worked by swap")}
+		isSameSwap := func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }
+		if i := slices.IndexFunc(known, isSameSwap); i >= 0 {
+			swap = known[i] // it keeps its title
 		}
-		isListed := slices.ContainsFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == dayOff })
+
+		// The day off is either in the file, or a weekday on which the calendar is closed already.
+		isListed := hasClosureOn(c.file.Closures, dayOff)
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {
 		case day.Year() != year || dayOff == 0:
@@ -210,7 +274,7 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 		case !isListed && (isWeekend || c.cal.Hours(dayOff) != nil):
 			in.refuse("«%s»: the second date must be the day off; list it above, too.", line)
 		}
-		c.file.Worked = append(c.file.Worked, w)
+		c.file.Worked = append(c.file.Worked, swap)
 	}
 }
 
@@ -221,7 +285,11 @@ const typedDay = `(\d{4}-\d{2}-\d{2}|\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?`
 //
 //i18n:keep vocabulary
 var typedDays = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^` + typedDay + `(?:(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)` + typedDay + `)?(?:[\s:,]+(\D.*))?$`)
+	const (
+		separator = `(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)`
+		words     = `(?:[\s:,]+(\D.*))?`
+	)
+	return regexp.MustCompile(`^` + typedDay + `(?:` + separator + typedDay + `)?` + words + `$`)
 })
 
 // readDays reads the one or two dates with which a line begins, and the words after them. A date
@@ -232,6 +300,7 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 	if parts == nil {
 		return 0, 0, ""
 	}
+
 	parse := func(day, itsYear string) (calendar.Date, bool) {
 		if d, ok := local.ParseDate(day + itsYear); ok {
 			return d, true
@@ -242,7 +311,12 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 	if ok && parts[3] != "" {
 		second, ok = parse(parts[3], parts[4])
 	}
-	if words = strings.TrimSpace(parts[5]); !ok || strayDate.MatchString(words) {
+	if !ok {
+		return 0, 0, ""
+	}
+
+	words = strings.TrimSpace(parts[5])
+	if strayDate.MatchString(words) { // that date would be lost in the title
 		return 0, 0, ""
 	}
 	if strings.HasPrefix(words, "«") && strings.HasSuffix(words, "»") {

@@ -49,7 +49,7 @@ type change struct {
 	newcomers []string
 	// adoptions follow the file, for what no file can change.
 	adoptions []admin.Adoption
-	// warnings and listed add to the preview what no file tells. listed are dossiers of official lists.
+	// warnings and listed add to the preview what no file tells. listed are cases of official lists.
 	warnings []string
 	listed   []touchedCase
 }
@@ -84,6 +84,7 @@ func (a *administration) change() error {
 	if edit == nil {
 		return errNoPage
 	}
+
 	form, err := a.newInputs()
 	if err != nil {
 		return err
@@ -92,26 +93,42 @@ func (a *administration) change() error {
 	if err := edit(c); err != nil {
 		return err
 	}
-	p := &changePage{adminLayout: a.newAdminLayout(c.title), Lead: c.lead, Action: a.r.URL.RequestURI(), Inputs: c.all, Base: cmp.Or(c.posted.Get("base"), a.exported.Base)}
-	if p.TakesFile = c.upload != nil; c.posted == nil {
-		return a.render(http.StatusOK, "admin_change.html", p)
+
+	page := &changePage{
+		adminLayout: a.newAdminLayout(c.title),
+		Lead:        c.lead,
+		Action:      a.r.URL.RequestURI(),
+		Inputs:      c.all,
+		Base:        cmp.Or(c.posted.Get("base"), a.exported.Base),
+		TakesFile:   c.upload != nil,
 	}
-	isDone, err := c.submit(p)
-	switch {
-	case isDone:
-		return c.finish()
-	case err == nil:
-		return a.render(http.StatusOK, "admin_change.html", p)
-	case !isRefusal(err) && !errors.Is(err, engine.ErrDenied):
-		return err
+	if c.posted == nil {
+		return a.render(http.StatusOK, "admin_change.html", page)
 	}
-	status, notice := c.refusal(err)
-	p.Notice = notice
-	return a.render(status, "admin_change.html", p)
+	return c.answerPost(page)
 }
 
-// submit loads the edited file if the user has confirmed its preview, and otherwise gives p one.
-func (c *change) submit(p *changePage) (isDone bool, err error) {
+// answerPost submits the posted form. Unless that records the change, it shows the form again, with the preview or
+// with the reason for a refusal.
+func (c *change) answerPost(page *changePage) error {
+	isDone, err := c.submit(page)
+	if isRefusal(err) || errors.Is(err, engine.ErrDenied) {
+		status, notice := c.refusal(err)
+		page.Notice = notice
+		return c.render(status, "admin_change.html", page)
+	}
+	if err != nil {
+		return err
+	}
+
+	if isDone {
+		return c.finish()
+	}
+	return c.render(http.StatusOK, "admin_change.html", page)
+}
+
+// submit loads the edited file if the user has confirmed its preview, and otherwise gives the page a preview.
+func (c *change) submit(page *changePage) (isDone bool, err error) {
 	if err := c.check(); err != nil {
 		return false, err
 	}
@@ -119,49 +136,67 @@ func (c *change) submit(p *changePage) (isDone bool, err error) {
 	if text == nil {
 		text = source.FormatDistrict(c.file)
 	}
+
+	// The preview carries this digest, so a confirmation counts only for the change that was previewed.
 	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on, c.adoptions)))
-	f := engine.File{Name: digest[:12], Text: text}
-	o := admin.LoadOptions{On: c.on}
-	isStale := p.Base != c.exported.Base // the form's values were made from an earlier file, but are applied to this one
-	o.DryRun = c.posted.Get("confirm") != digest || c.withheld != nil || isStale
-	if !o.DryRun && string(text) == c.exported.File {
-		o.On = 0 // there is nothing to plan
+	isConfirmed := c.posted.Get("confirm") == digest
+	// The values of a stale form were made from an earlier file, but are applied to this one.
+	isStale := page.Base != c.exported.Base
+	dryRun := !isConfirmed || isStale || c.withheld != nil
+
+	options := admin.LoadOptions{On: c.on, DryRun: dryRun}
+	if !dryRun && string(text) == c.exported.File {
+		options.On = 0 // there is nothing to plan
 	}
-	result, err := admin.For(c.client).LoadDistrict(c.ctx(), f, o)
+	result, err := admin.For(c.client).LoadDistrict(c.ctx(), engine.File{Name: digest[:12], Text: text}, options)
 	if err != nil {
 		return false, err
 	}
-	if p.Base = c.exported.Base; isStale {
-		p.Notice = &banner{Text: c.say("Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
+
+	page.Base = c.exported.Base
+	if isStale {
+		page.Notice = &banner{Text: c.say("Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
 	}
+
+	adopted, err := c.adopt(dryRun)
+	if err != nil {
+		return false, err
+	}
+	if !dryRun {
+		return true, nil
+	}
+
 	loaded := &result.Districts[0]
-	adopted, err := c.adopt(o.DryRun)
-	if loaded.Changes = append(loaded.Changes, adopted...); err != nil || !o.DryRun {
-		return err == nil, err
-	}
+	loaded.Changes = append(loaded.Changes, adopted...)
 	if err := c.dropOldWarnings(loaded); err != nil {
 		return false, err
 	}
-	p.Preview = c.newPreview(loaded, digest)
+	page.Preview = c.newPreview(loaded, digest)
 	return false, c.withheld
 }
 
-// dropOldWarnings leaves the warnings that the district does not have without the change.
-func (c *change) dropOldWarnings(d *admin.LoadedDistrict) error {
-	if len(d.Cautions) == 0 {
+// dropOldWarnings removes the warnings that the district has without the change too.
+func (c *change) dropOldWarnings(loaded *admin.LoadedDistrict) error {
+	if len(loaded.Cautions) == 0 {
 		return nil
 	}
-	unchanged, err := admin.For(c.client).LoadDistrict(c.ctx(), engine.File{Text: []byte(c.exported.File)}, admin.LoadOptions{DryRun: true})
-	if isRefusal(err) { // the change mends it
+
+	current := engine.File{Text: []byte(c.exported.File)}
+	unchanged, err := admin.For(c.client).LoadDistrict(c.ctx(), current, admin.LoadOptions{DryRun: true})
+	if isRefusal(err) { // the current file has a fault, which the change mends
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	d.Cautions = slices.DeleteFunc(d.Cautions, func(w string) bool { return slices.Contains(unchanged.Districts[0].Cautions, w) })
+
+	loaded.Cautions = slices.DeleteFunc(loaded.Cautions, func(warning string) bool {
+		return slices.Contains(unchanged.Districts[0].Cautions, warning)
+	})
 	return nil
 }
 
+// finish answers the request that has recorded or planned the change.
 func (c *change) finish() error {
 	switch {
 	case c.on != 0:
@@ -175,10 +210,11 @@ func (c *change) finish() error {
 // askDate asks when the change takes effect.
 func (c *change) askDate() {
 	in := c.ask("on", "date", c.say("Takes effect on"), "").hint(c.say("Leave it empty to take effect at once."))
-	if c.on = in.date(); c.on != 0 && c.on < c.today {
+	c.on = in.date()
+	if c.on != 0 && c.on < c.today {
 		in.refuse("That date has passed. A change cannot be backdated.")
 	}
-	if c.on <= c.today {
+	if c.on <= c.today { // only a later date is planned
 		c.on = 0
 	}
 }
@@ -186,53 +222,74 @@ func (c *change) askDate() {
 // maxTouchedRows is how many cases a preview shows unfolded.
 const maxTouchedRows = 10
 
-func (c *change) newPreview(d *admin.LoadedDistrict, digest string) *preview {
+// newPreview puts the result of a dry run into words.
+func (c *change) newPreview(loaded *admin.LoadedDistrict, digest string) *preview {
 	p := &preview{Digest: digest, Confirm: c.say("Confirm"), Warnings: c.warnings}
 	if c.on != 0 {
-		p.Caveat = c.say("These are today's open cases. The change is recorded on %s, and does not undo earlier work.", c.cal.Zone().FormatDate(c.on))
+		date := c.cal.Zone().FormatDate(c.on)
+		p.Caveat = c.say("These are today's open cases. The change is recorded on %s, and does not undo earlier work.", date)
 	} else if len(c.newcomers) > 0 {
 		p.Confirm = c.say("Add, and print the invitation")
 	}
-	for _, line := range d.Changes {
+
+	for _, line := range loaded.Changes {
 		p.Changes = append(p.Changes, view.Capitalise(line))
 	}
-	for _, warning := range d.Cautions {
+	for _, warning := range loaded.Cautions {
 		p.Warnings = append(p.Warnings, c.inWords(warning))
 	}
-	var all []touchedCase
-	index := map[string]int{}
-	maySee := c.can(auth.OpCaseShow, c.district.District)
-	touch := func(number, effect string) {
-		if _, isKnown := index[number]; !isKnown {
-			if index[number], all = len(all), append(all, touchedCase{Number: number}); maySee {
-				all[len(all)-1].URL = caseURL(number)
-			}
-		}
-		all[index[number]].Effects = append(all[index[number]].Effects, view.Capitalise(effect))
-	}
-	for _, r := range d.Reorganised {
-		touch(r.Number, cmp.Or(r.From.OfficerName, r.From.UnitTitle)+" → "+cmp.Or(r.To.OfficerName, c.say("%s, unassigned", r.To.UnitTitle)))
-	}
-	for _, u := range d.Unattended {
-		touch(u.Number, u.Message)
-	}
-	for _, m := range d.MovedDues {
-		touch(m.Number, m.Message)
-	}
-	for _, l := range c.listed {
-		touch(l.Number, l.Effects[0])
-	}
-	for _, m := range d.NoLongerLate {
-		row := touchedCase{Number: m.Number, Effects: []string{view.Capitalise(m.Message)}}
-		if maySee {
-			row.URL = caseURL(m.Number)
-		}
-		p.NoLongerLate = append(p.NoLongerLate, row)
-	}
-	p.ConfidentialNoLongerLate = d.ConfidentialNoLongerLate
-	p.Cases = firstN(all, maxTouchedRows)
-	p.MoreCases = all[len(p.Cases):]
+	c.addTouchedCases(p, loaded)
 	return p
+}
+
+// addTouchedCases adds to a preview the cases that the change would affect.
+func (c *change) addTouchedCases(into *preview, loaded *admin.LoadedDistrict) {
+	// Being an administrator gives no right to see cases. Without that right, the numbers are not links.
+	maySee := c.can(auth.OpCaseShow, c.district.District)
+	newRow := func(number string) touchedCase {
+		if !maySee {
+			return touchedCase{Number: number}
+		}
+		return touchedCase{Number: number, URL: caseURL(number)}
+	}
+
+	for _, limit := range loaded.NoLongerLate {
+		row := newRow(limit.Number)
+		row.Effects = []string{view.Capitalise(limit.Message)}
+		into.NoLongerLate = append(into.NoLongerLate, row)
+	}
+	into.ConfidentialNoLongerLate = loaded.ConfidentialNoLongerLate
+
+	// All other effects on one case share a row.
+	var rows []touchedCase
+	rowOf := map[string]int{}
+	addEffect := func(number, effect string) {
+		i, hasRow := rowOf[number]
+		if !hasRow {
+			i = len(rows)
+			rowOf[number] = i
+			rows = append(rows, newRow(number))
+		}
+		rows[i].Effects = append(rows[i].Effects, view.Capitalise(effect))
+	}
+
+	for _, moved := range loaded.Reorganised {
+		from := cmp.Or(moved.From.OfficerName, moved.From.UnitTitle)
+		to := cmp.Or(moved.To.OfficerName, c.say("%s, unassigned", moved.To.UnitTitle))
+		addEffect(moved.Number, from+" → "+to)
+	}
+	for _, unattended := range loaded.Unattended {
+		addEffect(unattended.Number, unattended.Message)
+	}
+	for _, due := range loaded.MovedDues {
+		addEffect(due.Number, due.Message)
+	}
+	for _, listed := range c.listed {
+		addEffect(listed.Number, listed.Effects[0])
+	}
+
+	into.Cases = firstN(rows, maxTouchedRows)
+	into.MoreCases = rows[len(into.Cases):]
 }
 
 // Touched returns the number of cases.
@@ -240,22 +297,23 @@ func (p *preview) Touched() int { return len(p.Cases) + len(p.MoreCases) }
 
 // refusal is [request.rejection] with one line for each fault of the file. Only an uploaded file has line numbers.
 func (c *change) refusal(err error) (int, *banner) {
-	status, b := c.rejection(err)
+	status, notice := c.rejection(err)
 	faulty, ok := errors.AsType[*source.Error](err)
 	if !ok {
-		return status, b
+		return status, notice
 	}
-	b.Text = c.say("Nothing is recorded:")
-	for _, f := range faulty.Faults {
-		line := c.inWords(f.Text().In(c.lang))
+
+	notice.Text = c.say("Nothing is recorded:")
+	for _, fault := range faulty.Faults {
+		line := c.inWords(fault.Text().In(c.lang))
 		if c.upload != nil {
-			line = c.say("Line %d: %s.", f.Line, f.Text().In(c.lang))
+			line = c.say("Line %d: %s.", fault.Line, fault.Text().In(c.lang))
 		}
-		if !f.Warning && !slices.Contains(b.Lines, line) {
-			b.Lines = append(b.Lines, line)
+		if !fault.Warning && !slices.Contains(notice.Lines, line) {
+			notice.Lines = append(notice.Lines, line)
 		}
 	}
-	return status, b
+	return status, notice
 }
 
 // quotedID matches an id in a message about a file, with the brackets that follow a name.
@@ -265,31 +323,38 @@ var quotedID = regexp.MustCompile(` \(«[^»]*»\)|«[^»]*»`)
 // inWords makes a sentence of a message about a file, with titles in place of ids.
 func (c *change) inWords(message string) string {
 	return sentence(quotedID.ReplaceAllStringFunc(message, func(quoted string) string {
-		if quoted[0] == ' ' {
+		if quoted[0] == ' ' { // an id in brackets, after the name that it stands for
 			return ""
 		}
-		id, unit := strings.Trim(quoted, "«»"), ""
-		if u := c.file.Unit(id); u != nil {
-			unit = u.Title.In(c.lang)
-		}
+		id := strings.Trim(quoted, "«»")
 		if id == c.district.District {
 			return c.district.Title
 		}
-		rank := ""
-		if i := slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == id }); i >= 0 {
-			rank = procedure.Ranks[i].Title.In(c.lang)
-		}
-		return "«" + cmp.Or(unit, c.district.Roles[id], rank, c.district.Runs(id).Title, c.district.OfficerName(id)) + "»"
+		return "«" + c.titleOfID(id) + "»"
 	}))
+}
+
+// titleOfID returns the title of the unit, role, rank or procedure that has an id, or else the name of that officer.
+func (c *change) titleOfID(id string) string {
+	var unit, rank string
+	if u := c.file.Unit(id); u != nil {
+		unit = u.Title.In(c.lang)
+	}
+	if i := slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == id }); i >= 0 {
+		rank = procedure.Ranks[i].Title.In(c.lang)
+	}
+	return cmp.Or(unit, c.district.Roles[id], rank, c.district.Runs(id).Title, c.district.OfficerName(id))
 }
 
 // replaceFile takes a whole district file, uploaded or typed.
 func (c *change) replaceFile() error {
 	c.title = c.say("Upload a district file")
 	c.lead = c.say("The file describes the whole district: whoever is not in it leaves.")
-	c.add(&input{Name: "upload", Kind: "file", Label: c.say("File")})
+
 	text := cmp.Or(c.posted.Get("upload"), c.posted.Get("text"), c.exported.File)
 	c.upload = []byte(strings.ReplaceAll(text, "\r\n", "\n"))
+
+	c.add(&input{Name: "upload", Kind: "file", Label: c.say("File")})
 	c.add(&input{Name: "text", Kind: "long", Label: c.say("Or edit it here"), Values: []string{string(c.upload)}})
 	c.askDate()
 	return nil

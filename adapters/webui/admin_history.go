@@ -33,31 +33,57 @@ func newHistoryRow(when, author string, lines []string) historyRow {
 
 // history returns the plans, and at most n rows of the past before a position, or the latest for 0.
 // It leaves out the daily lists of official systems, which would bury the rest.
-func (a *administration) history(n int, before int64) (h history, err error) {
+func (a *administration) history(n int, before int64) (history, error) {
 	doc, err := admin.For(a.client).DistrictHistory(a.ctx())
+	if err != nil {
+		return history{}, err
+	}
+
+	var result history
 	mayCancel := a.can(auth.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
 		row := newHistoryRow(a.cal.Zone().FormatDate(plan.On), plan.Author(a.lang), plan.Changes)
 		if mayCancel && plan.ID != "" {
 			row.CancelURL = a.url("/admin/cancellation", "plan", plan.ID)
 		}
-		h.Plans = append(h.Plans, row)
+		result.Plans = append(result.Plans, row)
 	}
-	changes := slices.DeleteFunc(doc.Changes, func(ch view.RegisterChange) bool { return ch.Kind == "list" || before > 0 && ch.Position >= before })
-	for len(changes) > 0 && len(h.Past) < n {
-		last := changes[len(changes)-1]
+
+	// The changes come oldest first, so the rows are taken from the end.
+	remaining := slices.DeleteFunc(doc.Changes, func(ch view.RegisterChange) bool {
+		isOnNewerPage := before > 0 && ch.Position >= before
+		return ch.Kind == "list" || isOnNewerPage
+	})
+	for len(remaining) > 0 && len(result.Past) < n {
+		last := remaining[len(remaining)-1]
 		var lines []string
-		for ; len(changes) > 0 && changes[len(changes)-1].At.Equal(last.At) && changes[len(changes)-1].By == last.By; changes = changes[:len(changes)-1] {
-			lines = slices.Concat(changes[len(changes)-1].Lines, lines)
-		}
+		remaining, lines = cutLastEdit(remaining)
 		if len(lines) > 0 {
-			h.Past = append(h.Past, newHistoryRow(view.FormatTime(last.At, doc.Zone), last.Author(a.lang), lines))
+			row := newHistoryRow(view.FormatTime(last.At, doc.Zone), last.Author(a.lang), lines)
+			result.Past = append(result.Past, row)
 		}
 	}
-	if len(changes) > 0 {
-		h.OlderURL = a.url("/history", "before", strconv.FormatInt(changes[len(changes)-1].Position+1, 10))
+
+	if len(remaining) > 0 {
+		newest := remaining[len(remaining)-1]
+		result.OlderURL = a.url("/history", "before", strconv.FormatInt(newest.Position+1, 10))
 	}
-	return h, err
+	return result, nil
+}
+
+// cutLastEdit cuts off the changes at the end that one person made at one time, and returns their lines.
+// changes must not be empty.
+func cutLastEdit(changes []view.RegisterChange) (earlier []view.RegisterChange, lines []string) {
+	last := changes[len(changes)-1]
+	start := len(changes) - 1
+	for start > 0 && changes[start-1].At.Equal(last.At) && changes[start-1].By == last.By {
+		start--
+	}
+
+	for _, ch := range changes[start:] {
+		lines = append(lines, ch.Lines...)
+	}
+	return changes[:start], lines
 }
 
 type historyPage struct {
@@ -67,13 +93,18 @@ type historyPage struct {
 }
 
 // showHistory shows everybody in a district what its administrators have done.
-func (a *administration) showHistory() (err error) {
-	p := historyPage{layout: a.newLayout(a.say("History of changes"), ""), Ward: a.district.Title}
+func (a *administration) showHistory() error {
 	before, _ := strconv.ParseInt(a.r.URL.Query().Get("before"), 10, 64) // anything else is the latest
-	if p.History, err = a.history(50, before); err != nil {
+	rows, err := a.history(50, before)
+	if err != nil {
 		return err
 	}
-	return a.render(http.StatusOK, "admin_history.html", p)
+
+	return a.render(http.StatusOK, "admin_history.html", historyPage{
+		layout:  a.newLayout(a.say("History of changes"), ""),
+		Ward:    a.district.Title,
+		History: rows,
+	})
 }
 
 func (a *administration) cancelPlan() error {

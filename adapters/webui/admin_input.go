@@ -59,7 +59,8 @@ type input struct {
 const wasPrefix = "was."
 
 func (f *inputs) add(in *input) *input {
-	in.form, f.all = f, append(f.all, in)
+	in.form = f
+	f.all = append(f.all, in)
 	return in
 }
 
@@ -76,7 +77,8 @@ func (f *inputs) ask(name, kind, label, current string) *input {
 // choose adds a list from which one is chosen. none is the title of the empty choice.
 func (f *inputs) choose(name, label, current, none string, choices []view.Choice) *input {
 	in := f.ask(name, "select", label, current)
-	if in.Choices = append([]view.Choice{{Title: none}}, choices...); !in.offers(in.Value()) {
+	in.Choices = append([]view.Choice{{Title: none}}, choices...)
+	if !in.offers(in.Value()) {
 		in.Values = nil
 		in.refuse("That choice is no longer available; choose again.")
 	}
@@ -86,12 +88,15 @@ func (f *inputs) choose(name, label, current, none string, choices []view.Choice
 // tick adds check boxes, of which current are ticked.
 func (f *inputs) tick(name, label string, current []string, choices []view.Choice) *input {
 	in := f.add(&input{Name: name, Kind: "ticks", Label: label, Choices: choices, Was: strings.Join(current, " ")})
-	was := strings.Fields(f.posted.Get(wasPrefix + name))
-	is := f.posted[name]
-	in.Values = slices.DeleteFunc(slices.Clone(current), func(v string) bool { return slices.Contains(was, v) && !slices.Contains(is, v) })
-	for _, v := range is {
-		if !slices.Contains(was, v) && !in.Has(v) && in.offers(v) {
-			in.Values = append(in.Values, v)
+	shown := strings.Fields(f.posted.Get(wasPrefix + name))
+	ticked := f.posted[name]
+
+	// Apply only the boxes that the user has changed. Somebody else may have changed the others meanwhile.
+	isUnticked := func(value string) bool { return slices.Contains(shown, value) && !slices.Contains(ticked, value) }
+	in.Values = slices.DeleteFunc(slices.Clone(current), isUnticked)
+	for _, value := range ticked {
+		if !slices.Contains(shown, value) && !in.Has(value) && in.offers(value) {
+			in.Values = append(in.Values, value)
 		}
 	}
 	return in
@@ -99,7 +104,11 @@ func (f *inputs) tick(name, label string, current []string, choices []view.Choic
 
 // confirm adds one check box, and reports whether it is ticked.
 func (f *inputs) confirm(name, label string, current bool) bool {
-	return f.tick(name, "", firstN([]string{"yes"}, btoi(current)), []view.Choice{{Value: "yes", Title: label}}).Has("yes")
+	var ticked []string
+	if current {
+		ticked = []string{"yes"}
+	}
+	return f.tick(name, "", ticked, []view.Choice{{Value: "yes", Title: label}}).Has("yes")
 }
 
 // Value returns the answer of an input for one value.
@@ -135,12 +144,16 @@ func (in *input) hint(text string) *input {
 	return in
 }
 
+// required marks an input as required, and refuses an empty answer.
 func (in *input) required() *input {
-	switch in.IsRequired = true; {
-	case in.Value() != "":
-	case in.Choices != nil:
+	in.IsRequired = true
+	if in.Value() != "" {
+		return in
+	}
+
+	if in.Choices != nil {
 		in.refuse("Choose one.")
-	default:
+	} else {
 		in.refuse("Fill this in.")
 	}
 	return in

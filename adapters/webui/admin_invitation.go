@@ -41,46 +41,60 @@ func (a *administration) invite() error {
 	if err != nil {
 		return err
 	}
+
 	if a.r.Method == http.MethodPost {
 		return a.printInvitations(officer)
 	}
-	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Reset a password")), Name: a.district.OfficerName(officer), Action: a.r.URL.RequestURI()}
-	return a.render(http.StatusOK, "admin_invitation.html", p)
+	return a.render(http.StatusOK, "admin_invitation.html", invitationPage{
+		adminLayout: a.newAdminLayout(a.say("Reset a password")),
+		Name:        a.district.OfficerName(officer),
+		Action:      a.r.URL.RequestURI(),
+	})
 }
 
 // inviteAll is invite for everybody who has a post and no password.
 func (a *administration) inviteAll() error {
-	rosters, err := signin.ReadOfficers(a.ctx(), a.engine, a.district.District)
+	district := a.district.District
+	rosters, err := signin.ReadOfficers(a.ctx(), a.engine, district)
 	if err != nil {
 		return err
 	}
-	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitations")), Action: a.r.URL.RequestURI()}
-	var officers []string
-	for _, o := range a.officers() {
-		_, err := a.Access.PasswordInfo(a.ctx(), engine.Identity{District: a.district.District, Officer: o.Value})
-		switch {
-		case !errors.Is(err, engine.ErrUnauthenticated) && err != nil:
+
+	page := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitations")), Action: a.r.URL.RequestURI()}
+	var waiting []string
+	for _, officer := range a.officers() {
+		id := officer.Value
+		_, err := a.Access.PasswordInfo(a.ctx(), engine.Identity{District: district, Officer: id})
+		if err == nil { // they have a password
+			continue
+		}
+		if !errors.Is(err, engine.ErrUnauthenticated) {
 			return err
-		case err != nil && o.Value != a.user.Officer && rosters[a.district.District].HasServedSince(o.Value, a.now):
-			officers = append(officers, o.Value)
-			p.Waiting = append(p.Waiting, o.Title)
+		}
+
+		if id != a.user.Officer && rosters[district].HasServedSince(id, a.now) {
+			waiting = append(waiting, id)
+			page.Waiting = append(page.Waiting, officer.Title)
 		}
 	}
-	if a.r.Method == http.MethodPost && officers != nil {
-		return a.printInvitations(officers...)
+
+	if a.r.Method == http.MethodPost && waiting != nil {
+		return a.printInvitations(waiting...)
 	}
-	return a.render(http.StatusOK, "admin_invitation.html", p)
+	return a.render(http.StatusOK, "admin_invitation.html", page)
 }
 
 // printInvitations invites officers. Their slips are the answer to this request, and cannot be had again.
 func (a *administration) printInvitations(officers ...string) error {
-	current, err := admin.For(a.client).DistrictFile(a.ctx()) // they may have joined just now
+	// Read the file again, because this request may have added the officers.
+	current, err := admin.For(a.client).DistrictFile(a.ctx())
 	if err != nil {
 		return err
 	}
 	file := source.District("", []byte(current.File))
 	people := file.People()
-	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitation"))}
+
+	page := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitation"))}
 	for _, officer := range officers {
 		invitation, err := a.Access.As(a.user, a.lang).Invite(a.ctx(), a.district.District, officer, a.siteURL())
 		if err != nil {
@@ -90,20 +104,28 @@ func (a *administration) printInvitations(officers ...string) error {
 		if err != nil {
 			return err
 		}
+
 		slip.Ward = a.district.Title
-		slip.By = p.User
+		slip.By = page.User
 		slip.Until = view.FormatTime(invitation.Until, a.cal.Zone())
-		if i := slices.IndexFunc(file.Units, func(u organisation.Unit) bool { return u.ID != outsideUnit && u.ListsOfficer(officer) }); i >= 0 {
+		slip.Trust = a.newTrust()
+		isTheirUnit := func(u organisation.Unit) bool { return u.ID != outsideUnit && u.ListsOfficer(officer) }
+		if i := slices.IndexFunc(file.Units, isTheirUnit); i >= 0 {
 			slip.Unit = file.Units[i].Title.In(a.lang) // it tells namesakes apart
 		}
-		slip.Trust = a.newTrust()
-		p.Slips = append(p.Slips, slip)
+		page.Slips = append(page.Slips, slip)
 	}
-	a.w.Header().Set("Cache-Control", "no-store")
-	return a.render(http.StatusOK, "admin_invitation.html", p)
+
+	a.w.Header().Set("Cache-Control", "no-store") // whoever has a slip can set the password
+	return a.render(http.StatusOK, "admin_invitation.html", page)
 }
 
-func newInvitationSlip(v view.Invitation, p organisation.Person) (invitationSlip, error) {
-	code, err := render.QRCode(v.Address)
-	return invitationSlip{Name: cmp.Or(p.Name, v.Officer), Login: cmp.Or(p.Login, v.Officer), Address: v.Address, QRCode: template.HTML(code)}, err
+func newInvitationSlip(invitation view.Invitation, person organisation.Person) (invitationSlip, error) {
+	code, err := render.QRCode(invitation.Address)
+	return invitationSlip{
+		Name:    cmp.Or(person.Name, invitation.Officer),
+		Login:   cmp.Or(person.Login, invitation.Officer),
+		Address: invitation.Address,
+		QRCode:  template.HTML(code),
+	}, err
 }

@@ -28,12 +28,15 @@ var shipped = sync.OnceValue(func() map[string]*procedure.Definition {
 func (c *change) chooseProcedures() error {
 	c.title = c.say("Procedures in force")
 	c.lead = c.say("An unticked procedure accepts no new cases. Its open cases continue.")
+
 	ticked, added, err := c.tickProcedures()
 	if err != nil {
 		return err
 	}
 	c.fillRoles(added, func(neededRole) string { return "" })
-	c.all = append(c.all[1:], ticked) // the questions come before the long list
+
+	// The long list of procedures is the first input. Move it behind the questions about roles.
+	c.all = append(c.all[1:], ticked)
 	c.askDate()
 	return nil
 }
@@ -49,30 +52,41 @@ func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition,
 		running = append(running, p.Name)
 	}
 	ticked = c.tick("procedures", c.say("Procedures"), running, choices)
+
 	for _, name := range running {
 		if !ticked.Has(name) {
 			c.switchProcedure(name, false, 0)
 		}
 	}
-	for i := 0; i < len(ticked.Values); i++ { // it grows by the procedures that these open
-		if slices.Contains(running, ticked.Values[i]) {
+
+	// This is no range loop, because tickChildProcedures appends to the values.
+	for i := 0; i < len(ticked.Values); i++ {
+		name := ticked.Values[i]
+		if slices.Contains(running, name) {
 			continue
 		}
-		d, err := c.definitionOf(ticked.Values[i], usual[ticked.Values[i]])
+
+		definition, err := c.definitionOf(name, usual[name])
 		if err != nil {
 			return nil, nil, err
 		}
-		added = append(added, d)
-		c.switchProcedure(d.Name, true, d.Version)
-		for _, s := range d.States {
-			for _, child := range s.Opens {
-				if !ticked.Has(child.Procedure) && ticked.offers(child.Procedure) && !slices.ContainsFunc(c.boundTo(child.At), isElsewhere) {
-					ticked.Values = append(ticked.Values, child.Procedure)
-				}
+		added = append(added, definition)
+		c.switchProcedure(definition.Name, true, definition.Version)
+		c.tickChildProcedures(ticked, definition)
+	}
+	return ticked, added, nil
+}
+
+// tickChildProcedures ticks the procedures of the child cases that parent opens, unless those go to another district.
+func (c *change) tickChildProcedures(ticked *input, parent *procedure.Definition) {
+	for _, state := range parent.States {
+		for _, child := range state.Opens {
+			canBeTicked := !ticked.Has(child.Procedure) && ticked.offers(child.Procedure)
+			if canBeTicked && !slices.ContainsFunc(c.boundTo(child.At), isElsewhere) {
+				ticked.Values = append(ticked.Values, child.Procedure)
 			}
 		}
 	}
-	return ticked, added, nil
 }
 
 // switchProcedure adds a procedure to the file or drops it. One that was ever adopted is withdrawn instead,
@@ -84,20 +98,30 @@ func (c *change) switchProcedure(name string, on bool, version int) {
 	case on:
 		c.file.Procedures = append(c.file.Procedures, organisation.Procedure{Name: name})
 	default:
-		c.file.Procedures = slices.DeleteFunc(c.file.Procedures, func(p organisation.Procedure) bool { return p.Name == name })
+		c.file.Procedures = slices.DeleteFunc(c.file.Procedures, func(p organisation.Procedure) bool {
+			return p.Name == name
+		})
 	}
 }
 
 // adopt makes the adoptions of a change, and says what they do.
-func (c *change) adopt(dryRun bool) (lines []string, err error) {
-	for _, a := range c.adoptions {
-		a.On, a.DryRun = c.on, dryRun
-		doc, err := admin.For(c.client).Adopt(c.ctx(), a)
-		willBeFilled := dryRun && c.on == 0 && len(doc.Districts) == 1 && doc.Districts[0].Unfilled != nil && doc.Districts[0].Problems == nil
-		if err != nil && !willBeFilled { // by the file, which is loaded first
-			return nil, err
+func (c *change) adopt(dryRun bool) ([]string, error) {
+	var lines []string
+	for _, adoption := range c.adoptions {
+		adoption.On = c.on
+		adoption.DryRun = dryRun
+		doc, err := admin.For(c.client).Adopt(c.ctx(), adoption)
+		if err != nil {
+			// A dry run does not see the edited file, which will be loaded first and fill the missing roles.
+			districts := doc.Districts
+			lacksOnlyRoles := len(districts) == 1 && districts[0].Unfilled != nil && districts[0].Problems == nil
+			willBeFilled := dryRun && c.on == 0 && lacksOnlyRoles
+			if !willBeFilled {
+				return nil, err
+			}
 		}
-		if a.Withdraw {
+
+		if adoption.Withdraw {
 			lines = append(lines, c.say("%s is no longer run", doc.Title))
 		} else {
 			lines = append(lines, c.say("%s is adopted in version %d", doc.Title, doc.Version))
@@ -108,19 +132,25 @@ func (c *change) adopt(dryRun bool) (lines []string, err error) {
 
 // offeredProcedures returns those that are published or shipped, by title, and the versions that most wards run.
 func (c *change) offeredProcedures() (choices []view.Choice, usual map[string]int, err error) {
-	titles := map[string]string{}
-	usual = map[string]int{}
-	for name, d := range shipped() {
-		titles[name] = d.Title.In(c.lang)
-	}
 	published, err := c.client.Procedures(c.ctx())
-	for name, p := range published.Usual() {
-		titles[name], usual[name] = p.Title, p.Version
+	if err != nil {
+		return nil, nil, err
 	}
+
+	titles := map[string]string{}
+	for name, definition := range shipped() {
+		titles[name] = definition.Title.In(c.lang)
+	}
+	usual = map[string]int{}
+	for name, p := range published.Usual() {
+		titles[name] = p.Title
+		usual[name] = p.Version
+	}
+
 	for name, title := range titles {
 		choices = append(choices, view.Choice{Value: name, Title: title})
 	}
-	return sortedChoices(choices), usual, err
+	return sortedChoices(choices), usual, nil
 }
 
 // definitionOf returns a published version of a procedure, or else the shipped one.

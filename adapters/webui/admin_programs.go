@@ -31,18 +31,20 @@ type programRow struct {
 }
 
 // showPrograms renders a page after what was posted to it, which ended with err.
-func (a *administration) showPrograms(p *programsPage, err error) error {
+func (a *administration) showPrograms(page *programsPage, err error) error {
+	page.Action = a.r.URL.RequestURI()
 	status := http.StatusOK
-	switch p.Action = a.r.URL.RequestURI(); {
+	switch {
 	case isRefusal(err):
-		status, p.Notice = a.rejection(err)
+		status, page.Notice = a.rejection(err)
 	case err != nil:
 		return err
-	case a.r.Method == http.MethodPost && p.Secret == "":
-		return a.redirect(p.Action)
+	case a.r.Method == http.MethodPost && page.Secret == "": // a redirect would lose a new secret
+		return a.redirect(page.Action)
 	}
+
 	a.w.Header().Set("Cache-Control", "no-store")
-	return a.render(status, "admin_programs.html", p)
+	return a.render(status, "admin_programs.html", page)
 }
 
 // tokens lists the tokens. A POST first revokes one, or makes one for a service.
@@ -51,54 +53,76 @@ func (a *administration) tokens() error {
 	if err != nil {
 		return err
 	}
-	p := &programsPage{
+	service, validity := a.askService(&form)
+	page := &programsPage{
+		adminLayout: a.newAdminLayout(a.say("Tokens")),
 		Other:       a.link("See the webhooks", "/admin/webhooks"),
-		adminLayout: a.newAdminLayout(a.say("Tokens")), FormTitle: a.say("Issue a token to a program"),
-		Lead: a.say("Other programs use tokens to work in this district. The journal names the program at each of its moves."),
+		Lead:        a.say("Other programs use tokens to work in this district. The journal names the program at each of its moves."),
+		FormTitle:   a.say("Issue a token to a program"),
+		Inputs:      form.all,
 	}
+
 	account := a.Access.As(a.user, a.lang)
 	district := a.district.District
-	service, life := a.askService(&form)
-	switch p.Inputs = form.all; {
+	var postErr error // showPrograms reports it, on the page with the list
+	switch {
 	case form.posted.Has("revoke"):
-		err = account.RevokeToken(a.ctx(), district, form.posted.Get("revoke"))
+		postErr = account.RevokeToken(a.ctx(), district, form.posted.Get("revoke"))
 	case form.posted != nil:
 		var token view.Token
-		token, err = account.NewServiceToken(a.ctx(), district, service, life)
-		p.Secret = token.Secret
+		token, postErr = account.NewServiceToken(a.ctx(), district, service, validity)
+		page.Secret = token.Secret
 	}
-	doc, listErr := account.Tokens(a.ctx(), district)
-	if listErr != nil {
-		return listErr
+
+	doc, err := account.Tokens(a.ctx(), district)
+	if err != nil {
+		return err
 	}
-	for _, t := range doc.Tokens {
-		row := programRow{ID: t.ID, Title: t.Name, Detail: dateRange(a.cal.Zone(), a.cal.DateOf(t.Made), a.cal.DateOf(t.Until))}
-		if t.Service != nil {
-			s := *t.Service
-			s.Procedures = a.procedureTitles(s.Procedures)
-			row.Detail += "; " + s.Describe(a.lang)
-		}
-		if t.IsSuspended {
-			row.Warning = a.say("Suspended until the database is approved")
-		}
-		row.Buttons = append(row.Buttons, view.Choice{Value: "revoke", Title: a.say("Revoke")})
-		p.Rows = append(p.Rows, row)
+	for _, token := range doc.Tokens {
+		page.Rows = append(page.Rows, a.tokenRow(token))
 	}
-	return a.showPrograms(p, err)
+	return a.showPrograms(page, postErr)
+}
+
+func (a *administration) tokenRow(token view.Token) programRow {
+	row := programRow{
+		ID:      token.ID,
+		Title:   token.Name,
+		Detail:  dateRange(a.cal.Zone(), a.cal.DateOf(token.Made), a.cal.DateOf(token.Until)),
+		Buttons: []view.Choice{{Value: "revoke", Title: a.say("Revoke")}},
+	}
+
+	if token.Service != nil {
+		service := *token.Service
+		service.Procedures = a.procedureTitles(service.Procedures)
+		row.Detail += "; " + service.Describe(a.lang)
+	}
+	if token.IsSuspended {
+		row.Warning = a.say("Suspended until the database is approved")
+	}
+	return row
 }
 
 // askService asks what a program may do, and for how long.
-func (a *administration) askService(form *inputs) (s auth.Service, life time.Duration) {
-	s.Name = form.ask("name", "text", a.say("Name of the program"), "").hint(a.say("In lower case, such as: portal")).Value()
-	days, _ := strconv.ParseInt(form.ask("days", "number", a.say("Days of validity"), "90").Value(), 10, 16) // 0 is refused
+func (a *administration) askService(form *inputs) (service auth.Service, validity time.Duration) {
+	name := form.ask("name", "text", a.say("Name of the program"), "").hint(a.say("In lower case, such as: portal"))
+	days := form.ask("days", "number", a.say("Days of validity"), "90")
 	whom := form.tick("for", a.say("It may act for"), nil, []view.Choice{
 		{Value: "applicants", Title: a.say("Applicants")},
 		{Value: "officers", Title: a.say("Officers, except heads")},
 	})
-	s.ForApplicants, s.ForOfficers = whom.Has("applicants"), whom.Has("officers")
-	s.Tasks = strings.Fields(form.ask("tasks", "text", a.say("Automatic tasks"), "").hint(a.say("If a procedure gives it any.")).Value())
-	s.Procedures = a.askProcedures(form).Values
-	return s, time.Duration(days) * 24 * time.Hour
+	tasks := form.ask("tasks", "text", a.say("Automatic tasks"), "").hint(a.say("If a procedure gives it any."))
+	procedures := a.askProcedures(form)
+
+	service = auth.Service{
+		Name:          name.Value(),
+		ForApplicants: whom.Has("applicants"),
+		ForOfficers:   whom.Has("officers"),
+		Tasks:         strings.Fields(tasks.Value()),
+		Procedures:    procedures.Values,
+	}
+	dayCount, _ := strconv.ParseInt(days.Value(), 10, 16) // what is no number gives 0, which is refused
+	return service, time.Duration(dayCount) * 24 * time.Hour
 }
 
 func (a *administration) askProcedures(form *inputs) *input {
@@ -123,81 +147,116 @@ func (a *administration) webhooks() error {
 	if err != nil {
 		return err
 	}
-	p := &programsPage{
+	query := a.r.URL.Query()
+	editedID := query.Get("change")
+	submit := a.askWebhook(&form, editedID)
+
+	page := &programsPage{
+		adminLayout: a.newAdminLayout(a.say("Webhooks")),
 		Other:       a.link("See the tokens", "/admin/tokens"),
-		adminLayout: a.newAdminLayout(a.say("Webhooks")), FormTitle: a.say("Add a webhook"),
-		Lead: a.say("Every move of a case is posted to these addresses, without personal data."),
+		Lead:        a.say("Every move of a case is posted to these addresses, without personal data."),
+		FormTitle:   a.say("Add a webhook"),
+		Inputs:      form.all,
 	}
-	const path = "/admin/webhooks"
-	hooks, query := webhook.For(a.client), a.r.URL.Query()
-	changed := query.Get("change")
-	back := func(name, value string) error {
-		if query.Del("change"); name != "" {
-			query.Set(name, value)
-		}
-		return a.redirect(strings.TrimSuffix(path+"?"+query.Encode(), "?"))
+	if editedID != "" {
+		page.Submit = a.say("Confirm")
 	}
-	if query.Has("dropped") && form.posted == nil {
+	if query.Has("dropped") && form.posted == nil { // a removal has redirected here
 		dropped, _ := strconv.Atoi(query.Get("dropped"))
-		p.Lead = a.say("The webhook is removed, and %d undelivered {event|events} are discarded.", dropped)
+		page.Lead = a.say("The webhook is removed, and %d undelivered {event|events} are discarded.", dropped)
 	}
-	query.Del("dropped")
-	address := form.ask("url", "url", a.say("Address"), "")
-	var submit func() (webhook.Webhook, error)
-	if changed == "" {
-		asked := webhook.Endpoint{URL: address.required().Value(), Procedures: a.askProcedures(&form).hint(a.say("Leave all unticked to include every procedure.")).Values}
-		submit = func() (webhook.Webhook, error) { return hooks.Add(a.ctx(), asked) }
-	} else {
-		p.Submit = a.say("Confirm")
-		address.hint(a.say("Leave it empty to keep the address. Undelivered events are then posted at once."))
-		secret := form.tick("secret", a.say("Secret"), nil, []view.Choice{{Value: "new", Title: a.say("Make a new secret")}})
-		submit = func() (webhook.Webhook, error) {
-			return hooks.Change(a.ctx(), changed, webhook.Change{URL: address.Value(), NewSecret: secret.Has("new")})
-		}
-	}
-	switch p.Inputs = form.all; {
+
+	// A POST ends with a redirect, unless there is an error or a new secret to show.
+	hooks := webhook.For(a.client)
+	var postErr error
+	switch {
 	case form.posted.Has("change"):
-		return back("change", form.posted.Get("change"))
+		return a.redirectToWebhooks("change", form.posted.Get("change"))
 	case form.posted.Has("remove"):
-		var dropped int
-		if dropped, err = hooks.Remove(a.ctx(), form.posted.Get("remove")); err == nil {
-			return back("dropped", strconv.Itoa(dropped))
+		dropped, err := hooks.Remove(a.ctx(), form.posted.Get("remove"))
+		if err == nil {
+			return a.redirectToWebhooks("dropped", strconv.Itoa(dropped))
 		}
+		postErr = err
 	case form.posted.Has("retry"):
-		err = hooks.Retry(a.ctx(), form.posted.Get("retry"))
+		postErr = hooks.Retry(a.ctx(), form.posted.Get("retry"))
 	case form.posted != nil:
 		var made webhook.Webhook
-		made, err = submit()
-		p.Secret = made.Secret
+		made, postErr = submit()
+		page.Secret = made.Secret
 	}
-	if form.posted != nil && err == nil && p.Secret == "" {
-		return back("", "")
+	hasResultToShow := postErr != nil || page.Secret != ""
+	if form.posted != nil && !hasResultToShow {
+		return a.redirectToWebhooks("", "")
 	}
-	doc, listErr := hooks.List(a.ctx())
-	if listErr != nil {
-		return listErr
+
+	doc, err := hooks.List(a.ctx())
+	if err != nil {
+		return err
 	}
-	for _, w := range doc.Webhooks {
-		if p.Rows = append(p.Rows, a.webhookRow(w)); w.ID == changed {
-			p.FormTitle = a.say("Change the webhook %s", w.URL)
+	for _, hook := range doc.Webhooks {
+		page.Rows = append(page.Rows, a.webhookRow(hook))
+		if hook.ID == editedID {
+			page.FormTitle = a.say("Change the webhook %s", hook.URL)
 		}
 	}
-	return a.showPrograms(p, err)
+	return a.showPrograms(page, postErr)
 }
 
-func (a *administration) webhookRow(w webhook.Webhook) programRow {
-	row := programRow{ID: w.ID, Title: w.URL, Detail: cmp.Or(strings.Join(a.procedureTitles(w.Procedures), ", "), a.say("All procedures"))}
-	if w.IsPartial {
+// askWebhook asks how to change the webhook with an id or, for "", what a new one should be. It returns the function
+// that records the answers.
+func (a *administration) askWebhook(form *inputs, id string) (submit func() (webhook.Webhook, error)) {
+	hooks := webhook.For(a.client)
+	address := form.ask("url", "url", a.say("Address"), "")
+
+	if id == "" {
+		address.required()
+		procedures := a.askProcedures(form).hint(a.say("Leave all unticked to include every procedure."))
+		return func() (webhook.Webhook, error) {
+			return hooks.Add(a.ctx(), webhook.Endpoint{URL: address.Value(), Procedures: procedures.Values})
+		}
+	}
+
+	address.hint(a.say("Leave it empty to keep the address. Undelivered events are then posted at once."))
+	secret := form.tick("secret", a.say("Secret"), nil, []view.Choice{
+		{Value: "new", Title: a.say("Make a new secret")},
+	})
+	return func() (webhook.Webhook, error) {
+		return hooks.Change(a.ctx(), id, webhook.Change{URL: address.Value(), NewSecret: secret.Has("new")})
+	}
+}
+
+// redirectToWebhooks leads back to the list of webhooks, without the parameters that an earlier action has left.
+// It adds one parameter, unless name is "".
+func (a *administration) redirectToWebhooks(name, value string) error {
+	query := a.r.URL.Query()
+	query.Del("change")
+	query.Del("dropped")
+	if name != "" {
+		query.Set(name, value)
+	}
+	return a.redirect(buildURL("/admin/webhooks", query))
+}
+
+func (a *administration) webhookRow(hook webhook.Webhook) programRow {
+	titles := strings.Join(a.procedureTitles(hook.Procedures), ", ")
+	row := programRow{ID: hook.ID, Title: hook.URL, Detail: cmp.Or(titles, a.say("All procedures"))}
+	if hook.IsPartial {
 		row.Detail += a.say("; from before a merger, so it gets only some of the cases")
 	}
-	if w.IsSuspended {
+
+	if hook.IsSuspended {
 		row.Warning = a.say("Suspended")
 		row.Detail += a.say(". The person who added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")
-	} else if f := cmp.Or(w.Failure, w.Rejection); f != nil {
-		row.Warning = a.say("%d {case|cases} not delivered", w.Parked+w.Rejected)
-		row.Detail = row.Detail + "; " + f.Error
+	} else if failure := cmp.Or(hook.Failure, hook.Rejection); failure != nil {
+		row.Warning = a.say("%d {case|cases} not delivered", hook.Parked+hook.Rejected)
+		row.Detail += "; " + failure.Error
 		row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Try again")}}
 	}
-	row.Buttons = append(row.Buttons, view.Choice{Value: "change", Title: a.say("Change")}, view.Choice{Value: "remove", Title: a.say("webhook::Remove")})
+
+	row.Buttons = append(row.Buttons,
+		view.Choice{Value: "change", Title: a.say("Change")},
+		view.Choice{Value: "remove", Title: a.say("webhook::Remove")},
+	)
 	return row
 }

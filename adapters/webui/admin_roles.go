@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// boundTo returns the units to which the file binds a role or a body, or nil.
 func (c *change) boundTo(role string) []string {
 	if i := slices.IndexFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == role }); i >= 0 {
 		return c.file.Roles[i].Units
@@ -19,6 +20,7 @@ func (c *change) boundTo(role string) []string {
 	return nil
 }
 
+// isElsewhere reports whether a binding names a unit of another district, as in "district:unit".
 func isElsewhere(unit string) bool { return strings.Contains(unit, ":") }
 
 // neededRole is a role of some procedures. One that only receives child cases needs a unit, and no officer.
@@ -30,29 +32,47 @@ type neededRole struct {
 	needsTwo bool
 }
 
-func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) {
-	for _, d := range list {
-		for _, role := range d.Roles {
+// neededRoles returns each role of some procedures once, with what all of them need of it.
+func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
+	var roles []neededRole
+	for _, definition := range definitions {
+		for _, role := range definition.Roles {
 			i := slices.IndexFunc(roles, func(r neededRole) bool { return r.Name == role.Name })
 			if i < 0 {
 				i = len(roles)
 				roles = append(roles, neededRole{Named: role})
 			}
-			owns := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool { return s.Owner == role.Name })
-			receives := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
-				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name })
-			})
-			answers := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
-				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name && child.Procedure == "" })
-			})
-			roles[i].procedures = append(roles[i].procedures, d.Title.In(c.lang))
-			roles[i].needsPerson = roles[i].needsPerson || owns || answers || !receives
-			roles[i].needsTwo = roles[i].needsTwo || slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
-				return s.Owner == role.Name && slices.ContainsFunc(s.Moves, func(m procedure.MoveDef) bool { return len(m.NotBy) > 0 })
-			})
+
+			needsPerson, needsTwo := staffNeededFor(definition, role.Name)
+			needed := &roles[i]
+			needed.procedures = append(needed.procedures, definition.Title.In(c.lang))
+			needed.needsPerson = needed.needsPerson || needsPerson
+			needed.needsTwo = needed.needsTwo || needsTwo
 		}
 	}
 	return roles
+}
+
+// staffNeededFor reports whether a procedure needs an officer in a role, and whether it needs a second one.
+func staffNeededFor(definition *procedure.Definition, role string) (needsPerson, needsTwo bool) {
+	excludesSomebody := func(move procedure.MoveDef) bool { return len(move.NotBy) > 0 }
+
+	var owns, receives, answers bool
+	for _, state := range definition.States {
+		if state.Owner == role {
+			owns = true
+			needsTwo = needsTwo || slices.ContainsFunc(state.Moves, excludesSomebody)
+		}
+		for _, child := range state.Opens {
+			if child.At == role {
+				receives = true
+				answers = answers || child.Procedure == "" // the child case is a request that the role answers itself
+			}
+		}
+	}
+
+	onlyReceives := receives && !owns && !answers
+	return !onlyReceives, needsTwo
 }
 
 // outsideUnit stands for the bodies that do not work in this database, such as other communes or the police. It is
@@ -68,78 +88,116 @@ var outsideTitle = i18n.T("Outside bodies")
 // officers; a unit and an officer, with a space between; or outsideUnit. suggest returns the one to offer, or "".
 func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string) {
 	outside := view.Choice{Value: outsideUnit, Title: outsideTitle.In(c.lang)}
-	units, posts := c.units(outsideUnit), c.posts()
+	units := c.units(outsideUnit)
+	posts := c.posts()
+
 	var ofOutside []neededRole
 	ofBody := map[string][]neededRole{}
 	for _, role := range c.neededRoles(list) {
+		// The roles of one body share a question, which is asked below.
 		if _, body := procedure.SplitRole(role.Name); body != "" && c.boundTo(role.Name) == nil {
 			ofBody[body] = append(ofBody[body], role)
 			continue
 		}
-		bound := c.boundTo(role.Name)
-		isStaffed := slices.ContainsFunc(bound, func(id string) bool {
-			return c.file.Unit(id) != nil && len(c.file.Unit(id).OfficersInRole(role.Name)) > 0
-		})
-		if isStaffed || bound != nil && !role.needsPerson {
+		if c.isRoleFilled(role) {
 			continue
 		}
+
 		label := c.say("Which unit is «%s»?", role.Title.In(c.lang))
 		choices := units
 		if role.needsPerson {
 			label = c.say("Who is «%s»?", role.Title.In(c.lang))
 			choices = slices.Concat(c.wholeUnits(), posts)
 		}
-		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside)).hint(c.someOf(role.procedures))
-		if answer := in.required().Value(); answer == outsideUnit {
+		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside))
+		in.hint(c.someOf(role.procedures)).required()
+
+		if answer := in.Value(); answer == outsideUnit {
 			ofOutside = append(ofOutside, role)
 		} else if answer != "" {
 			c.giveRole(role, answer)
 		}
 	}
+
 	for _, body := range slices.Sorted(maps.Keys(ofBody)) {
-		if roles := ofBody[body]; c.boundTo(body) == nil && c.askBody(body, roles, suggest, append(slices.Clip(units), outside)) == outsideUnit {
-			ofOutside = append(ofOutside, roles...)
-		} else if c.boundTo(body) != nil {
+		roles := ofBody[body]
+		if c.boundTo(body) == nil {
+			answer := c.askBody(body, roles, suggest, append(slices.Clip(units), outside))
+			if answer == outsideUnit {
+				ofOutside = append(ofOutside, roles...)
+				continue
+			}
+		}
+		if c.boundTo(body) != nil { // askBody may just have bound it
 			c.fillRanks(body, roles)
 		}
 	}
+
 	c.fillOutside(ofOutside, suggest)
 }
 
+// isRoleFilled reports whether a role has a unit and, if it needs one, an officer there.
+func (c *change) isRoleFilled(role neededRole) bool {
+	units := c.boundTo(role.Name)
+	if !role.needsPerson {
+		return units != nil
+	}
+	return slices.ContainsFunc(units, func(id string) bool {
+		unit := c.file.Unit(id)
+		return unit != nil && len(unit.OfficersInRole(role.Name)) > 0
+	})
+}
+
 // askBody asks which unit a body is, and returns the answer. It binds the body to that unit, unless it is outsideUnit.
-func (c *change) askBody(body string, roles []neededRole, suggest func(neededRole) string, choices []view.Choice) (unit string) {
-	named := roles[max(0, slices.IndexFunc(roles, func(r neededRole) bool { return strings.HasPrefix(r.Name, procedure.RankOfficer) }))]
+func (c *change) askBody(body string, roles []neededRole, suggest func(neededRole) string, units []view.Choice) string {
+	// The question names the body by the role of its officers, or else by its first role.
+	named := roles[0]
+	isOfOfficer := func(r neededRole) bool { return strings.HasPrefix(r.Name, procedure.RankOfficer) }
+	if i := slices.IndexFunc(roles, isOfOfficer); i >= 0 {
+		named = roles[i]
+	}
+
 	label := c.say("Which unit has «%s»?", named.Title.In(c.lang))
-	in := c.choose("role."+body, label, suggest(neededRole{Named: procedure.Named{Name: body}}), "", choices).required()
+	suggestion := suggest(neededRole{Named: procedure.Named{Name: body}})
+	in := c.choose("role."+body, label, suggestion, "", units).required()
 	in.hint(c.say("Its head gets the rank of head, the others that of officer"))
-	if unit = in.Value(); unit != "" && unit != outsideUnit {
+
+	unit := in.Value()
+	if unit != "" && unit != outsideUnit {
 		c.file.Bind(body, unit)
 	}
 	return unit
 }
 
-// fillRanks gives the ranks of a body's roles that nobody in its units has: the unit's head becomes a head, and its other
-// people officers. It asks who has any rank that is still missing.
+// fillRanks gives the ranks of a body's roles that nobody in its units has: the unit's head becomes a head, and its
+// other people officers. It asks who has any rank that is still missing.
 func (c *change) fillRanks(body string, roles []neededRole) {
 	units := c.boundTo(body)
 	for _, role := range roles {
-		u := c.file.Unit(organisation.UnitsOfBody(units, role.Name, c.file.Unit)[0])
-		if u == nil || !role.needsPerson || len(u.OfficersInRole(role.Name)) > 0 {
+		unit := c.file.Unit(organisation.UnitsOfBody(units, role.Name, c.file.Unit)[0])
+		if unit == nil || !role.needsPerson || len(unit.OfficersInRole(role.Name)) > 0 {
 			continue
 		}
+
 		rank, _ := procedure.SplitRole(role.Name)
-		defer c.restoreBinding(rank, slices.Clone(c.boundTo(rank)))
-		for _, o := range u.Officers {
-			if rank == procedure.RankOfficer && o.ID != u.Head || rank == procedure.RankHead && o.ID == u.Head {
-				c.addRole(u.ID, o.ID, rank)
+		defer c.restoreBinding(rank, slices.Clone(c.boundTo(rank))) // addRole binds the unit to the plain role
+		for _, officer := range unit.Officers {
+			defaultRank := procedure.RankOfficer
+			if officer.ID == unit.Head {
+				defaultRank = procedure.RankHead
+			}
+			if rank == defaultRank {
+				c.addRole(unit.ID, officer.ID, rank)
 			}
 		}
-		if len(u.OfficersInRole(role.Name)) > 0 {
+		if len(unit.OfficersInRole(role.Name)) > 0 {
 			continue
 		}
-		in := c.choose("role."+role.Name, c.say("Who is «%s»?", role.Title.In(c.lang)), "", "", c.posts()).hint(c.someOf(role.procedures))
-		if in.required().Value() != "" {
-			c.addRole(u.ID, officerOf(in.Value()), rank)
+
+		label := c.say("Who is «%s»?", role.Title.In(c.lang))
+		in := c.choose("role."+role.Name, label, "", "", c.posts()).hint(c.someOf(role.procedures)).required()
+		if in.Value() != "" {
+			c.addRole(unit.ID, officerOf(in.Value()), rank)
 		}
 	}
 }
@@ -177,21 +235,26 @@ func (c *change) wholeUnits() (choices []view.Choice) {
 }
 
 // posts returns each officer with their unit. Namesakes are told apart by their logins.
-func (c *change) posts() (posts []view.Choice) {
-	people, alike := c.file.People(), map[string]int{}
-	for _, p := range people {
-		alike[p.Name]++
+func (c *change) posts() []view.Choice {
+	people := c.file.People()
+	namesakes := map[string]int{}
+	for _, person := range people {
+		namesakes[person.Name]++
 	}
-	for _, u := range c.file.Units {
-		for _, o := range u.Officers {
-			p := people[o.ID]
-			name := cmp.Or(p.Name, o.ID)
-			if alike[name] > 1 {
-				name += " (" + cmp.Or(p.Login, o.ID) + ")"
+
+	var posts []view.Choice
+	for _, unit := range c.file.Units {
+		if unit.ID == outsideUnit {
+			continue
+		}
+		for _, officer := range unit.Officers {
+			person := people[officer.ID]
+			name := cmp.Or(person.Name, officer.ID)
+			if namesakes[name] > 1 {
+				name += " (" + cmp.Or(person.Login, officer.ID) + ")"
 			}
-			if u.ID != outsideUnit {
-				posts = append(posts, view.Choice{Value: u.ID + " " + o.ID, Title: name + ", " + u.Title.In(c.lang)})
-			}
+			title := name + ", " + unit.Title.In(c.lang)
+			posts = append(posts, view.Choice{Value: unit.ID + " " + officer.ID, Title: title})
 		}
 	}
 	return sortedChoices(posts)
@@ -217,23 +280,28 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	if c.file.Unit(outsideUnit) == nil {
 		c.file.Units = append(c.file.Units, organisation.Unit{ID: outsideUnit, Title: outsideTitle})
 	}
-	u := c.file.Unit(outsideUnit)
-	has := len(u.Officers)
-	ask := func(name, label, hint string) {
-		others := slices.DeleteFunc(c.posts(), func(post view.Choice) bool { return u.ListsOfficer(officerOf(post.Value)) })
-		in := c.choose("role."+name, label, suggest(neededRole{Named: procedure.Named{Name: name}}), "", others).hint(hint).required()
+	unit := c.file.Unit(outsideUnit)
+
+	askOfficer := func(name, label, hint string) {
+		others := slices.DeleteFunc(c.posts(), func(post view.Choice) bool {
+			return unit.ListsOfficer(officerOf(post.Value))
+		})
+		suggestion := suggest(neededRole{Named: procedure.Named{Name: name}})
+		in := c.choose("role."+name, label, suggestion, "", others).hint(hint).required()
 		if in.Value() != "" {
 			c.file.SetPost(outsideUnit, officerOf(in.Value()), nil)
 		}
 	}
-	if has < 1 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
-		ask(outsideUnit, c.say("Who enters the answers of outside bodies?"),
+
+	staff := len(unit.Officers) // before the answers add to them
+	if staff < 1 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
+		askOfficer(outsideUnit, c.say("Who enters the answers of outside bodies?"),
 			c.say("Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))
 	}
-	if has < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
-		ask(outsideSecond, c.say("Second person"),
-			c.say("Some steps must be entered by a second person."))
+	if staff < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
+		askOfficer(outsideSecond, c.say("Second person"), c.say("Some steps must be entered by a second person."))
 	}
+
 	for _, role := range roles {
 		c.giveRole(role, outsideUnit)
 	}

@@ -32,31 +32,31 @@ func (a *administration) namedOfficer() (string, error) {
 func (c *change) editOfficer() error {
 	id := c.r.URL.Query().Get("officer")
 	from := c.r.URL.Query().Get("unit")
-	var post organisation.Officer
-	if u := c.file.Unit(from); u != nil && u.ListsOfficer(id) {
-		post = u.Officers[slices.IndexFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == id })]
-	} else if from != "" || id != "" && !c.file.HasOfficer(id) {
-		return errGone
+	post, err := c.findPost(id, from)
+	if err != nil {
+		return err
 	}
+
+	isNewcomer := id == ""
 	person := c.file.People()[id]
-	if c.title = c.say("Another post for %s", c.district.OfficerName(id)); id == "" || from != "" {
+	if isNewcomer || from != "" {
 		c.title = cmp.Or(c.district.OfficerName(id), c.say("Add an officer"))
-		person.Name = c.ask("name", "text", c.say("Full name"), person.Name).required().Value()
-		person.Email = c.ask("email", "email", c.say("E-mail"), person.Email).hint(c.say("For notifications, if any.")).Value()
-		if person.ListedAs != "" {
-			person.ListedAs = c.ask("listed_as", "text", c.say("Name in official lists"), person.ListedAs).
-				hint(c.say("Separate several with semicolons.")).Value()
-		}
-		login := c.ask("login", "text", c.say("Login"), person.Login)
-		if person.Login = login.Value(); id == "" {
-			login.hint(c.say("Leave it empty to generate one."))
-		}
+		c.askPerson(&person, isNewcomer)
+	} else {
+		c.title = c.say("Another post for %s", c.district.OfficerName(id))
 	}
-	units := slices.DeleteFunc(c.units(""), func(u view.Choice) bool { return u.Value != from && c.file.Unit(u.Value).ListsOfficer(id) })
+
+	// An officer has at most one post in a unit.
+	units := slices.DeleteFunc(c.units(""), func(u view.Choice) bool {
+		return u.Value != from && c.file.Unit(u.Value).ListsOfficer(id)
+	})
 	to := c.choose("unit", c.say("Unit"), from, "", units).required().Value()
-	isHead := c.confirm("head", c.say("Heads this unit"), from != "" && c.file.Unit(from).Head == id)
+	wasHead := from != "" && c.file.Unit(from).Head == id
+	isHead := c.confirm("head", c.say("Heads this unit"), wasHead)
 	roles := c.askRoles(post.Roles, from)
-	if c.askDate(); id == "" {
+	c.askDate()
+
+	if isNewcomer {
 		isTaken, err := c.usedIDs()
 		if err != nil {
 			return err
@@ -65,30 +65,74 @@ func (c *change) editOfficer() error {
 		c.newcomers = []string{id}
 		person.Login = cmp.Or(person.Login, id)
 	}
-	if u := c.file.Unit(from); u != nil && u.Head == id {
-		u.Head = ""
-	}
-	if isHead && to != "" {
-		c.file.Unit(to).Head = id
-	}
-	for _, role := range slices.Sorted(maps.Keys(c.district.Roles)) {
-		if rank, body := procedure.SplitRole(role); body != "" && slices.Contains(c.boundTo(body), to) && roles.Has(rank) && !slices.Contains(c.boundTo(rank), to) {
-			defer c.restoreBinding(rank, slices.Clone(c.boundTo(rank)))
-		}
-	}
-	if isHead || len(roles.Values) > 0 {
-		c.file.SetPost(to, id, roles.Values)
-	} else {
-		to = ""
-	}
-	if to != from {
-		c.file.RemovePost(from, id)
-	}
+
+	c.movePost(id, from, to, isHead, roles)
 	if _, isListed := c.file.People()[id]; !isListed && len(roles.Values) == 0 {
 		roles.refuse("Tick at least one role.")
 	}
 	c.file.SetPerson(id, person)
 	return nil
+}
+
+// findPost returns the post of an officer in a unit, or an empty post if unit is "". It returns errGone if the file
+// lacks the post or the officer that was named.
+func (c *change) findPost(officer, unit string) (organisation.Officer, error) {
+	if u := c.file.Unit(unit); u != nil && u.ListsOfficer(officer) {
+		i := slices.IndexFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer })
+		return u.Officers[i], nil
+	}
+
+	isOfficerGone := officer != "" && !c.file.HasOfficer(officer)
+	if unit != "" || isOfficerGone {
+		return organisation.Officer{}, errGone
+	}
+	return organisation.Officer{}, nil
+}
+
+// askPerson asks for the details that belong to a person, and not to one of their posts.
+func (c *change) askPerson(person *organisation.Person, isNewcomer bool) {
+	person.Name = c.ask("name", "text", c.say("Full name"), person.Name).required().Value()
+	person.Email = c.ask("email", "email", c.say("E-mail"), person.Email).
+		hint(c.say("For notifications, if any.")).Value()
+	if person.ListedAs != "" {
+		person.ListedAs = c.ask("listed_as", "text", c.say("Name in official lists"), person.ListedAs).
+			hint(c.say("Separate several with semicolons.")).Value()
+	}
+
+	login := c.ask("login", "text", c.say("Login"), person.Login)
+	if isNewcomer {
+		login.hint(c.say("Leave it empty to generate one."))
+	}
+	person.Login = login.Value()
+}
+
+// movePost replaces an officer's post in the unit from with one in the unit to, which may be the same. from is "" for
+// a new post. Whoever has no role and is not the head gets no post.
+func (c *change) movePost(officer, from, to string, isHead bool, roles *input) {
+	if u := c.file.Unit(from); u != nil && u.Head == officer {
+		u.Head = ""
+	}
+	if isHead && to != "" {
+		c.file.Unit(to).Head = officer
+	}
+
+	// SetPost binds the unit to each role. A rank in a body must not bind it to the plain role of that name.
+	for _, role := range slices.Sorted(maps.Keys(c.district.Roles)) {
+		rank, body := procedure.SplitRole(role)
+		getsRankInBody := body != "" && slices.Contains(c.boundTo(body), to) && roles.Has(rank)
+		if getsRankInBody && !slices.Contains(c.boundTo(rank), to) {
+			defer c.restoreBinding(rank, slices.Clone(c.boundTo(rank)))
+		}
+	}
+
+	if isHead || len(roles.Values) > 0 {
+		c.file.SetPost(to, officer, roles.Values)
+	} else {
+		to = ""
+	}
+	if to != from {
+		c.file.RemovePost(from, officer)
+	}
 }
 
 // maxRoleBoxes is the most roles that a form shows without folding any.
@@ -97,26 +141,18 @@ const maxRoleBoxes = 8
 // askRoles asks for the ranks and roles of an officer in a unit, which is "" for a new post. Where titles are alike, it
 // names procedures that have the role. If there are many, it folds away those that the unit is unlikely to need.
 func (c *change) askRoles(current []string, unit string) *input {
-	titles := maps.Clone(c.district.Roles)
-	users := map[string][]string{}
-	for role := range c.district.Roles {
-		if rank, body := procedure.SplitRole(role); body != "" {
-			delete(titles, role)
-			titles[rank] = procedure.Ranks[slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == rank })].Title.In(c.lang)
-		}
+	titles := c.offeredRoles(current)
+	rolesWithTitle := map[string]int{}
+	for _, title := range titles {
+		rolesWithTitle[title]++
 	}
-	for _, role := range current { // one may be left of a procedure that was dropped
-		titles[role] = cmp.Or(titles[role], c.district.Roles[role], role)
-	}
+	usedBy := map[string][]string{} // the titles of procedures, by role
 	for _, p := range c.district.Procedures {
 		for role := range p.Roles {
-			users[role] = append(users[role], p.Title)
+			usedBy[role] = append(usedBy[role], p.Title)
 		}
 	}
-	alike := map[string]int{}
-	for _, title := range titles {
-		alike[title]++
-	}
+
 	var choices []view.Choice
 	notes := map[string]string{
 		organisation.Administrator: c.say("Uses these pages; sees no cases"),
@@ -125,17 +161,39 @@ func (c *change) askRoles(current []string, unit string) *input {
 	}
 	for role, title := range titles {
 		choices = append(choices, view.Choice{Value: role, Title: view.Capitalise(title)})
-		if users[role] != nil && alike[title] > 1 {
-			notes[role] = c.someOf(users[role])
+		if usedBy[role] != nil && rolesWithTitle[title] > 1 {
+			notes[role] = c.someOf(usedBy[role])
 		}
 	}
+
 	in := c.tick("roles", c.say("Roles"), current, sortedChoices(choices))
-	if in.Notes = notes; len(choices) > maxRoleBoxes {
+	in.Notes = notes
+	if len(choices) > maxRoleBoxes {
 		in.fold(func(role string) bool {
 			return procedure.IsRank(role) || role == "one_stop" || slices.Contains(c.boundTo(role), unit)
 		})
 	}
 	return in
+}
+
+// offeredRoles returns the titles, by name, of the roles that a post with the current roles can be given.
+func (c *change) offeredRoles(current []string) map[string]string {
+	titles := maps.Clone(c.district.Roles)
+
+	// A post has only the rank of a body's role. The body follows from the unit.
+	for role := range c.district.Roles {
+		if rank, body := procedure.SplitRole(role); body != "" {
+			delete(titles, role)
+			i := slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == rank })
+			titles[rank] = procedure.Ranks[i].Title.In(c.lang)
+		}
+	}
+
+	// The post may still have a role of a procedure that was dropped.
+	for _, role := range current {
+		titles[role] = cmp.Or(titles[role], c.district.Roles[role], role)
+	}
+	return titles
 }
 
 // someOf names one of some procedures, and counts the others.
@@ -150,45 +208,57 @@ func (c *change) someOf(titles []string) string {
 // usedIDs returns a test for the ids that were ever given in the district, or that are logins. A
 // newcomer with the id of a leaver would get their history.
 func (c *change) usedIDs() (func(string) bool, error) {
-	used := map[string]bool{}
-	for _, p := range c.file.People() {
-		used[p.Login] = true
+	past, err := admin.For(c.client).DistrictHistory(c.ctx())
+	if err != nil {
+		return nil, err
 	}
-	history, err := admin.For(c.client).DistrictHistory(c.ctx())
-	for _, ch := range history.Changes {
-		var u organisation.Unit
-		if ch.Kind == string(organisation.UnitFact) && json.Unmarshal(ch.After, &u) == nil {
+
+	used := map[string]bool{}
+	for _, person := range c.file.People() {
+		used[person.Login] = true
+	}
+	for _, ch := range past.Changes {
+		var unit organisation.Unit
+		if ch.Kind == string(organisation.UnitFact) && json.Unmarshal(ch.After, &unit) == nil {
 			used[ch.Key] = true
-			for _, o := range u.Officers {
-				used[o.ID] = true
+			for _, officer := range unit.Officers {
+				used[officer.ID] = true
 			}
 		}
 	}
-	return func(id string) bool { return used[id] || c.district.Names[id] != "" }, err
+	return func(id string) bool { return used[id] || c.district.Names[id] != "" }, nil
 }
 
+// removeOfficer removes the officer of the URL, and asks for a new head of each unit that they head.
 func (c *change) removeOfficer() error {
 	id, err := c.namedOfficer()
+	if err != nil {
+		return err
+	}
 	c.title = c.say("%s leaves", c.district.OfficerName(id))
 	c.lead = c.say("They can no longer sign in. The cases that they hold return to their unit, with the same due dates.")
+
 	for i := range c.file.Units {
-		if u := &c.file.Units[i]; u.Head == id && err == nil {
-			label := c.say("Who will head %s?", u.Title.In(c.lang))
-			u.Head = c.choose("head."+u.ID, label, "", c.say("Nobody yet"), c.colleagues(id)).Value()
+		if unit := &c.file.Units[i]; unit.Head == id {
+			label := c.say("Who will head %s?", unit.Title.In(c.lang))
+			unit.Head = c.choose("head."+unit.ID, label, "", c.say("Nobody yet"), c.colleagues(id)).Value()
 		}
 	}
 	c.askDate()
 	c.file.RemoveOfficer(id)
-	return err
+	return nil
 }
 
 // colleagues returns all officers but one, those who share a unit with them first.
 func (c *change) colleagues(officer string) []view.Choice {
-	isNear := func(other string) bool {
-		return slices.ContainsFunc(c.file.Units, func(u organisation.Unit) bool { return u.ListsOfficer(officer) && u.ListsOfficer(other) })
+	sharesUnit := func(other view.Choice) bool {
+		return slices.ContainsFunc(c.file.Units, func(u organisation.Unit) bool {
+			return u.ListsOfficer(officer) && u.ListsOfficer(other.Value)
+		})
 	}
+
 	list := slices.DeleteFunc(c.officers(), func(o view.Choice) bool { return o.Value == officer })
-	slices.SortStableFunc(list, func(x, y view.Choice) int { return btoi(isNear(y.Value)) - btoi(isNear(x.Value)) })
+	slices.SortStableFunc(list, func(x, y view.Choice) int { return btoi(sharesUnit(y)) - btoi(sharesUnit(x)) })
 	return list
 }
 
@@ -200,71 +270,91 @@ func (c *change) editAbsence() error {
 	}
 	c.title = c.say("Absence of %s", c.district.OfficerName(id))
 	c.lead = c.say("A substitute can work on the absent officer's cases. Due dates do not change.")
-	l := organisation.Leave{Officer: id, From: c.today}
+
+	// An absence that is edited leaves the file here, and returns at the end unless it is cancelled.
+	leave := organisation.Leave{Officer: id, From: c.today}
 	begins, isEdited := calendar.ParseDate(c.r.URL.Query().Get("from"))
-	if i := slices.IndexFunc(c.file.Leave, func(l organisation.Leave) bool { return l.Officer == id && l.From == begins }); i >= 0 {
-		l = c.file.Leave[i]
+	i := slices.IndexFunc(c.file.Leave, func(l organisation.Leave) bool { return l.Officer == id && l.From == begins })
+	if i >= 0 {
+		leave = c.file.Leave[i]
 		c.file.Leave = slices.Delete(c.file.Leave, i, i+1)
 	} else if isEdited {
 		return errGone
 	}
-	from := c.ask("from", "date", c.say("First day"), dateValue(l.From)).required()
-	to := c.ask("to", "date", c.say("Last day"), dateValue(l.To)).required()
-	l.From, l.To = from.date(), to.date()
-	l.Substitute = c.choose("substitute", c.say("Substitute"), l.Substitute, c.say("Nobody"), c.colleagues(id)).Value()
-	if l.To < l.From {
+
+	from := c.ask("from", "date", c.say("First day"), dateValue(leave.From)).required()
+	to := c.ask("to", "date", c.say("Last day"), dateValue(leave.To)).required()
+	substitute := c.choose("substitute", c.say("Substitute"), leave.Substitute, c.say("Nobody"), c.colleagues(id))
+	leave.From = from.date()
+	leave.To = to.date()
+	leave.Substitute = substitute.Value()
+	if leave.To < leave.From {
 		to.refuse("The last day is before the first.")
 	}
-	if !isEdited || !c.confirm("cancel", c.say("Cancel this absence"), false) {
-		c.file.Leave = append(c.file.Leave, l)
+
+	if isEdited && c.confirm("cancel", c.say("Cancel this absence"), false) {
+		return nil
 	}
+	c.file.Leave = append(c.file.Leave, leave)
 	return nil
 }
 
 // editUnit changes the unit of the URL, or adds one.
 func (c *change) editUnit() error {
 	id := c.r.URL.Query().Get("unit")
-	u := c.file.Unit(id)
-	if u == nil && id != "" {
+	unit := c.file.Unit(id)
+	if unit == nil && id != "" {
 		return errGone
 	}
+
 	parents := c.units(id)
-	if u == nil {
+	if unit == nil {
 		c.file.Units = append(c.file.Units, organisation.Unit{Parent: deref(c.topUnit()).ID})
-		u = c.file.Unit("")
+		unit = c.file.Unit("") // it has no id until its title is known
 	}
-	c.title = cmp.Or(u.Title.In(c.lang), c.say("Add a unit"))
-	u.Title = c.ask("title", "text", c.say("of_unit::Name"), u.Title.In(c.lang)).required().title(u.Title)
-	u.Parent = c.choose("parent", c.say("Part of"), u.Parent, c.say("No other unit"), parents).Value()
-	u.Head = c.choose("head", c.say("Head"), u.Head, c.say("Nobody yet"), c.officers()).Value()
+
+	c.title = cmp.Or(unit.Title.In(c.lang), c.say("Add a unit"))
+	unit.Title = c.ask("title", "text", c.say("of_unit::Name"), unit.Title.In(c.lang)).required().title(unit.Title)
+	unit.Parent = c.choose("parent", c.say("Part of"), unit.Parent, c.say("No other unit"), parents).Value()
+	unit.Head = c.choose("head", c.say("Head"), unit.Head, c.say("Nobody yet"), c.officers()).Value()
 	forApplicants := c.say("Applicants see it.")
-	u.Phone = c.ask("phone", "tel", c.say("Telephone"), u.Phone).hint(forApplicants).Value()
-	u.Address = c.ask("address", "text", c.say("Address"), u.Address).hint(forApplicants).Value()
+	unit.Phone = c.ask("phone", "tel", c.say("Telephone"), unit.Phone).hint(forApplicants).Value()
+	unit.Address = c.ask("address", "text", c.say("Address"), unit.Address).hint(forApplicants).Value()
 	bodies := c.askBodies(id)
-	defer func() { c.bindBodies(u.ID, bodies) }() // a new unit gets its id below
-	if c.askDate(); id != "" {
-		return nil
+	c.askDate()
+
+	if id == "" {
+		if parent := c.file.Unit(unit.Parent); parent != nil {
+			unit.Level = parent.Level
+		}
+		isTaken, err := c.usedIDs()
+		if err != nil {
+			return err
+		}
+		unit.ID = organisation.NewID(strings.Join(strings.Fields(unit.Title.VI), ""), isTaken)
 	}
-	if parent := c.file.Unit(u.Parent); parent != nil {
-		u.Level = parent.Level
-	}
-	isTaken, err := c.usedIDs()
-	u.ID = organisation.NewID(strings.Join(strings.Fields(u.Title.VI), ""), isTaken)
-	return err
+	c.bindBodies(unit.ID, bodies)
+	return nil
 }
 
 // askBodies asks for which of the procedures' bodies a unit works. It returns nil if they name no body.
 func (c *change) askBodies(unit string) *input {
 	var choices []view.Choice
 	var current []string
-	for _, role := range slices.Backward(slices.Sorted(maps.Keys(c.district.Roles))) { // an officer before a head
-		if _, body := procedure.SplitRole(role); body != "" && !hasChoice(choices, body) {
-			choices = append(choices, view.Choice{Value: body, Title: c.district.Roles[role]})
-			if slices.Contains(c.boundTo(body), unit) {
-				current = append(current, body)
-			}
+
+	// A body gets the title of its first role. In reverse order, an officer comes before a head.
+	for _, role := range slices.Backward(slices.Sorted(maps.Keys(c.district.Roles))) {
+		_, body := procedure.SplitRole(role)
+		if body == "" || hasChoice(choices, body) {
+			continue
+		}
+
+		choices = append(choices, view.Choice{Value: body, Title: c.district.Roles[role]})
+		if slices.Contains(c.boundTo(body), unit) {
+			current = append(current, body)
 		}
 	}
+
 	if choices == nil {
 		return nil
 	}
@@ -276,24 +366,34 @@ func (c *change) bindBodies(unit string, in *input) {
 	for _, body := range deref(in).Choices {
 		if in.Has(body.Value) {
 			c.file.Bind(body.Value, unit)
-		} else if i := slices.IndexFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == body.Value }); i >= 0 {
+			continue
+		}
+		i := slices.IndexFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == body.Value })
+		if i >= 0 {
 			c.file.Roles[i].Units = slices.DeleteFunc(c.file.Roles[i].Units, func(id string) bool { return id == unit })
 		}
 	}
 }
 
+// mergeUnit dissolves the unit of the URL, and asks which unit takes over.
 func (c *change) mergeUnit() error {
-	u := c.file.Unit(c.r.URL.Query().Get("unit"))
-	if u == nil {
+	unit := c.file.Unit(c.r.URL.Query().Get("unit"))
+	if unit == nil {
 		return errGone
 	}
-	c.title = c.say("Merge %s", u.Title.In(c.lang))
+
+	c.title = c.say("Merge %s", unit.Title.In(c.lang))
 	c.lead = c.say("Its officers, roles and open cases go to the unit that takes over.")
-	successor := c.choose("successor", c.say("Unit that takes over"), "", "", c.units(u.ID)).required().Value()
+	successorID := c.choose("successor", c.say("Unit that takes over"), "", "", c.units(unit.ID)).required().Value()
 	c.askDate()
-	if heir := c.file.Unit(successor); heir != nil && heir.Head != "" && u.Head != "" && heir.Head != u.Head {
-		c.warnings = append(c.warnings, c.say("%s ceases to be a head; %s stays the head of «%s». To change that, edit the unit after the merger.", c.district.OfficerName(u.Head), c.district.OfficerName(heir.Head), heir.Title.In(c.lang)))
+
+	successor := c.file.Unit(successorID)
+	bothHaveHeads := successor != nil && successor.Head != "" && unit.Head != ""
+	if bothHaveHeads && successor.Head != unit.Head {
+		c.warnings = append(c.warnings, c.say(
+			"%s ceases to be a head; %s stays the head of «%s». To change that, edit the unit after the merger.",
+			c.district.OfficerName(unit.Head), c.district.OfficerName(successor.Head), successor.Title.In(c.lang)))
 	}
-	c.file.Dissolve(u.ID, successor)
+	c.file.Dissolve(unit.ID, successorID)
 	return nil
 }

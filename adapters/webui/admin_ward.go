@@ -12,12 +12,15 @@ import (
 // editWard changes the ward's name, its code and its chair.
 func (c *change) editWard() error {
 	c.title = c.say("Name, code and chair")
-	c.file.Title = c.ask("ward", "text", c.say("Name on receipts"), c.file.Title.In(c.lang)).required().title(c.file.Title)
+	name := c.ask("ward", "text", c.say("Name on receipts"), c.file.Title.In(c.lang)).required()
+	c.file.Title = name.title(c.file.Title)
 	c.askCode()
-	was := deref(c.topUnit()).Head
-	if chair := c.chooseChair(was, c.say("Nobody yet"), c.officers()).Value(); chair != was {
+
+	current := deref(c.topUnit()).Head
+	if chair := c.chooseChair(current, c.say("Nobody yet"), c.officers()).Value(); chair != current {
 		c.putUnder(chair)
 	}
+
 	c.askDate()
 	return nil
 }
@@ -44,14 +47,20 @@ const committeeUnit = "committee"
 
 // topUnit returns the unit that the chair heads: one that is part of no other, and is called the committee or else has
 // units below it. It returns nil if there is none.
-func (a *administration) topUnit() (top *organisation.Unit) {
-	for i, u := range a.file.Units {
-		switch {
-		case u.Parent != "":
-		case committeeName.MatchString(i18n.Fold(u.Title.VI)):
-			return &a.file.Units[i]
-		case top == nil && slices.ContainsFunc(a.file.Units, func(below organisation.Unit) bool { return below.Parent == u.ID }):
-			top = &a.file.Units[i]
+func (a *administration) topUnit() *organisation.Unit {
+	var top *organisation.Unit
+	for i := range a.file.Units {
+		unit := &a.file.Units[i]
+		if unit.Parent != "" {
+			continue
+		}
+		if committeeName.MatchString(i18n.Fold(unit.Title.VI)) {
+			return unit
+		}
+
+		isBelow := func(other organisation.Unit) bool { return other.Parent == unit.ID }
+		if top == nil && slices.ContainsFunc(a.file.Units, isBelow) {
+			top = unit
 		}
 	}
 	return top
@@ -62,13 +71,15 @@ func (a *administration) topUnit() (top *organisation.Unit) {
 func (c *change) putUnder(chair string) {
 	top := c.topUnit()
 	if top == nil {
-		c.file.Units = append(c.file.Units, organisation.Unit{ID: committeeUnit, Title: i18n.T("People's Committee"), Level: communeLevel})
+		committee := organisation.Unit{ID: committeeUnit, Title: i18n.T("People's Committee"), Level: communeLevel}
+		c.file.Units = append(c.file.Units, committee)
 		top = &c.file.Units[len(c.file.Units)-1]
 	}
 	top.Head = chair
+
 	for i := range c.file.Units {
-		if u := &c.file.Units[i]; u.Parent == "" && u != top && u.ID != outsideUnit {
-			u.Parent = top.ID
+		if unit := &c.file.Units[i]; unit.Parent == "" && unit != top && unit.ID != outsideUnit {
+			unit.Parent = top.ID
 		}
 	}
 }

@@ -71,64 +71,89 @@ func (req *request) showAudit() error {
 		return err
 	}
 	job, err := audit.For(req.client.Within(district)).Latest(req.ctx())
-	if errors.Is(err, engine.ErrNotFound) { // either the audit or the district
+	if errors.Is(err, engine.ErrNotFound) {
+		// Either there has been no audit yet, which is fine, or there is no such district.
 		err = req.client.Within(district).Can(req.ctx(), auth.OpAudit, "")
 	}
 	if err != nil {
 		return err
 	}
-	p := auditPage{Audited: district, Job: job, IsPending: job.State == audit.AuditQueued || job.State == audit.AuditRunning}
-	if job.Audit != nil {
-		p.Result = req.newAuditResult(job.Audit)
+
+	page := auditPage{
+		layout:    req.newLayout(req.say("Audit"), "/audit"),
+		Audited:   district,
+		Job:       job,
+		IsPending: job.State == audit.AuditQueued || job.State == audit.AuditRunning,
 	}
-	if p.IsPending && req.r.URL.Query().Has("progress") {
-		p.Reloads = true
+	if job.Audit != nil {
+		page.Result = req.newAuditResult(job.Audit)
+	}
+	if page.IsPending && req.r.URL.Query().Has("progress") {
+		page.Reloads = true
 		req.w.Header().Set("Refresh", "3")
 	}
-	p.layout = req.newLayout(req.say("Audit"), "/audit")
-	p.From, p.To, err = req.auditedPeriod()
+
+	page.From, page.To, err = req.auditedPeriod()
 	if err != nil {
 		return err
 	}
+	if err := req.addAuditedDistricts(&page); err != nil {
+		return err
+	}
+
+	page.IsAuditor = req.can(auth.OpAuditExport, district)
+	if page.IsAuditor && req.Export != nil {
+		offersAll := len(page.Districts) > 1 && req.can(auth.OpAuditExport, "")
+		page.Exports = req.exportLinks(district, offersAll)
+	}
+	return req.render(http.StatusOK, "audit.html", page)
+}
+
+// addAuditedDistricts adds the districts that the user may audit, and the details of the selected one.
+func (req *request) addAuditedDistricts(page *auditPage) error {
 	all, err := req.client.Within("").Districts(req.ctx())
 	if err != nil {
 		return err
 	}
-	for _, d := range all.Districts {
-		if req.can(auth.OpAudit, d.District) {
-			p.Districts = append(p.Districts, view.Choice{Value: d.District, Title: d.Title})
+
+	for _, district := range all.Districts {
+		if req.can(auth.OpAudit, district.District) {
+			page.Districts = append(page.Districts, view.Choice{Value: district.District, Title: district.Title})
 		}
-		if d.District == district {
-			p.Requested = view.FormatTime(job.RequestedAt, d.Zone)
-			p.Findings = d.Findings
-			for _, u := range d.Units {
-				p.Units = append(p.Units, view.Choice{Value: u.ID, Title: u.Title})
-			}
-			for _, e := range d.Epochs {
-				p.Epochs = append(p.Epochs, e.Message().In(req.lang))
-			}
+		if district.District != page.Audited {
+			continue
+		}
+
+		page.Requested = view.FormatTime(page.Job.RequestedAt, district.Zone)
+		page.Findings = district.Findings
+		for _, unit := range district.Units {
+			page.Units = append(page.Units, view.Choice{Value: unit.ID, Title: unit.Title})
+		}
+		for _, epoch := range district.Epochs {
+			page.Epochs = append(page.Epochs, epoch.Message().In(req.lang))
 		}
 	}
-	if p.IsAuditor = req.can(auth.OpAuditExport, district); p.IsAuditor && req.Export != nil {
-		p.Exports = req.exportLinks(district, len(p.Districts) > 1 && req.can(auth.OpAuditExport, ""))
-	}
-	return req.render(http.StatusOK, "audit.html", p)
+	return nil
 }
 
 // exportLinks returns the downloads of a district and, with isAll, the audit copy of all districts.
 func (req *request) exportLinks(district string, isAll bool) []exportLink {
 	query := "?" + url.Values{"district": {district}}.Encode()
 	links := []exportLink{{
-		"/audit/export/xes" + query, req.say("The district's journal"),
-		req.say("for process mining tools (XES), without applicants' data"),
+		URL:         "/audit/export/xes" + query,
+		Title:       req.say("The district's journal"),
+		Description: req.say("for process mining tools (XES), without applicants' data"),
 	}, {
-		"/audit/export/db" + query, req.say("The district's audit copy"),
-		req.say(
-			"can be audited on another machine; omits applicants' data, reasons and attachments; includes officers' ids, and their names in official lists"),
+		URL:         "/audit/export/db" + query,
+		Title:       req.say("The district's audit copy"),
+		Description: req.say("can be audited on another machine; omits applicants' data, reasons and attachments; includes officers' ids, and their names in official lists"),
 	}}
+
 	if isAll {
 		links = append(links, exportLink{
-			"/audit/export/db", req.say("An audit copy of all districts"), req.say("the same, in one file"),
+			URL:         "/audit/export/db",
+			Title:       req.say("An audit copy of all districts"),
+			Description: req.say("the same, in one file"),
 		})
 	}
 	return links
@@ -144,22 +169,28 @@ func (req *request) auditedDistrict() (string, error) {
 }
 
 func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
-	result := &auditResult{Entries: verdict.Entries, Cases: verdict.Cases, Fingerprint: render.ShortFingerprint(verdict.Fingerprint)}
-	if verdict.FirstDiscrepancy == nil {
-		proved, caveats := verdict.Assurance()
-		result.Verdict = proved.In(req.lang)
-		result.Limit = caveats.In(req.lang)
+	result := &auditResult{
+		Entries:     verdict.Entries,
+		Cases:       verdict.Cases,
+		Fingerprint: render.ShortFingerprint(verdict.Fingerprint),
 	}
 	for _, f := range verdict.Findings {
 		if f.Check != view.CheckRestore { // the page lists epochs by themselves
 			result.Findings = append(result.Findings, view.Capitalise(f.Message.In(req.lang)))
 		}
 	}
-	if b := verdict.FirstDiscrepancy; b != nil {
-		result.Discrepancy = b.Text().In(req.lang)
-		if b.Case != "" {
-			result.CaseURL = "/cases/" + cmp.Or(b.Number, b.Case)
-		}
+
+	discrepancy := verdict.FirstDiscrepancy
+	if discrepancy == nil {
+		proved, caveats := verdict.Assurance()
+		result.Verdict = proved.In(req.lang)
+		result.Limit = caveats.In(req.lang)
+		return result
+	}
+
+	result.Discrepancy = discrepancy.Text().In(req.lang)
+	if discrepancy.Case != "" {
+		result.CaseURL = "/cases/" + cmp.Or(discrepancy.Number, discrepancy.Case)
 	}
 	return result
 }
@@ -175,15 +206,20 @@ func (req *request) export() error {
 	if format == "db" && !req.r.URL.Query().Has("district") && req.can(auth.OpAuditExport, "") {
 		district = ""
 	}
-	if err := req.client.Within(district).Can(req.ctx(), auth.OpAuditExport, ""); err != nil { // Export knows no caller
+
+	// Export does not know the caller, so their permission is checked here.
+	if err := req.client.Within(district).Can(req.ctx(), auth.OpAuditExport, ""); err != nil {
 		return err
 	}
 	extension, ok := exportExtensions[format]
 	if !ok || req.Export == nil {
 		return errNoPage
 	}
+
+	// An export may take much longer than a page. Not every connection supports deadlines, so that error is ignored.
 	web.LiftTimeLimit(req.ctx())
-	_ = http.NewResponseController(req.w).SetWriteDeadline(time.Now().Add(exportTimeout)) // not every connection supports deadlines
+	_ = http.NewResponseController(req.w).SetWriteDeadline(time.Now().Add(exportTimeout))
+
 	req.w.Header().Set("Content-Type", "application/octet-stream")
 	req.w.Header().Set("Content-Disposition", `attachment; filename="`+cmp.Or(district, "motcua")+extension+`"`)
 	if err := req.Export(req.ctx(), req.w, format, district, req.lang); err != nil {

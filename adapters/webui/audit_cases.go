@@ -50,31 +50,45 @@ func (req *request) showInspection() error {
 	if err != nil {
 		return err
 	}
-	params := req.r.URL.Query()
 	from, to, err := req.auditedPeriod()
 	if err != nil {
 		return err
 	}
+
+	params := req.r.URL.Query()
 	doc, err := report.For(req.client.Within(district)).Inspect(req.ctx(), report.InspectionQuery{
-		Finding: params.Get("finding"), Between: [2]string{params.Get("between"), params.Get("and")}, From: from.String(), To: to.String(),
+		Finding: params.Get("finding"),
+		Between: [2]string{params.Get("between"), params.Get("and")},
+		From:    from.String(),
+		To:      to.String(),
 	})
 	if err != nil {
 		return err
 	}
+
 	if params.Get("format") == "csv" {
 		req.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 		req.w.Header().Set("Content-Disposition", `attachment; filename="`+doc.District+`.csv"`)
 		return render.InspectionCSV(req.w, doc, req.lang)
 	}
+
 	params.Set("format", "csv")
-	p := inspectionPage{layout: req.newLayout(doc.Title, "/audit"), Heading: doc.Heading().In(req.lang), TableURL: buildURL(req.r.URL.Path, params)}
+	page := inspectionPage{
+		layout:   req.newLayout(doc.Title, "/audit"),
+		Heading:  doc.Heading().In(req.lang),
+		TableURL: buildURL(req.r.URL.Path, params),
+	}
 	for i := range doc.Cases {
 		c := &doc.Cases[i]
-		p.Rows = append(p.Rows, caseRow{
-			URL: caseURL(c.CaseNumber), Number: c.CaseNumber, Title: c.ProcedureTitle, Duty: c.Message, Left: doc.Zone.Format(c.To, "{date}"),
+		page.Rows = append(page.Rows, caseRow{
+			URL:    caseURL(c.CaseNumber),
+			Number: c.CaseNumber,
+			Title:  c.ProcedureTitle,
+			Duty:   c.Message,
+			Left:   doc.Zone.Format(c.To, "{date}"),
 		})
 	}
-	return req.render(http.StatusOK, "audit_cases.html", p)
+	return req.render(http.StatusOK, "audit_cases.html", page)
 }
 
 // showSample draws a sample of the cases that a district opened in a period.
@@ -83,15 +97,16 @@ func (req *request) showSample() error {
 	if err != nil {
 		return err
 	}
+
 	params := req.r.URL.Query()
-	sample := view.Sampling{Seed: params.Get("seed")}
 	size, _ := strconv.Atoi(params.Get("sample")) // the client refuses 0
-	sample.Size = min(size, maxSample)
+	sample := view.Sampling{Seed: params.Get("seed"), Size: min(size, maxSample)}
 	if entries := params.Get("entries"); entries != "" {
 		if sample.UpTo, err = view.ParsePositions(district + ":" + entries); err != nil {
 			return err
 		}
 	}
+
 	from, to, err := req.auditedPeriod()
 	if err != nil {
 		return err
@@ -105,14 +120,18 @@ func (req *request) showSample() error {
 	if err := dates.Apply(&query, zone); err != nil {
 		return err
 	}
+
 	found, err := req.client.Within(district).Cases(req.ctx(), query)
 	if err != nil {
 		return err
 	}
+
+	firstDay := zone.Format(query.Opened.From, "{date}")
+	lastDay := zone.Format(query.Opened.Until.Add(-calendar.Tick), "{date}") // Until is not part of the range
 	page := req.newListPage(&found)
 	page.layout = req.newLayout(req.say("A sample of cases"), "/audit")
-	page.Heading = req.say("%s; only cases opened from %s to %s", found.Sample.Message().In(req.lang),
-		zone.Format(query.Opened.From, "{date}"), zone.Format(query.Opened.Until.Add(-calendar.Tick), "{date}"))
+	page.Heading = req.say("%s; only cases opened from %s to %s",
+		found.Sample.Message().In(req.lang), firstDay, lastDay)
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 
