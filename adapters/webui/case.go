@@ -70,80 +70,103 @@ type documentRow struct {
 // relatedCase is a parent, child, predecessor or follower of the case.
 type relatedCase struct{ Relation, Case, Number, State string }
 
+// showCase renders a case as it is, as it was (?entry or ?at), or as its full journal (?journal). ?do opens the form
+// of a move.
 func (req *request) showCase() error {
 	c, err := req.client.Case(req.ctx(), req.r.PathValue("case"))
 	if err != nil {
 		return err
 	}
-	q := req.r.URL.Query()
-	if (q.Has("entry") || q.Has("at")) && c.External == nil {
-		return req.showReplay(&c, q)
+
+	query := req.r.URL.Query()
+	hasJournal := c.External == nil // an external case is known only from lists
+	if hasJournal && (query.Has("entry") || query.Has("at")) {
+		return req.showReplay(&c, query)
 	}
-	if q.Has("journal") && c.External == nil {
+	if hasJournal && query.Has("journal") {
 		return req.renderJournal(req.newCasePage(&c), &c)
 	}
-	var form *moveForm
-	if option := findOption(c.Next, q.Get("do")); option != nil && option.Possible {
-		given, err := req.savedDraft(c.ID, option.Event)
-		if err != nil {
-			return err
-		}
-		if given == nil {
-			given = q
-		}
-		form = &moveForm{moveButton: newMoveButton(&c.Case, option)}
-		if option.Event == engine.AnswerFinding {
-			form.Reason = req.lastExplanation(&c)
-		}
-		req.addFields(form, option, given)
+
+	form, err := req.requestedMoveForm(&c, query)
+	if err != nil {
+		return err
 	}
 	return req.renderCase(http.StatusOK, &c, req.doneBanner(&c), form)
 }
 
+// requestedMoveForm returns the form of the move that the query names, or nil if the user cannot make that move.
+// The form is filled from the user's draft, or else from the query.
+func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*moveForm, error) {
+	option := findOption(c.Next, query.Get("do"))
+	if option == nil || !option.Possible {
+		return nil, nil
+	}
+
+	given, err := req.savedDraft(c.ID, option.Event)
+	if err != nil {
+		return nil, err
+	}
+	if given == nil {
+		given = query
+	}
+
+	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
+	if option.Event == engine.AnswerFinding {
+		form.Reason = req.lastExplanation(c)
+	}
+	req.addFields(form, option, given)
+	return form, nil
+}
+
 // renderCase renders the page of a case. The notice and the open form may be nil.
 func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, open *moveForm) error {
-	p := req.newCasePage(c)
-	p.layout = req.newLayout(p.Name+" "+p.Number, "")
-	p.Notice = cmp.Or(notice, p.Notice)
-	p.Form = open
-	p.Picture = req.newPicture(c)
-	p.Pending = req.newPendingNote(c)
-	req.addSupervision(&p, c)
-	req.addMoves(&p, c)
+	page := req.newCasePage(c)
+	page.layout = req.newLayout(page.Name+" "+page.Number, "")
+	page.Notice = cmp.Or(notice, page.Notice)
+	page.Picture = req.newPicture(c)
+
+	// The order matters: a button is the primary one only if nothing that was added before it asks for a decision.
+	page.Form = open
+	page.Pending = req.newPendingNote(c)
+	req.addSupervision(&page, c)
+	req.addMoves(&page, c)
+
 	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return isPossible(c.Next, k.event) }) {
-		p.CorrectURL = correctURL(c.Number, "")
+		page.CorrectURL = correctURL(c.Number, "")
 	}
-	return req.render(status, "case.html", p)
+	return req.render(status, "case.html", page)
 }
 
 // newCasePage returns the text of a case's page. The caller adds the layout, the picture and the moves.
-func (req *request) newCasePage(c *view.CaseDetail) casePage {
-	p := casePage{
-		Name:         c.Heading(),
-		Number:       externallist.Number(c.Number),
-		Applicant:    c.Applicant,
-		Received:     formatReceived(&c.Case, c.Calendar),
-		AskingOffice: c.AskingOffice,
-		Facts:        req.caseFacts(c),
-		Warnings:     req.caseWarnings(c),
-		Findings:     req.findingLines(c),
-		Values:       req.valueRows(c),
-		Readers:      c.Readers,
-		CaseURL:      caseURL(c.Number),
+func (req *request) newCasePage(detail *view.CaseDetail) casePage {
+	page := casePage{
+		Name:         detail.Heading(),
+		Number:       externallist.Number(detail.Number),
+		Applicant:    detail.Applicant,
+		Received:     formatReceived(&detail.Case, detail.Calendar),
+		AskingOffice: detail.AskingOffice,
+		Facts:        req.caseFacts(detail),
+		Warnings:     req.caseWarnings(detail),
+		Findings:     req.findingLines(detail),
+		Values:       req.valueRows(detail),
+		Readers:      detail.Readers,
+		CaseURL:      caseURL(detail.Number),
 	}
-	if c.External != nil {
-		req.addExternal(&p, c)
-		return p
+
+	if detail.External != nil {
+		req.addExternal(&page, detail)
+		return page
 	}
-	p.JournalURL = p.CaseURL + "?journal"
-	p.Latest = req.latestActions(c)
-	p.Documents = req.documentRows(c)
-	p.LastReason = lastReason(c)
-	p.Remarks = req.caseRemarks(c)
-	p.Parent = parentOf(c)
-	p.Relatives = req.relatives(c)
-	req.addResult(&p, c)
-	return p
+
+	page.JournalURL = page.CaseURL + "?journal"
+	page.Latest = req.latestActions(detail)
+	page.Documents = req.documentRows(detail)
+	page.LastReason = lastReason(detail)
+	page.Remarks = req.caseRemarks(detail)
+	page.Parent = parentOf(detail)
+	page.Relatives = req.relatives(detail)
+	req.addResult(&page, detail)
+	return page
 }
 
 // caseWarnings returns what keeps a case from going on, or puts it in doubt.
@@ -154,12 +177,14 @@ func (req *request) caseWarnings(c *view.CaseDetail) (warnings []string) {
 	case holder.Vacant:
 		warnings = append(warnings, req.say("Nobody there has this role; an administrator must add an officer or give the role to a substitute."))
 	}
+
 	if c.EarlierObjection != "" {
 		warnings = append(warnings, c.EarlierObjection)
 	}
 	if c.Doubt != "" {
 		warnings = append(warnings, sentence(c.Doubt))
 	}
+
 	if slices.ContainsFunc(c.Children, func(child view.Child) bool { return child.AwaitsApplicant }) {
 		warnings = append(warnings, req.say("A part of this case is waiting for the applicant's documents or answer; see the related cases."))
 	}
@@ -187,19 +212,22 @@ func (req *request) caseRemarks(c *view.CaseDetail) (remarks []string) {
 }
 
 // documentRows returns the documents that the case has now, each with its files by name.
-func (req *request) documentRows(c *view.CaseDetail) (rows []documentRow) {
-	for _, d := range c.Documents {
-		row := documentRow{name: d.Name, Title: d.Title}
+func (req *request) documentRows(c *view.CaseDetail) []documentRow {
+	var rows []documentRow
+	for _, document := range c.Documents {
+		row := documentRow{name: document.Name, Title: document.Title}
 		switch {
-		case d.Erased:
+		case document.Erased:
 			row.Note = req.say("Erased")
-		case d.OnPaper:
+		case document.OnPaper:
 			row.Note = req.say("Received on paper")
 		}
-		for i, file := range d.Files {
+
+		for i, file := range document.Files {
 			if file.Type != nil {
 				name := cmp.Or(deref(file.Name), req.say("file %d", i+1))
-				row.Files = append(row.Files, documentLink{name, attachmentURL(c.Number, 0, view.EntryDocument{Document: file.Ref})})
+				address := attachmentURL(c.Number, 0, view.EntryDocument{Document: file.Ref})
+				row.Files = append(row.Files, documentLink{name, address})
 			}
 		}
 		rows = append(rows, row)
@@ -218,9 +246,12 @@ func nextEvent(c *view.CaseDetail) string {
 			return option.Event
 		}
 	}
+
+	// Nobody can claim a confidential case until a reader is admitted where it is.
 	if deref(c.Holder).LacksReader && isPossible(c.Next, engine.Admit) {
 		return engine.Admit
 	}
+
 	for _, event := range []string{engine.Resume, engine.Remind, engine.Claim} {
 		if isPossible(c.Next, event) {
 			return event
@@ -231,48 +262,55 @@ func nextEvent(c *view.CaseDetail) string {
 
 // addMoves adds the possible moves. Only the next action and an undo get buttons. The others are folded away,
 // and those that end the case or erase something come last.
-func (req *request) addMoves(p *casePage, c *view.CaseDetail) {
-	holder := deref(c.Holder)
-	next := nextEvent(c)
-	var grave []moveButton
-	for i := range c.Next {
-		option := &c.Next[i]
+func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
+	holder := deref(detail.Holder)
+	next := nextEvent(detail)
+
+	var drastic []moveButton
+	for i := range detail.Next {
+		option := &detail.Next[i]
 		if option.Onward && deref(option.Refusal).Code == casefile.CodeClock {
-			p.NotYet = append(p.NotYet, *option)
+			page.NotYet = append(page.NotYet, *option)
 		}
-		if !option.Possible || casefile.IsCorrection(option.Event) || slices.Contains(noteEvents, option.Event) {
+		// Corrections have a page of their own, and the answers to notes have their buttons in the notes.
+		isOfferedElsewhere := casefile.IsCorrection(option.Event) || slices.Contains(noteEvents, option.Event)
+		if !option.Possible || isOfferedElsewhere {
 			continue
 		}
-		m := newMoveButton(&c.Case, option)
+
+		endsCase := len(option.Ends) > 0
+		button := newMoveButton(&detail.Case, option)
 		if option.Event == engine.Assign && holder.Officer != nil {
-			m.Title = req.say("Give it to somebody else")
+			button.Title = req.say("Give it to somebody else")
 		}
-		if len(option.Fields) > 0 || len(option.Ends) > 0 {
-			m.FormURL = formURL(c.Number, option.Event)
+		if len(option.Fields) > 0 || endsCase {
+			button.FormURL = formURL(detail.Number, option.Event)
 		}
+
 		switch {
 		case option.Event == next:
-			m.Primary = !p.hasDecision()
-			p.Moves = slices.Insert(p.Moves, 0, m)
-			if m.Primary && len(option.Ends) == 0 {
-				p.Extras = req.extrasOf(&m, option)
+			button.Primary = !page.hasDecision()
+			page.Moves = slices.Insert(page.Moves, 0, button)
+			if button.Primary && !endsCase {
+				page.Extras = req.extrasOf(&button, option)
 			}
 		case option.Event == engine.TakeBack:
-			p.Moves = append(p.Moves, m)
-		case len(option.Ends) > 0 || option.Event == engine.Erase:
-			grave = append(grave, m)
+			page.Moves = append(page.Moves, button)
+		case endsCase || option.Event == engine.Erase:
+			drastic = append(drastic, button)
 		default:
-			p.MoreMoves = append(p.MoreMoves, m)
+			page.MoreMoves = append(page.MoreMoves, button)
 		}
 	}
-	if undo := req.undoHandOver(c); undo != nil {
-		p.Moves = append(p.Moves, *undo)
+
+	if undo := req.undoHandOver(detail); undo != nil {
+		page.Moves = append(page.Moves, *undo)
 	}
-	if holder.Officer != nil && isPossible(c.Next, engine.Assign) {
+	if holder.Officer != nil && isPossible(detail.Next, engine.Assign) {
 		title := req.say("Reassign all cases of %s", holder.OfficerLabel())
-		p.MoreMoves = append(p.MoreMoves, moveButton{Title: title, FormURL: reassignURL(*holder.Officer)})
+		page.MoreMoves = append(page.MoreMoves, moveButton{Title: title, FormURL: reassignURL(*holder.Officer)})
 	}
-	p.MoreMoves = append(p.MoreMoves, grave...)
+	page.MoreMoves = append(page.MoreMoves, drastic...)
 }
 
 // extrasOf returns the form of an onward move that can be made without any input although it takes some, or else nil.
@@ -287,10 +325,12 @@ func (req *request) extrasOf(m *moveButton, option *view.Option) *moveForm {
 
 // parentOf returns the case that opened c, or nil.
 func parentOf(c *view.CaseDetail) *relatedCase {
+	// The number of a child case is that of its parent, a dot and a suffix.
 	at := strings.LastIndexByte(c.Number, '.')
 	if c.Parent == nil || at < 0 {
 		return nil
 	}
+
 	parent := &relatedCase{Number: externallist.Number(c.Number[:at])}
 	if c.IsParentVisible {
 		parent.Case = c.Number[:at]
@@ -299,37 +339,23 @@ func parentOf(c *view.CaseDetail) *relatedCase {
 }
 
 // relatives returns the children, the predecessor and the followers of a case.
-func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
+func (req *request) relatives(c *view.CaseDetail) []relatedCase {
+	var list []relatedCase
 	add := func(relation, number, state string, isVisible bool) {
-		r := relatedCase{Relation: relation, Number: externallist.Number(number), State: state}
+		relative := relatedCase{Relation: relation, Number: externallist.Number(number), State: state}
 		if isVisible { // else the user sees its number but gets no link
-			r.Case = number
+			relative.Case = number
 		}
-		list = append(list, r)
+		list = append(list, relative)
 	}
+
 	for i := range c.Children {
 		child := &c.Children[i]
-		state := req.say("open")
-		if child.AwaitsApplicant {
-			state = req.say("waiting for the applicant")
-		}
-		if child.Vacant {
-			state = req.say("nobody there can claim it")
-		}
-		if child.IsDeferred {
-			state = req.say("not arrived, because that district does not accept it yet")
-		}
-		if child.Outcome != nil {
-			state = req.say("answered: %s", child.StateTitle)
-		}
-		if child.ObjectionStands {
-			state = child.Objection
-		} else if child.Replaced {
-			state = req.say("%s; no longer counts", state)
-		}
-		add(cmp.Or(child.Title, req.say("Child case")), child.Number, state, child.IsVisible)
+		add(cmp.Or(child.Title, req.say("Child case")), child.Number, req.describeChildState(child), child.IsVisible)
 	}
-	if c.Follows != nil { // predecessors and followers are in the same ward
+
+	// Predecessors and followers are in the same ward, so they always get a link.
+	if c.Follows != nil {
 		add(req.say("Follows"), c.Numbers[*c.Follows], "", true)
 	}
 	for _, id := range c.Followers {
@@ -338,38 +364,68 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 	return list
 }
 
-// formatReceived returns when a case was received, or "" if that is unknown. It omits
-// the time for a watched dossier whose list gives only a date.
-func formatReceived(c *view.Case, cal *calendar.Calendar) string {
-	switch at := cal.Local(deref(c.Received)); {
-	case c.Received == nil:
-		return ""
-	case c.External != nil && at.Hour() == 0 && at.Minute() == 0:
-		return cal.Zone().Format(at, "{date}")
-	default:
-		return cal.Zone().Format(at, "15:04 {date}")
+// describeChildState says how a child case stands, for the page of its parent.
+func (req *request) describeChildState(child *view.Child) string {
+	if child.ObjectionStands {
+		return child.Objection
 	}
+
+	var state string
+	switch {
+	case child.Outcome != nil:
+		state = req.say("answered: %s", child.StateTitle)
+	case child.IsDeferred:
+		state = req.say("not arrived, because that district does not accept it yet")
+	case child.Vacant:
+		state = req.say("nobody there can claim it")
+	case child.AwaitsApplicant:
+		state = req.say("waiting for the applicant")
+	default:
+		state = req.say("open")
+	}
+
+	if child.Replaced {
+		return req.say("%s; no longer counts", state)
+	}
+	return state
 }
 
-// snapshotRow is what one day's list said about a watched dossier.
+// formatReceived returns when a case was received, or "" if that is unknown. It omits
+// the time for an external case whose list gives only a date.
+func formatReceived(c *view.Case, cal *calendar.Calendar) string {
+	if c.Received == nil {
+		return ""
+	}
+
+	at := cal.Local(*c.Received)
+	if c.External != nil && at.Hour() == 0 && at.Minute() == 0 {
+		return cal.Zone().Format(at, "{date}")
+	}
+	return cal.Zone().Format(at, "15:04 {date}")
+}
+
+// snapshotRow is what one day's list said about an external case.
 type snapshotRow struct{ Day, Unit, Officer, Status string }
 
 // addExternal fills the case page for an external case from its lists.
-func (req *request) addExternal(p *casePage, c *view.CaseDetail) {
-	p.System, p.SystemURL = c.External.System, req.Systems[c.External.System]
-	p.Applicant = c.External.Applicant
+func (req *request) addExternal(page *casePage, c *view.CaseDetail) {
+	page.System = c.External.System
+	page.SystemURL = req.Systems[c.External.System]
+	page.Applicant = c.External.Applicant
 	if c.External.Phone != "" {
-		p.Remarks = []string{req.say("Telephone: %s.", c.External.Phone)}
+		page.Remarks = []string{req.say("Telephone: %s.", c.External.Phone)}
 	}
 	if c.Due != nil {
-		p.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
+		page.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
 	}
+
 	if len(c.External.Doubts) > 0 {
-		p.Notice = &banner{Text: req.say("The list is in doubt:"), Lines: c.External.Doubts, IsError: true}
+		page.Notice = &banner{Text: req.say("The list is in doubt:"), Lines: c.External.Doubts, IsError: true}
 	} else if c.External.Origin != "" {
-		p.Notice = &banner{Text: sentence(c.External.Origin)}
+		page.Notice = &banner{Text: sentence(c.External.Origin)}
 	}
+
 	for _, s := range slices.Backward(c.Lists) {
-		p.Snapshots = append(p.Snapshots, snapshotRow{dayLabel(s.Day, req.lang), s.Unit, s.Officer, s.Status})
+		page.Snapshots = append(page.Snapshots, snapshotRow{dayLabel(s.Day, req.lang), s.Unit, s.Officer, s.Status})
 	}
 }

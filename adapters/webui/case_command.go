@@ -24,16 +24,21 @@ func (req *request) postCommand() error {
 	if err := req.parseForm(); err != nil {
 		return err
 	}
-	ref, form := req.r.PathValue("case"), req.r.PostForm
-	if form.Get("draft") != "" && req.withheld == nil {
-		return req.postDraft(ref, form.Get("do"))
-	}
-	cmd := engine.Command{Event: form.Get("do"), For: form.Get("for"), Base: form.Get("base")}
-	readFields(&cmd, form)
-	readDocuments(&cmd, form)
+
+	ref := req.r.PathValue("case")
+	form := req.r.PostForm
 	if req.withheld != nil {
 		return req.renderRefusal(ref, req.withheld)
 	}
+	if form.Get("draft") != "" {
+		return req.postDraft(ref, form.Get("do"))
+	}
+
+	cmd := engine.Command{Event: form.Get("do"), For: form.Get("for"), Base: form.Get("base")}
+	readFields(&cmd, form)
+	readDocuments(&cmd, form)
+
+	// "despite" means that the user accepts a supplement although it is incomplete.
 	if !form.Has("despite") {
 		if err := req.checkSupplement(ref, cmd); err != nil {
 			return req.renderRefusal(ref, err)
@@ -42,9 +47,10 @@ func (req *request) postCommand() error {
 	if form.Has("claim") {
 		cmd.Base = req.claimFor(ref, cmd)
 	}
-	if cmd.Event == engine.Remind && cmd.Base == "" {
+	if cmd.Event == engine.Remind && cmd.Base == "" { // the button of an external case has no base
 		return req.remindOfExternal(ref, cmd)
 	}
+
 	result, err := req.doOnce(ref, cmd)
 	if isRefusal(err) {
 		return req.renderRefusal(ref, err)
@@ -52,26 +58,34 @@ func (req *request) postCommand() error {
 	if err != nil {
 		return err
 	}
-	err = req.client.SaveDraft(req.ctx(), result.Case, cmd.Event, nil)
-	if err != nil && !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied) { // they have excluded themselves, or are an auditor
+	if err := req.discardMoveDraft(result.Case, cmd.Event); err != nil {
 		return err
 	}
+
 	list, params := parseListURL(form.Get("from"))
 	params.Set("done", result.Number)
 	params.Set("seq", strconv.FormatInt(result.Entry.Seq, 10))
 	return req.redirect(cmp.Or(list, caseURL(result.Number)) + "?" + params.Encode())
 }
 
-// claimFor claims a case for the user if their move seems complete, and returns the base from which to make the move. The
-// engine accepts a move without a claim, so after any error it returns the move's own base and the move reports the cause.
-func (req *request) claimFor(ref string, move engine.Command) (base string) {
-	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
-	if err == nil && doc.Base == move.Base { // else this may be the second half of a double click, which must repeat the first
-		option := deref(findOption(doc.Options, move.Event))
-		if !option.Possible || lacksInput(&option) {
-			return move.Base
-		}
+// discardMoveDraft deletes the user's draft of a move that they have made.
+func (req *request) discardMoveDraft(caseID, event string) error {
+	err := req.client.SaveDraft(req.ctx(), caseID, event, nil)
+	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrDenied) {
+		// The user has excluded themselves from the case, or is an auditor, who keeps no drafts.
+		return nil
 	}
+	return err
+}
+
+// claimFor claims a case for the user if their move seems complete, and returns the base from which to make the move.
+// The engine accepts a move without a claim, so after any error it returns the move's own base and the move reports
+// the cause.
+func (req *request) claimFor(ref string, move engine.Command) (base string) {
+	if req.isMoveKnownToFail(ref, move) {
+		return move.Base
+	}
+
 	claim, err := req.doOnce(ref, engine.Command{Event: engine.Claim, For: move.For, Base: move.Base})
 	if err != nil {
 		return move.Base
@@ -80,46 +94,86 @@ func (req *request) claimFor(ref string, move engine.Command) (base string) {
 	return cmp.Or(claimed.Base, move.Base)
 }
 
+// isMoveKnownToFail reports whether the engine says that a move is not possible or lacks an input.
+func (req *request) isMoveKnownToFail(ref string, move engine.Command) bool {
+	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
+	if err != nil {
+		return false
+	}
+	if doc.Base != move.Base {
+		// This may be the second half of a double click, which must repeat the first, including its claim.
+		return false
+	}
+
+	option := deref(findOption(doc.Options, move.Event))
+	return !option.Possible || lacksInput(&option)
+}
+
 // renderRefusal shows the form again, with the reason for the refusal or the entries
 // that others have added in the meantime.
 func (req *request) renderRefusal(ref string, cause error) error {
-	c, err := req.client.Case(req.ctx(), ref)
+	detail, err := req.client.Case(req.ctx(), ref)
 	if err != nil {
 		return err
 	}
-	posted := req.r.PostForm
+	form, err := req.refusedMoveForm(ref, &detail, cause)
+	if err != nil {
+		return err
+	}
+
 	refusal := &view.RefusalDetail{Reason: view.Capitalise(req.reasonOf(cause))}
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		refusal = &refused.Detail
 	}
-	form := &moveForm{moveButton: moveButton{Case: c.Number, Base: c.Base, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
-	form.IsIncomplete = errors.Is(cause, errIncomplete)
-	form.receivedFor = receivedFor(&c.Case)
-	if option := findOption(c.Next, form.Event); option != nil {
-		m := newMoveButton(&c.Case, option)
-		form.Reason, form.IsSigned, form.Claims = m.Reason, m.IsSigned, m.Claims
-	}
-	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
-		return err
-	}
-	notice := newCaseBanner(&c, req.explainRefusal(refusal, form))
-	if notice.Since, notice.IsError = refusal.Since, len(refusal.Since) == 0; !notice.IsError {
+	notice := newCaseBanner(&detail, req.explainRefusal(refusal, form))
+	notice.Since = refusal.Since
+	if len(refusal.Since) > 0 {
 		notice.Text = req.say("The case changed in the meantime, so nothing was recorded:")
+	} else {
+		notice.IsError = true
 	}
+
 	if form.Title == "" { // the case has no such move, so there is no form to show again
 		form = nil
 	}
+
+	// The answer is the page from which the form was sent.
 	_, status := web.Classify(cause)
-	page, _, _ := strings.Cut(posted.Get("from"), "?")
+	page, _, _ := strings.Cut(req.r.PostForm.Get("from"), "?")
 	switch page {
 	case "/reception":
 		return req.renderCounterRefusal(status, notice, ref, form)
 	case "/":
 		return req.renderDesk(status, notice, form)
 	case "correct":
-		return req.renderCorrect(status, &c, notice, posted)
+		return req.renderCorrect(status, &detail, notice, req.r.PostForm)
 	}
-	return req.renderCase(status, &c, notice, form)
+	return req.renderCase(status, &detail, notice, form)
+}
+
+// refusedMoveForm returns the posted form with what the user has entered, based on the case as it is now.
+func (req *request) refusedMoveForm(ref string, c *view.CaseDetail, cause error) (*moveForm, error) {
+	posted := req.r.PostForm
+	form := &moveForm{moveButton: moveButton{
+		Case:  c.Number,
+		Base:  c.Base,
+		Event: posted.Get("do"),
+		For:   posted.Get("for"),
+		From:  posted.Get("from"),
+	}}
+	form.IsIncomplete = errors.Is(cause, errIncomplete)
+	form.receivedFor = receivedFor(&c.Case)
+	if option := findOption(c.Next, form.Event); option != nil {
+		button := newMoveButton(&c.Case, option)
+		form.Reason = button.Reason
+		form.IsSigned = button.IsSigned
+		form.Claims = button.Claims
+	}
+
+	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
+		return nil, err
+	}
+	return form, nil
 }
 
 // newCaseBanner returns a banner whose text is followed by a link to a case.
@@ -129,38 +183,51 @@ func newCaseBanner(c *view.CaseDetail, text string) *banner {
 
 // explainRefusal returns the reason for a refusal as a sentence. Missing fields
 // are named by their labels in the form.
-func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
-	var lacks []string
-	for _, name := range r.Names {
-		if i := slices.IndexFunc(f.Fields, func(x formField) bool { return strings.HasSuffix("."+x.Name, "."+name) }); i >= 0 {
-			if strings.TrimSpace(strings.Join(f.Fields[i].Given, "")) != "" {
-				return sentence(r.Reason) // it says what is wrong with the value
-			}
-			lacks = append(lacks, view.Uncapitalise(f.Fields[i].Title))
+func (req *request) explainRefusal(refusal *view.RefusalDetail, form *moveForm) string {
+	var missing []string
+	for _, name := range refusal.Names {
+		// The name of an input may have a prefix that ends with a dot.
+		i := slices.IndexFunc(form.Fields, func(x formField) bool { return strings.HasSuffix("."+x.Name, "."+name) })
+		if i < 0 {
+			continue
 		}
+		field := &form.Fields[i]
+		if strings.TrimSpace(strings.Join(field.Given, "")) != "" {
+			return sentence(refusal.Reason) // it says what is wrong with the value
+		}
+		missing = append(missing, view.Uncapitalise(field.Title))
 	}
-	if r.Code == casefile.CodeNeeds && len(lacks) == len(r.Names) && len(lacks) > 0 {
-		return req.say("Please check: %s.", strings.Join(lacks, ", "))
+
+	allHaveLabels := len(missing) > 0 && len(missing) == len(refusal.Names)
+	if refusal.Code == casefile.CodeNeeds && allHaveLabels {
+		return req.say("Please check: %s.", strings.Join(missing, ", "))
 	}
-	return sentence(r.Reason)
+	return sentence(refusal.Reason)
 }
 
 // doneBanner confirms the user's entry in a case that the query of a redirect names (?done and
 // ?seq). It returns nil if the query names none.
 func (req *request) doneBanner(c *view.CaseDetail) *banner {
-	q := req.r.URL.Query()
-	seq, _ := strconv.Atoi(q.Get("seq")) // an outdated URL just shows no banner
-	if q.Get("done") != c.Number || seq < 1 || seq > len(c.Journal) || c.Journal[seq-1].Actor != req.actorIn(&c.Case) {
+	query := req.r.URL.Query()
+	seq, _ := strconv.Atoi(query.Get("seq")) // an outdated URL just shows no banner
+	if query.Get("done") != c.Number || seq < 1 || seq > len(c.Journal) {
 		return nil
 	}
-	e := &c.Journal[seq-1]
-	text := req.say("Recorded “%s”", shortTitle(e.Brief.Action))
-	if e.Handover != nil && e.Holder != nil {
-		text += req.say(", handed to %s", e.Holder.UnitTitle)
+	entry := &c.Journal[seq-1]
+	if entry.Actor != req.actorIn(&c.Case) {
+		return nil
+	}
+
+	text := req.say("Recorded “%s”", shortTitle(entry.Brief.Action))
+	if entry.Handover != nil && entry.Holder != nil {
+		text += req.say(", handed to %s", entry.Holder.UnitTitle)
 	}
 	notice := newCaseBanner(c, text+":")
-	issuesReceipt := func(entry view.Entry) bool { return slices.Contains(entry.Slips, procedure.Receipt) }
-	if issuesReceipt(*e) || e.Kind == casefile.Corrected && slices.ContainsFunc(c.Journal, issuesReceipt) {
+
+	// A correction may change what the receipt says, so the receipt is offered again.
+	issuesReceipt := func(e view.Entry) bool { return slices.Contains(e.Slips, procedure.Receipt) }
+	correctsReceipt := entry.Kind == casefile.Corrected && slices.ContainsFunc(c.Journal, issuesReceipt)
+	if issuesReceipt(*entry) || correctsReceipt {
 		notice.ReceiptURL = notice.URL + "/" + string(view.SlipReceipt)
 	}
 	return notice
@@ -179,7 +246,8 @@ func (req *request) doOnce(ref string, cmd engine.Command) (engine.Result, error
 	return req.resendIfStale(ref, cmd, result, err)
 }
 
-// checkBase rejects a form without a well-formed base. The engine would apply its command to whatever the case has become.
+// checkBase rejects a form without a well-formed base. The engine would apply its command to whatever the case has
+// become.
 func checkBase(base string) error {
 	if strings.Contains(base, "-") {
 		return nil
@@ -189,30 +257,46 @@ func checkBase(base string) error {
 
 // resendIfStale takes the result and the error of a command, and returns them unless its id was stale. It then sends
 // the command again without an id.
-func (req *request) resendIfStale(ref string, cmd engine.Command, result engine.Result, err error) (engine.Result, error) {
-	if stale, err := req.isStaleID(&result, err); err != nil || !stale {
+func (req *request) resendIfStale(
+	ref string, cmd engine.Command, result engine.Result, cmdErr error,
+) (engine.Result, error) {
+	stale, err := req.isStaleID(&result, cmdErr)
+	if err != nil {
 		return result, err
 	}
+	if !stale {
+		return result, nil
+	}
+
 	cmd.ID = ""
 	return req.client.Do(req.ctx(), ref, cmd)
 }
 
 // isStaleID reports whether the id of a command was already used for different content,
 // or for a move that has been taken back. It passes any other error on.
-func (req *request) isStaleID(result *engine.Result, err error) (bool, error) {
-	var refused *engine.RefusedError
-	if errors.Is(err, engine.ErrConflict) && !errors.As(err, &refused) {
+func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error) {
+	// A conflict with the state of the case comes as a refusal, and a conflict of ids does not.
+	_, isRefused := errors.AsType[*engine.RefusedError](cmdErr)
+	if errors.Is(cmdErr, engine.ErrConflict) && !isRefused {
 		return true, nil
 	}
-	if err != nil || !result.Replayed {
-		return false, err
+	if cmdErr != nil {
+		return false, cmdErr
 	}
-	for e, err := range req.client.Journal(req.ctx(), result.Case, result.Entry.Seq) {
-		if errors.Is(err, engine.ErrNotFound) { // the user received the case for another district, and can take nothing back
+	if !result.Replayed {
+		return false, nil
+	}
+
+	for entry, err := range req.client.Journal(req.ctx(), result.Case, result.Entry.Seq) {
+		if errors.Is(err, engine.ErrNotFound) {
+			// The user received the case for another district, and can take nothing back.
 			return false, nil
 		}
-		if err != nil || e.TakesBack == result.Entry.Seq {
-			return err == nil, err
+		if err != nil {
+			return false, err
+		}
+		if entry.TakesBack == result.Entry.Seq {
+			return true, nil
 		}
 	}
 	return false, nil

@@ -30,7 +30,7 @@ type correctPage struct {
 type correctionForm struct {
 	moveForm
 	IsOpen bool
-	// Field is the value or paper to replace. Until it is chosen, the form has only Choices.
+	// Field is the value or document to replace. Until it is chosen, the form has only Choices.
 	Field   string
 	Choices []correctable
 	Current string        // what the first input would replace
@@ -39,7 +39,7 @@ type correctionForm struct {
 	Previewed string
 }
 
-// correctable is a value or a paper that can be replaced.
+// correctable is a value or a document that can be replaced.
 type correctable struct{ Title, Value, URL string }
 
 // mistakeKind is a kind of mistake, with the event that puts it right.
@@ -58,7 +58,7 @@ var mistakeKinds = []mistakeKind{
 }
 
 // correctURL returns the address of a case's corrections. field, if not "", is the value or
-// paper to replace.
+// document to replace.
 func correctURL(number, field string) string {
 	if field == "" {
 		return caseURL(number) + "/correct"
@@ -84,15 +84,19 @@ func (req *request) postCorrect() error {
 	if err != nil {
 		return err
 	}
+
 	form := req.r.PostForm
 	option, err := req.tryCorrection(&c, form.Get("do"), form)
-	switch err = cmp.Or(req.withheld, err); {
-	case req.withheld != nil || isWrongCorrection(err):
-		status, notice := req.rejection(err)
+	if req.withheld != nil || isWrongCorrection(err) {
+		status, notice := req.rejection(cmp.Or(req.withheld, err))
 		return req.renderCorrect(status, &c, notice, form)
-	case err != nil:
+	}
+	if err != nil {
 		return err
-	case option != nil && option.Possible && option.Preview != nil && form.Get("previewed") != oneLine(option.Preview):
+	}
+
+	hasPreview := option != nil && option.Possible && option.Preview != nil
+	if hasPreview && form.Get("previewed") != oneLine(option.Preview) {
 		return req.renderCorrect(http.StatusOK, &c, nil, form)
 	}
 	return req.postCommand() // without a preview it is refused, with the reason
@@ -119,32 +123,40 @@ func oneLine(p *view.Preview) string {
 }
 
 // tryCorrection returns the option of a correction, given the input so far, or nil. Which files
-// a paper has changes no preview, so every paper that the form has or will have counts as
+// a document has changes no preview, so every document that the form has or will have counts as
 // received on paper.
 func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Values) (*view.Option, error) {
-	o := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for")}}
-	readFields(&o.Command, given)
-	readDocuments(&o.Command, given)
-	for name := range o.Documents {
-		o.Documents[name] = engine.OnPaper
+	trial := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for")}}
+	readFields(&trial.Command, given)
+	readDocuments(&trial.Command, given)
+
+	for name := range trial.Documents {
+		trial.Documents[name] = engine.OnPaper
 	}
 	if offered := findOption(c.Next, event); offered != nil {
-		for _, f := range offered.Fields {
-			if f.Kind == casefile.DocumentField && (f.Name == given.Get("field") || f.Need == casefile.Required) {
-				o.Documents[f.Name] = engine.OnPaper
+		for _, field := range offered.Fields {
+			isExpected := field.Name == given.Get("field") || field.Need == casefile.Required
+			if field.Kind == casefile.DocumentField && isExpected {
+				trial.Documents[field.Name] = engine.OnPaper
 			}
 		}
 	}
-	doc, err := req.client.Options(req.ctx(), c.ID, o)
+
+	doc, err := req.client.Options(req.ctx(), c.ID, trial)
 	return findOption(doc.Options, event), err
 }
 
 // renderCorrect renders the corrections of a case. given chooses the open one, and has its input.
 func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner, given url.Values) error {
-	p := correctPage{
-		layout: req.newLayout(req.say("Correct a mistake"), ""), Notice: notice,
-		Name: c.Title, Number: externallist.Number(c.Number), Applicant: c.Applicant, CaseURL: caseURL(c.Number),
+	page := correctPage{
+		layout:    req.newLayout(req.say("Correct a mistake"), ""),
+		Notice:    notice,
+		Name:      c.Title,
+		Number:    externallist.Number(c.Number),
+		Applicant: c.Applicant,
+		CaseURL:   caseURL(c.Number),
 	}
+
 	for _, kind := range mistakeKinds {
 		option := findOption(c.Next, kind.event)
 		if option == nil || !option.Possible {
@@ -154,72 +166,103 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 		if err != nil {
 			return err
 		}
-		if len(form.Fields)+len(form.Choices) > 0 {
-			p.Kinds = append(p.Kinds, form)
+		if len(form.Fields) > 0 || len(form.Choices) > 0 {
+			page.Kinds = append(page.Kinds, form)
 		}
 	}
-	if len(p.Kinds) == 1 {
-		p.Kinds[0].IsOpen = true
+
+	if len(page.Kinds) == 1 {
+		page.Kinds[0].IsOpen = true
 	}
-	return req.render(status, "case_correct.html", p)
+	return req.render(status, "case_correct.html", page)
 }
 
 // newCorrectionForm returns the form for a kind of mistake. It is empty if the case has nothing
 // of that kind to replace.
-func (req *request) newCorrectionForm(c *view.CaseDetail, kind mistakeKind, option view.Option, given url.Values) (f correctionForm, err error) {
-	f.moveButton = newMoveButton(&c.Case, &option)
-	f.IsOpen = given.Get("do") == kind.event
-	f.From, f.Title = "correct", kind.title.In(req.lang)
-	if undo := req.undoHandOver(c); undo != nil && kind.event == engine.Reopen {
-		f.Title = undo.Title
+func (req *request) newCorrectionForm(
+	detail *view.CaseDetail, kind mistakeKind, option view.Option, given url.Values,
+) (correctionForm, error) {
+	var form correctionForm
+	form.moveButton = newMoveButton(&detail.Case, &option)
+	form.IsOpen = given.Get("do") == kind.event
+	form.From = "correct"
+	form.Title = kind.title.In(req.lang)
+	if undo := req.undoHandOver(detail); undo != nil && kind.event == engine.Reopen {
+		form.Title = undo.Title
 	}
 	if kind.event == engine.ReceivedEarlier {
-		f.Current = formatReceived(&c.Case, c.Calendar)
+		form.Current = formatReceived(&detail.Case, detail.Calendar)
 	}
+
 	if kind.replaces != "" {
-		for _, x := range option.Fields {
-			if x.Kind == kind.replaces && x.Name == given.Get("field") {
-				f.Field, f.Current = x.Name, currentValue(c, x.Name)
-			} else if x.Kind == kind.replaces {
-				f.Choices = append(f.Choices, correctable{x.Title, currentValue(c, x.Name), correctURL(c.Number, x.Name)})
-			}
+		form.chooseField(detail, option.Fields, kind.replaces, given.Get("field"))
+		if form.Field == "" { // a link that names no field opens the choice of a value
+			form.IsOpen = form.IsOpen && !given.Has("field") && kind.replaces == casefile.ValueField
+			return form, nil
 		}
-		if f.Field == "" { // a link that names no field opens the choice of a value
-			f.IsOpen = f.IsOpen && !given.Has("field") && kind.replaces == casefile.ValueField
-			return f, nil
-		}
-		f.IsOpen = true
+		form.IsOpen = true
 	}
-	if !f.IsOpen {
+
+	// The input belongs to the open form, which is tried with it to get its preview.
+	if form.IsOpen {
+		tried, err := req.tryCorrection(detail, kind.event, given)
+		switch {
+		case tried != nil:
+			option = *tried
+		case isWrongCorrection(err): // the banner has the refusal
+		default:
+			return form, err
+		}
+	} else {
 		given = nil
-	} else if tried, err := req.tryCorrection(c, kind.event, given); tried != nil {
-		option = *tried
-	} else if !isWrongCorrection(err) { // the banner has the refusal
-		return f, err
 	}
-	if f.Field != "" {
+
+	// The option offers every field of the case. Keep the chosen one and the reason.
+	if form.Field != "" {
 		option.Fields = slices.DeleteFunc(slices.Clone(option.Fields), func(x view.FormField) bool {
-			return x.Name != f.Field && x.Kind != casefile.ReasonField
+			return x.Name != form.Field && x.Kind != casefile.ReasonField
 		})
 		option.Fields[0].Need = casefile.Required
 	}
-	option.Title, option.Refusal = f.Title, nil
-	req.addFields(&f.moveForm, &option, given)
-	if f.Preview = option.Preview; f.Preview != nil {
-		f.Previewed = oneLine(f.Preview)
+	option.Title = form.Title
+	option.Refusal = nil
+	req.addFields(&form.moveForm, &option, given)
+
+	form.Preview = option.Preview
+	if form.Preview != nil {
+		form.Previewed = oneLine(form.Preview)
 	}
-	return f, nil
+	return form, nil
 }
 
-// currentValue returns a value of a case as people read it, or the names of a paper's files.
+// chooseField goes through the fields of one kind. The one with the name becomes the form's Field, and the others
+// its Choices.
+func (f *correctionForm) chooseField(c *view.CaseDetail, all []view.FormField, kind casefile.FieldKind, name string) {
+	for _, field := range all {
+		if field.Kind != kind {
+			continue
+		}
+
+		current := currentValue(c, field.Name)
+		if field.Name == name {
+			f.Field = field.Name
+			f.Current = current
+		} else {
+			f.Choices = append(f.Choices, correctable{field.Title, current, correctURL(c.Number, field.Name)})
+		}
+	}
+}
+
+// currentValue returns a value of a case as people read it, or the names of a document's files.
 func currentValue(c *view.CaseDetail, name string) string {
 	if i := slices.IndexFunc(c.Fields, func(v view.Value) bool { return v.Name == name }); i >= 0 {
 		return c.Fields[i].Value
 	}
+
 	var files []string
-	for _, d := range c.Documents {
-		for _, file := range d.Files {
-			if d.Name == name && file.Name != nil {
+	for _, document := range c.Documents {
+		for _, file := range document.Files {
+			if document.Name == name && file.Name != nil {
 				files = append(files, *file.Name)
 			}
 		}
@@ -242,17 +285,19 @@ func (req *request) valueRows(c *view.CaseDetail) (rows []valueRow) {
 	return rows
 }
 
-// lastCorrection says who last corrected a value or paper, and what it was before, or returns "".
+// lastCorrection says who last corrected a value or document, and what it was before, or returns "".
 func (req *request) lastCorrection(c *view.CaseDetail, name string) string {
-	for _, e := range slices.Backward(c.Journal) {
-		if e.Kind != casefile.Corrected {
+	for _, entry := range slices.Backward(c.Journal) {
+		if entry.Kind != casefile.Corrected {
 			continue
 		}
-		for _, change := range e.Correction.Changes {
+		for _, change := range entry.Correction.Changes {
 			if change.Name != name {
 				continue
 			}
-			who := req.say("Corrected by %s on %s.", e.Correction.AskedBy.Name, view.ShortDate(c.Calendar.DateOf(e.At)).In(req.lang))
+
+			day := view.ShortDate(c.Calendar.DateOf(entry.At)).In(req.lang)
+			who := req.say("Corrected by %s on %s.", entry.Correction.AskedBy.Name, day)
 			if change.Old == "" {
 				return who
 			}
@@ -272,43 +317,64 @@ type pendingNote struct {
 }
 
 // newPendingNote returns the note on the correction that is pending, or nil.
-func (req *request) newPendingNote(c *view.CaseDetail) *pendingNote {
-	if c.Pending == nil {
+func (req *request) newPendingNote(detail *view.CaseDetail) *pendingNote {
+	pending := detail.Pending
+	if pending == nil {
 		return nil
 	}
+
 	var heads []string
-	for _, head := range c.Pending.Confirmers {
+	for _, head := range pending.Confirmers {
 		heads = append(heads, head.Name)
 	}
-	note := &pendingNote{Heads: strings.Join(heads, req.say(" or ")), Message: c.Pending.Message, Reason: c.Pending.Reason}
-	note.Proposed = entryLinks(c.Number, &c.Journal[c.Pending.Request-1])
-	for _, row := range req.documentRows(c) {
-		if !slices.ContainsFunc(c.Pending.Changes, func(x view.ValueChange) bool { return x.IsDocument && x.Name == row.name }) {
-			continue
-		}
-		if len(row.Files) == 0 && row.Note != "" {
-			note.Current = append(note.Current, documentLink{Title: row.Title + " (" + view.Uncapitalise(row.Note) + ")"})
-		}
-		for _, file := range row.Files {
-			note.Current = append(note.Current, documentLink{row.Title + " (" + file.Title + ")", file.URL})
-		}
+	note := &pendingNote{
+		Heads:    strings.Join(heads, req.say(" or ")),
+		Message:  pending.Message,
+		Reason:   pending.Reason,
+		Current:  req.filesToBeReplaced(detail),
+		Proposed: entryLinks(detail.Number, &detail.Journal[pending.Request-1]),
 	}
-	if confirm := findOption(c.Next, engine.Confirm); confirm != nil {
-		if note.Preview = confirm.Preview; confirm.Possible {
-			m := newMoveButton(&c.Case, confirm)
-			m.Title, m.Primary = req.say("Confirm"), true
-			note.Moves = append(note.Moves, m)
-		} else if confirm.Refusal.Code != casefile.CodeNotYours {
+
+	if confirm := findOption(detail.Next, engine.Confirm); confirm != nil {
+		note.Preview = confirm.Preview
+		if confirm.Possible {
+			button := newMoveButton(&detail.Case, confirm)
+			button.Title = req.say("Confirm")
+			button.Primary = true
+			note.Moves = append(note.Moves, button)
+		} else if confirm.Refusal.Code != casefile.CodeNotYours { // the note names those who may confirm
 			note.Refusal = sentence(confirm.Refusal.Reason)
 		}
 	}
-	if decline := findOption(c.Next, engine.Decline); decline != nil && decline.Possible {
-		m := newMoveButton(&c.Case, decline)
-		m.Title = req.say("Decline")
-		if m.FormURL = formURL(c.Number, engine.Decline); c.Pending.AskedBy.ID == req.user.Officer {
-			m.Title = req.say("Withdraw the request")
+
+	if decline := findOption(detail.Next, engine.Decline); decline != nil && decline.Possible {
+		button := newMoveButton(&detail.Case, decline)
+		button.FormURL = formURL(detail.Number, engine.Decline)
+		button.Title = req.say("Decline")
+		if pending.AskedBy.ID == req.user.Officer {
+			button.Title = req.say("Withdraw the request")
 		}
-		note.Moves = append(note.Moves, m)
+		note.Moves = append(note.Moves, button)
 	}
 	return note
+}
+
+// filesToBeReplaced returns the files that the pending correction of a case would replace. A document without files
+// appears with its note, and has no URL.
+func (req *request) filesToBeReplaced(c *view.CaseDetail) []documentLink {
+	var links []documentLink
+	for _, row := range req.documentRows(c) {
+		replacesRow := func(x view.ValueChange) bool { return x.IsDocument && x.Name == row.name }
+		if !slices.ContainsFunc(c.Pending.Changes, replacesRow) {
+			continue
+		}
+
+		if len(row.Files) == 0 && row.Note != "" {
+			links = append(links, documentLink{Title: row.Title + " (" + view.Uncapitalise(row.Note) + ")"})
+		}
+		for _, file := range row.Files {
+			links = append(links, documentLink{row.Title + " (" + file.Title + ")", file.URL})
+		}
+	}
+	return links
 }

@@ -40,113 +40,157 @@ type calendarCell struct {
 // maxWeeks limits that calendar. Longer counts are explained in text.
 const maxWeeks = 8
 
-func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
-	cal := c.Calendar
+func (req *request) dueDetails(c *view.CaseDetail) []dueDetail {
+	var dues []dueDetail
 	for i := range c.Dues {
-		d := &c.Dues[i]
-		due := dueDetail{Title: d.Title, Paused: d.Paused, Basis: d.Basis}
-		if d.Name == procedure.VisitClock {
-			due.Title = req.say("This step")
-		}
-		if d.Explanation != nil {
-			due.Explanation = *d.Explanation
-		}
-		if d.Published != nil {
-			due.Published = *d.Published
-		}
-		if d.Due != nil {
-			due.Due = view.LongDue(cal, *d.Due, c.AsOf.At).In(req.lang)
-			if d.Running && c.Outcome == nil {
-				due.Left = view.TimeLeft(cal, *d.Due, c.AsOf.At).In(req.lang)
-			}
-		}
-		switch {
-		case !d.Overdue || due.Left == "":
-		case d.Name != procedure.VisitClock && c.ResultOverdue && d.Due.Equal(deref(c.ResultDue)):
-			due.Left = view.Uncapitalise(c.Standing(cal, c.AsOf.At).Headline.In(req.lang))
-			due.Tone = "danger"
-		default:
-			due.Tone = "warning"
-			due.Left = req.say("step late")
-		}
-		if d.Name == procedure.VisitClock && c.HasReachedDate(c.AsOf.At) {
-			due.Tone = ""
-			due.Left = view.Uncapitalise(req.say("Waiting period ended"))
-		}
-		if d.Proof != nil {
-			if l, err := calendar.ParseLimit(d.Proof.Limit); err == nil {
-				due.Limit = l.Text().In(req.lang)
-			}
-			due.From = cal.Zone().Format(d.Proof.Start, "15:04 {day}")
-			if due.Weeks = calendarGrid(d.Proof, cal, req.lang); due.Weeks == nil {
-				due.Proof = d.Proof.Summary(req.lang)
-			}
-			due.HasCounter = slices.ContainsFunc(d.Proof.Runs, passesCounterHours)
-			for w := range due.Weekdays {
-				due.Weekdays[w] = i18n.ShortWeekday(time.Weekday((w + 1) % 7)).In(req.lang)
-			}
-		}
-		if d.Stopped != nil && d.Due != nil {
-			due.Ended = req.say("Ended at %s, %s", cal.Zone().Format(*d.Stopped, "15:04 {day}"), view.TimeSaved(cal, *d.Stopped, *d.Due).In(req.lang))
-		}
-		for _, ch := range d.Changes {
-			why := view.Capitalise(ch.Why)
-			if ch.From != nil && ch.To != nil {
-				why = req.say("%s: now %s, previously %s", why, view.LongDue(cal, *ch.To, c.AsOf.At), view.LongDue(cal, *ch.From, c.AsOf.At))
-			}
-			due.Changes = append(due.Changes, why)
-		}
-		dues = append(dues, due)
+		dues = append(dues, req.newDueDetail(c, &c.Dues[i]))
 	}
 	return dues
 }
 
+func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) dueDetail {
+	cal := detail.Calendar
+	longDue := func(at time.Time) i18n.Text { return view.LongDue(cal, at, detail.AsOf.At) }
+
+	due := dueDetail{
+		Title:       limit.Title,
+		Paused:      limit.Paused,
+		Basis:       limit.Basis,
+		Explanation: deref(limit.Explanation),
+		Published:   deref(limit.Published),
+	}
+	if limit.Name == procedure.VisitClock {
+		due.Title = req.say("This step")
+	}
+	due.Left, due.Tone = req.describeTimeLeft(detail, limit)
+	if limit.Proof != nil {
+		req.addDueProof(&due, limit.Proof, cal)
+	}
+
+	if limit.Due != nil {
+		due.Due = longDue(*limit.Due).In(req.lang)
+	}
+	if limit.Due != nil && limit.Stopped != nil {
+		stopped := cal.Zone().Format(*limit.Stopped, "15:04 {day}")
+		due.Ended = req.say("Ended at %s, %s", stopped, view.TimeSaved(cal, *limit.Stopped, *limit.Due).In(req.lang))
+	}
+
+	for _, ch := range limit.Changes {
+		why := view.Capitalise(ch.Why)
+		if ch.From != nil && ch.To != nil { // the change moved the due date
+			why = req.say("%s: now %s, previously %s", why, longDue(*ch.To), longDue(*ch.From))
+		}
+		due.Changes = append(due.Changes, why)
+	}
+	return due
+}
+
+// describeTimeLeft says how much of a time limit is left or that it was missed, and returns the class that colours
+// this text.
+func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (text, tone string) {
+	now := c.AsOf.At
+	isOfStep := limit.Name == procedure.VisitClock
+	if isOfStep && c.HasReachedDate(now) {
+		return view.Uncapitalise(req.say("Waiting period ended")), ""
+	}
+
+	if limit.Due != nil && limit.Running && c.Outcome == nil {
+		text = view.TimeLeft(c.Calendar, *limit.Due, now).In(req.lang)
+	}
+	if text == "" || !limit.Overdue {
+		return text, ""
+	}
+
+	// Only a missed due date of the result makes the case overdue. Any other missed limit is a late step.
+	isOfResult := !isOfStep && limit.Due.Equal(deref(c.ResultDue))
+	if isOfResult && c.ResultOverdue {
+		return view.Uncapitalise(c.Standing(c.Calendar, now).Headline.In(req.lang)), "danger"
+	}
+	return req.say("step late"), "warning"
+}
+
+// addDueProof adds how a due date was counted: as a calendar if possible, and otherwise as text.
+func (req *request) addDueProof(due *dueDetail, proof *calendar.Proof, cal *calendar.Calendar) {
+	if limit, err := calendar.ParseLimit(proof.Limit); err == nil {
+		due.Limit = limit.Text().In(req.lang)
+	}
+	due.From = cal.Zone().Format(proof.Start, "15:04 {day}")
+	due.HasCounter = slices.ContainsFunc(proof.Runs, passesCounterHours)
+
+	due.Weeks = calendarGrid(proof, cal, req.lang)
+	if due.Weeks == nil {
+		due.Proof = proof.Summary(req.lang)
+	}
+	for column := range due.Weekdays { // the week begins on Monday
+		due.Weekdays[column] = i18n.ShortWeekday(time.Weekday((column + 1) % 7)).In(req.lang)
+	}
+}
+
 // passesCounterHours reports whether a count passes over a day of rest on which the counter is open.
 func passesCounterHours(run calendar.RunProof) bool {
-	return slices.ContainsFunc(run.Steps, func(s calendar.Step) bool { return s.Kind == calendar.StepRest && !s.Title.IsZero() })
+	return slices.ContainsFunc(run.Steps, func(s calendar.Step) bool {
+		return s.Kind == calendar.StepRest && !s.Title.IsZero()
+	})
 }
 
 // calendarGrid lays out the count of a due date as calendar weeks, so that the user can
 // verify it. It returns nil if the limit counts hours, is too long, or was restarted.
-func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]calendarCell {
-	if p.Due == nil || len(p.Runs) != 1 || p.Runs[0].NotCounted == nil {
+func calendarGrid(proof *calendar.Proof, cal *calendar.Calendar, lang i18n.Lang) [][7]calendarCell {
+	if proof.Due == nil || len(proof.Runs) != 1 || proof.Runs[0].NotCounted == nil {
 		return nil
 	}
-	run := &p.Runs[0]
-	start, due := *run.NotCounted, cal.DueDate(*p.Due)
-	monday := start - calendar.Date((int(start.Weekday())+6)%7)
-	if due-monday >= 7*maxWeeks {
+	run := &proof.Runs[0]
+	start := *run.NotCounted
+	due := cal.DueDate(*proof.Due)
+
+	daysSinceMonday := (int(start.Weekday()) + 6) % 7
+	firstMonday := start - calendar.Date(daysSinceMonday)
+	if due-firstMonday >= 7*maxWeeks {
 		return nil
 	}
+
 	var weeks [][7]calendarCell
-	for first := monday; first <= due; first += 7 {
+	for monday := firstMonday; monday <= due; monday += 7 {
 		var week [7]calendarCell
 		for i := range week {
-			d := first + calendar.Date(i)
-			_, _, n := d.Civil()
-			week[i] = calendarCell{Number: n}
-			if d == start {
-				week[i].Class, week[i].Label = "start", say(l, "start")
-			}
-			for j := range run.Steps {
-				s := &run.Steps[j]
-				if d < s.From || d > s.To || d <= start {
-					continue
-				}
-				switch s.Kind {
-				case calendar.StepCounted:
-					week[i].Class, week[i].Label = "in", strconv.FormatInt(s.SoFar-int64(s.To-d), 10)
-				case calendar.StepPaused:
-					week[i].Class, week[i].Label = "shut", say(l, "pause")
-				default:
-					week[i].Class, week[i].Label = "shut", say(l, "off")
-				}
-			}
-			if d == due {
+			day := monday + calendar.Date(i)
+			week[i] = newCalendarCell(day, start, run.Steps, lang)
+			if day == due {
 				week[i].Class = "due"
 			}
 		}
 		weeks = append(weeks, week)
 	}
 	return weeks
+}
+
+// newCalendarCell returns the cell for a day, in a count that takes these steps from the day after start.
+func newCalendarCell(day, start calendar.Date, steps []calendar.Step, lang i18n.Lang) calendarCell {
+	_, _, dayOfMonth := day.Civil()
+	if day == start {
+		return calendarCell{Class: "start", Number: dayOfMonth, Label: say(lang, "start")}
+	}
+
+	cell := calendarCell{Number: dayOfMonth}
+	if day < start {
+		return cell
+	}
+	for i := range steps {
+		step := &steps[i]
+		if day < step.From || day > step.To {
+			continue
+		}
+		switch step.Kind {
+		case calendar.StepCounted:
+			cell.Class = "in"
+			cell.Label = strconv.FormatInt(step.SoFar-int64(step.To-day), 10) // SoFar is the count on the last day
+		case calendar.StepPaused:
+			cell.Class = "shut"
+			cell.Label = say(lang, "pause")
+		default:
+			cell.Class = "shut"
+			cell.Label = say(lang, "off")
+		}
+	}
+	return cell
 }

@@ -23,61 +23,76 @@ func (req *request) caseFacts(c *view.CaseDetail) []caseFact {
 	if c.Ended == nil {
 		return []caseFact{req.holderFact(c), req.dutyFact(c), req.dueFact(c)}
 	}
+
 	ended := view.LongTime(c.Calendar, *c.Ended).In(req.lang)
-	outcome := caseFact{Label: req.say("of_case::Status"), Value: view.Capitalise(c.StateTitle), Note: view.Capitalise(ended)}
+	outcome := caseFact{
+		Label: req.say("of_case::Status"),
+		Value: view.Capitalise(c.StateTitle),
+		Note:  view.Capitalise(ended),
+	}
 	if c.HandedOver != nil {
 		outcome.Note = req.say("Handed over at %s", ended)
 	}
+
 	if c.Decided == nil && c.Timeline.ResultText == "" {
 		return []caseFact{outcome}
 	}
 	return []caseFact{outcome, req.dueFact(c)}
 }
 
+// holderFact names the officer who holds a case, or else the unit.
 func (req *request) holderFact(c *view.CaseDetail) caseFact {
 	holder := deref(c.Holder)
 	fact := caseFact{Label: req.say("Who holds it"), Value: holder.OfficerLabel(), Note: holder.UnitTitle}
+
 	if fact.Value == "" {
 		fact.Value = cmp.Or(holder.UnitTitle, req.say("The list names nobody"))
 		fact.Note = ""
-		if c.External == nil && c.WaitsFor == nil && !holder.IsUnnamed {
+		awaitsClaim := c.External == nil && c.WaitsFor == nil && !holder.IsUnnamed
+		if awaitsClaim {
 			fact.Note = view.Capitalise(req.say("not claimed"))
 		}
 	}
+
 	fact.Note = joinNotes(fact.Note, req.describeCause(&c.Case))
 	return fact
 }
 
-func (req *request) dutyFact(c *view.CaseDetail) caseFact {
-	wait := view.Capitalise(deref(c.Wait))
+// dutyFact says what the holder must do, and how the time limit of that step stands.
+func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
+	wait := view.Capitalise(deref(detail.Wait))
 	switch {
-	case c.External != nil:
-		return caseFact{Label: req.say("of_case::Status"), Value: cmp.Or(view.Capitalise(c.StateTitle), req.say("The list gives no status"))}
-	case c.Suspended:
+	case detail.External != nil: // a list gives a status, and no duty
+		status := cmp.Or(view.Capitalise(detail.StateTitle), req.say("The list gives no status"))
+		return caseFact{Label: req.say("of_case::Status"), Value: status}
+	case detail.Suspended:
 		return caseFact{Label: req.say("of_case::Status"), Value: req.say("of_case::Suspended"), Note: wait}
 	}
-	now := c.AsOf.At
-	fact := caseFact{Label: req.dutyLabel(c), Value: view.Capitalise(deref(c.Duty)), Note: wait}
-	due := stepDeadline(c)
+
+	fact := caseFact{Label: req.dutyLabel(detail), Value: view.Capitalise(deref(detail.Duty)), Note: wait}
+	due := stepDeadline(detail)
 	if due.IsZero() {
 		return fact
 	}
-	date := c.LongDue(c.Calendar, due, now)
+
+	now := detail.AsOf.At
+	date := detail.LongDue(detail.Calendar, due, now)
+	if !due.Before(now) {
+		fact.Note = req.say("This step: %s, until %s", view.TimeLeft(detail.Calendar, due, now), date)
+		return fact
+	}
+
+	fact.Note = req.say("It was due at %s", date)
 	switch {
-	case !due.Before(now):
-		fact.Note = req.say("This step: %s, until %s", view.TimeLeft(c.Calendar, due, now), date)
-		return fact
-	case c.IsStepLate():
-		fact.Warning = c.Standing(c.Calendar, now).Headline.In(req.lang)
-	case c.HasReachedDate(now):
+	case detail.IsStepLate():
+		fact.Warning = detail.Standing(detail.Calendar, now).Headline.In(req.lang)
+	case detail.HasReachedDate(now): // the case waited for this date, so nothing was missed
 		fact.Note = req.say("Waiting period ended")
-		return fact
-	case c.WaitsFor != nil:
+	case detail.WaitsFor != nil:
 		fact.Warning = req.say("Time is up")
 	default:
 		fact.Warning = view.Capitalise(req.say("step late"))
 	}
-	fact.Note = req.say("It was due at %s", date)
 	return fact
 }
 
@@ -95,6 +110,7 @@ func (req *request) dutyLabel(c *view.CaseDetail) string {
 	if c.WaitsFor == nil || c.HasReachedDate(c.AsOf.At) {
 		return req.say("What must be done")
 	}
+
 	switch procedure.WaitsFor(*c.WaitsFor) {
 	case procedure.WaitsForApplicant:
 		return req.say("Waiting for the applicant")
@@ -112,6 +128,7 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 	if c.Parent != nil {
 		fact.Label = req.say("The request's due date")
 	}
+
 	switch {
 	case c.Settled != nil:
 		fact.Value = view.Capitalise(cmp.Or(c.Timeline.ResultText, req.say("No due date")))
@@ -124,6 +141,7 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 	default:
 		fact.Value = req.say("No due date")
 	}
+
 	if standing := c.Standing(c.Calendar, now); standing.Urgency == view.Overdue {
 		fact.Value = standing.Headline.In(req.lang)
 		fact.Tone = "danger"

@@ -43,34 +43,37 @@ func (req *request) findingLines(c *view.CaseDetail) (lines []findingLine) {
 }
 
 // newFindingLine returns the line for the findings of one family, which come in the order in which they arose.
-func (req *request) newFindingLine(c *view.CaseDetail, found []view.Finding) findingLine {
-	lead := &found[len(found)-1]
+func (req *request) newFindingLine(detail *view.CaseDetail, found []view.Finding) findingLine {
+	// The line quotes the latest finding that has no answer, or else the latest.
+	quoted := &found[len(found)-1]
 	var names, respondents []string
 	for i := range found {
 		if f := &found[i]; !f.IsAnswered {
-			lead = f
+			quoted = f
 			names = append(names, f.Respondents...)
 			respondents = append(respondents, f.RespondentIDs...)
 		}
 	}
 	slices.Sort(names)
+
 	line := findingLine{
-		Family:      lead.Family.Title().In(req.lang),
-		Message:     sentence(lead.Message),
+		Family:      quoted.Family.Title().In(req.lang),
+		Message:     sentence(quoted.Message),
 		Others:      len(found) - 1,
 		AwaitedFrom: strings.Join(slices.Compact(names), "; "),
 		Answers:     answersTo(found),
-		Step:        req.findingStep(c, found, respondents),
+		Step:        req.findingStep(detail, found, respondents),
 	}
-	for _, prompt := range c.Prompts {
+	for _, prompt := range detail.Prompts {
 		if prompt.Kind == casefile.Asked && slices.Contains(respondents, prompt.Officer) {
-			line.AskedAt = req.formatMoment(c, prompt.Seq)
+			line.AskedAt = req.formatMoment(detail, prompt.Seq)
 		}
 	}
+
 	for i := range found {
 		f := &found[i]
-		evidence := findingEvidence{Title: f.Title, Rows: req.citedRows(c, f)}
-		if f != lead {
+		evidence := findingEvidence{Title: f.Title, Rows: req.citedRows(detail, f)}
+		if f != quoted {
 			evidence.Message = sentence(f.Message)
 		}
 		if evidence.Message != "" || len(evidence.Rows) > 0 {
@@ -103,28 +106,34 @@ func (req *request) citedRows(c *view.CaseDetail, f *view.Finding) (rows []journ
 
 // findingStep returns what the user can do about the findings of one family, or nil: send the missing apology, answer,
 // or ask a respondent who has not been asked yet.
-func (req *request) findingStep(c *view.CaseDetail, found []view.Finding, respondents []string) *moveButton {
+func (req *request) findingStep(detail *view.CaseDetail, found []view.Finding, respondents []string) *moveButton {
 	lacksApology := slices.ContainsFunc(found, func(f view.Finding) bool { return f.Indicator == "missing-apology" })
-	apology := slices.IndexFunc(c.Next, func(o view.Option) bool { return o.IsApology && o.Possible })
+	apology := slices.IndexFunc(detail.Next, func(o view.Option) bool { return o.IsApology && o.Possible })
 	if lacksApology && apology >= 0 {
-		return &moveButton{Title: req.say("Write the apology"), FormURL: formURL(c.Number, c.Next[apology].Event)}
+		address := formURL(detail.Number, detail.Next[apology].Event)
+		return &moveButton{Title: req.say("Write the apology"), FormURL: address}
 	}
-	answer := deref(findOption(c.Next, engine.AnswerFinding))
-	if answer.Possible && slices.Contains(respondents, cmp.Or(deref(answer.For), req.user.Officer)) {
-		if isPossible(c.Next, engine.Explain) { // a leader's question comes first, and has a form of its own
+
+	answer := deref(findOption(detail.Next, engine.AnswerFinding))
+	answersAs := cmp.Or(deref(answer.For), req.user.Officer)
+	if answer.Possible && slices.Contains(respondents, answersAs) {
+		if isPossible(detail.Next, engine.Explain) { // a leader's question comes first, and has a form of its own
 			return nil
 		}
-		return &moveButton{Title: req.say("Explain"), FormURL: formURL(c.Number, answer.Event)}
+		return &moveButton{Title: req.say("Explain"), FormURL: formURL(detail.Number, answer.Event)}
 	}
-	ask := deref(findOption(c.Next, engine.AskExplanation))
+
+	ask := deref(findOption(detail.Next, engine.AskExplanation))
 	if !ask.Possible {
 		return nil
 	}
 	for _, officer := range ask.Fields[0].Choices {
-		isAsked := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool { return p.Kind == casefile.Asked && p.Officer == officer.Value })
+		isAsked := slices.ContainsFunc(detail.Prompts, func(p view.Prompt) bool {
+			return p.Kind == casefile.Asked && p.Officer == officer.Value
+		})
 		if !isAsked && slices.Contains(respondents, officer.Value) {
 			query := url.Values{"do": {ask.Event}, "officer": {officer.Value}}
-			return &moveButton{Title: ask.Title, FormURL: buildURL(caseURL(c.Number), query) + "#do"}
+			return &moveButton{Title: ask.Title, FormURL: buildURL(caseURL(detail.Number), query) + "#do"}
 		}
 	}
 	return nil

@@ -63,47 +63,53 @@ func (req *request) newJournal(c *view.CaseDetail) *caseJournal {
 const maxLatestActions = 4
 
 // latestActions returns the last entries that people made, the newest first.
-func (req *request) latestActions(c *view.CaseDetail) (rows []journalRow) {
-	for _, e := range slices.Backward(c.Journal) {
-		if e.By != "" && len(rows) < maxLatestActions {
-			// Attachments are among the details. What remains are the slips to print and the documents that are missing.
-			e.Brief.Documents = slices.DeleteFunc(slices.Clone(e.Brief.Documents), func(d view.EntryDocument) bool { return d.Document != "" })
-			rows = append(rows, req.newJournalRow(c, &e))
+func (req *request) latestActions(c *view.CaseDetail) []journalRow {
+	isAttachment := func(d view.EntryDocument) bool { return d.Document != "" }
+
+	var rows []journalRow
+	for _, entry := range slices.Backward(c.Journal) {
+		if entry.By != "" && len(rows) < maxLatestActions {
+			// The page shows attachments among the details. What remains are the slips to print and the documents
+			// that are missing.
+			entry.Brief.Documents = slices.DeleteFunc(slices.Clone(entry.Brief.Documents), isAttachment)
+			rows = append(rows, req.newJournalRow(c, &entry))
 		}
 	}
 	return rows
 }
 
-func (req *request) newJournalRow(c *view.CaseDetail, e *view.Entry) journalRow {
+func (req *request) newJournalRow(c *view.CaseDetail, entry *view.Entry) journalRow {
 	row := journalRow{
-		Seq:       e.Seq,
-		Day:       view.ShortDate(c.Calendar.DateOf(e.At)).In(req.lang),
-		Clock:     c.Calendar.Local(e.At).Format("15:04"),
-		Actor:     e.By,
-		Title:     view.Capitalise(e.Brief.Action),
-		To:        e.Brief.Destination,
-		Documents: entryLinks(c.Number, e),
-		Reason:    e.ReasonText,
-		Erased:    e.Erased,
-		Refused:   e.Kind == casefile.RefusedByPolicy,
-		Auto:      e.By == "",
+		Seq:       entry.Seq,
+		Day:       view.ShortDate(c.Calendar.DateOf(entry.At)).In(req.lang),
+		Clock:     c.Calendar.Local(entry.At).Format("15:04"),
+		Actor:     entry.By,
+		Title:     view.Capitalise(entry.Brief.Action),
+		To:        entry.Brief.Destination,
+		Documents: entryLinks(c.Number, entry),
+		Reason:    entry.ReasonText,
+		Erased:    entry.Erased,
+		Refused:   entry.Kind == casefile.RefusedByPolicy,
+		Auto:      entry.By == "",
 	}
+
 	for i := range c.Children {
 		number := c.Children[i].Number
 		row.Title = strings.Replace(row.Title, number, externallist.Number(number), 1)
 	}
-	if strings.HasPrefix(view.Capitalise(row.To), row.Title) { // "Returned, returned to the desk"
+	if strings.HasPrefix(view.Capitalise(row.To), row.Title) { // it would read "Returned, returned to the desk"
 		row.Title = view.Capitalise(row.To)
 		row.To = ""
 	}
+
 	if row.Auto {
 		row.Actor = req.say("automatic")
 	}
-	if e.Channel == casefile.ChannelCommandLine {
+	if entry.Channel == casefile.ChannelCommandLine {
 		row.Actor += req.say(" (from the command line)")
 	}
-	if e.Service != "" {
-		row.Actor += req.say(" (via the service ") + e.Service + ")"
+	if entry.Service != "" {
+		row.Actor += req.say(" (via the service ") + entry.Service + ")"
 	}
 	return row
 }
@@ -116,7 +122,7 @@ func entryLinks(number string, e *view.Entry) (links []documentLink) {
 	return links
 }
 
-// attachmentURL returns the URL of a paper that an entry concerns, or "" if the user may not see it.
+// attachmentURL returns the URL of a document that an entry concerns, or "" if the user may not see it.
 func attachmentURL(number string, seq int64, attachment view.EntryDocument) string {
 	switch {
 	case attachment.Document != "":
@@ -137,29 +143,36 @@ type holderTime struct {
 
 // holderTimes sums the holding times by unit, in the order in which the units first held
 // the case.
-func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
+func (req *request) holderTimes(all []view.HolderTime) []holderTime {
+	var units []holderTime
 	for i := range all {
-		h := &all[i]
-		at := slices.IndexFunc(list, func(unit holderTime) bool { return unit.Unit == h.UnitTitle })
+		held := &all[i]
+		at := slices.IndexFunc(units, func(unit holderTime) bool { return unit.Unit == held.UnitTitle })
 		if at < 0 {
-			at = len(list)
-			list = append(list, holderTime{Unit: h.UnitTitle})
+			at = len(units)
+			units = append(units, holderTime{Unit: held.UnitTitle})
 		}
-		unit, who := &list[at], req.say("not claimed")
-		if h.Officer != nil {
-			who = cmp.Or(h.OfficerName, *h.Officer)
+
+		unit := &units[at]
+		worked := micros(held.Worked)
+		unit.worked += worked
+		unit.waited += micros(held.Waited)
+
+		who := req.say("not claimed")
+		if held.Officer != nil {
+			who = cmp.Or(held.OfficerName, *held.Officer)
 		}
-		if micros(h.Worked) >= time.Minute {
-			unit.Officers = append(unit.Officers, who+"\u00a0"+render.FormatHours(micros(h.Worked)))
+		if worked >= time.Minute {
+			unit.Officers = append(unit.Officers, who+"\u00a0"+render.FormatHours(worked))
 		}
-		unit.worked += micros(h.Worked)
-		unit.waited += micros(h.Waited)
-		unit.Worked = render.FormatHours(unit.worked)
 	}
-	for i := range list {
-		if unit := &list[i]; unit.waited >= time.Minute {
+
+	for i := range units {
+		unit := &units[i]
+		unit.Worked = render.FormatHours(unit.worked)
+		if unit.waited >= time.Minute {
 			unit.Officers = append(unit.Officers, req.say("waited %s", render.FormatHours(unit.waited)))
 		}
 	}
-	return list
+	return units
 }

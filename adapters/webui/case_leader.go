@@ -31,16 +31,26 @@ type reminderRow struct {
 }
 
 // pastReminders returns the reminders that have no note of their own, the newest first.
-func (req *request) pastReminders(c *view.CaseDetail) (rows []reminderRow) {
-	for i, e := range slices.Backward(c.Journal) {
-		if e.Kind != casefile.Reminded || slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Seq == e.Seq }) {
+func (req *request) pastReminders(c *view.CaseDetail) []reminderRow {
+	var rows []reminderRow
+	for i, entry := range slices.Backward(c.Journal) {
+		if entry.Kind != casefile.Reminded {
 			continue
 		}
-		row := reminderRow{When: req.formatMoment(c, e.Seq), By: e.By, Words: e.ReasonText}
+		isOpen := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool { return p.Seq == entry.Seq })
+		if isOpen {
+			continue
+		}
+		row := reminderRow{When: req.formatMoment(c, entry.Seq), By: entry.By, Words: entry.ReasonText}
+
+		// The response is the next entry by the reminded officer, or on their behalf.
+		reminded := entry.Officer
+		isResponse := func(e view.Entry) bool { return reminded != "" && (e.Actor == reminded || e.For == reminded) }
 		later := c.Journal[i+1:]
-		if at := slices.IndexFunc(later, func(x view.Entry) bool { return e.Officer != "" && (x.Actor == e.Officer || x.For == e.Officer) }); at >= 0 {
-			next := &later[at]
-			row.Response = req.formatMoment(c, next.Seq) + ", " + next.By + ": " + view.Uncapitalise(shortTitle(next.Brief.Action))
+		if at := slices.IndexFunc(later, isResponse); at >= 0 {
+			response := &later[at]
+			action := view.Uncapitalise(shortTitle(response.Brief.Action))
+			row.Response = req.formatMoment(c, response.Seq) + ", " + response.By + ": " + action
 		}
 		rows = append(rows, row)
 	}
@@ -58,43 +68,68 @@ func (req *request) lastExplanation(c *view.CaseDetail) string {
 }
 
 // addSupervision adds what leaders have asked, and the answers that the user can review.
-func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
-	explain := findOption(c.Next, engine.Explain)
-	for _, x := range c.Prompts {
-		note := promptNote{Title: view.Capitalise(x.Message), When: c.Calendar.Local(x.At).Format("15:04")}
-		if c.External == nil {
-			note.When = req.formatMoment(c, x.Seq)
-			note.Words = c.Journal[x.Seq-1].ReasonText
+func (req *request) addSupervision(page *casePage, c *view.CaseDetail) {
+	req.addPromptNotes(page, c)
+	req.addReviewNotes(page, c)
+}
+
+// addPromptNotes adds the open reminders and questions. The first question that the user can answer is set apart.
+func (req *request) addPromptNotes(page *casePage, c *view.CaseDetail) {
+	explain := deref(findOption(c.Next, engine.Explain))
+	canExplain := explain.Possible
+	explainsAs := cmp.Or(deref(explain.For), req.user.Officer)
+
+	for _, prompt := range c.Prompts {
+		note := promptNote{Title: view.Capitalise(prompt.Message), When: c.Calendar.Local(prompt.At).Format("15:04")}
+		if c.External == nil { // an external case has no journal
+			note.When = req.formatMoment(c, prompt.Seq)
+			note.Words = c.Journal[prompt.Seq-1].ReasonText
 		}
-		if x.Kind == casefile.Asked && explain != nil && explain.Possible && x.Officer == cmp.Or(deref(explain.For), req.user.Officer) {
-			note.Answer = new(newMoveButton(&c.Case, explain))
-			p.Question = &note
-			explain = nil // one explanation answers all who ask
+
+		if canExplain && prompt.Kind == casefile.Asked && prompt.Officer == explainsAs {
+			note.Answer = new(newMoveButton(&c.Case, &explain))
+			page.Question = &note
+			canExplain = false // one explanation answers all who ask
 			continue
 		}
-		p.Prompts = append(p.Prompts, note)
+		page.Prompts = append(page.Prompts, note)
 	}
-	accept := findOption(c.Next, engine.AcceptAnswer)
+}
+
+// addReviewNotes adds the answers that the user, as a leader, can accept or return.
+func (req *request) addReviewNotes(page *casePage, detail *view.CaseDetail) {
+	accept := findOption(detail.Next, engine.AcceptAnswer)
 	if accept == nil || !accept.Possible {
 		return
 	}
+
 	for _, choice := range accept.Fields[0].Choices {
 		seq, _ := strconv.ParseInt(choice.Value, 10, 64) // the engine wrote it
-		e := &c.Journal[seq-1]
-		yes := newMoveButton(&c.Case, accept)
+		answer := &detail.Journal[seq-1]
+
+		yes := newMoveButton(&detail.Case, accept)
 		yes.Title = req.say("Accept it")
 		yes.Answer = seq
-		yes.Primary = !p.hasDecision()
-		note := reviewNote{By: e.By, When: req.formatMoment(c, seq), Words: e.ReasonText, Question: questionOf(c, e), Moves: []moveButton{yes}}
-		if back := findOption(c.Next, engine.ReturnAnswer); back != nil && back.Possible {
-			no := newMoveButton(&c.Case, back)
+		yes.Primary = !page.hasDecision()
+		moves := []moveButton{yes}
+		if back := findOption(detail.Next, engine.ReturnAnswer); back != nil && back.Possible {
+			no := newMoveButton(&detail.Case, back)
 			no.Title = req.say("Ask for more")
-			no.FormURL = strings.Replace(formURL(c.Number, back.Event), "#", "&answer="+choice.Value+"#", 1)
-			note.Moves = append(note.Moves, no)
+			no.FormURL = strings.Replace(formURL(detail.Number, back.Event), "#", "&answer="+choice.Value+"#", 1)
+			moves = append(moves, no)
 		}
-		p.Reviews = append(p.Reviews, note)
-		for i := range p.Findings { // it is shown once, where it is reviewed
-			line := &p.Findings[i]
+
+		page.Reviews = append(page.Reviews, reviewNote{
+			By:       answer.By,
+			When:     req.formatMoment(detail, seq),
+			Words:    answer.ReasonText,
+			Question: questionOf(detail, answer),
+			Moves:    moves,
+		})
+
+		// The answer is shown once, where it is reviewed.
+		for i := range page.Findings {
+			line := &page.Findings[i]
 			line.Answers = slices.DeleteFunc(line.Answers, func(a view.Entry) bool { return a.Seq == seq })
 		}
 	}
@@ -102,19 +137,22 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 
 // hasDecision reports whether a form or a note asks the user to decide. Its button is then the filled one.
 func (p *casePage) hasDecision() bool {
-	return p.Form != nil || len(p.Reviews) > 0 || p.Pending != nil && len(p.Pending.Moves) > 0 && p.Pending.Moves[0].Primary
+	canConfirm := p.Pending != nil && len(p.Pending.Moves) > 0 && p.Pending.Moves[0].Primary
+	return p.Form != nil || len(p.Reviews) > 0 || canConfirm
 }
 
 // questionOf returns what an answer is about: a finding, or the last question to its author.
 func questionOf(c *view.CaseDetail, answer *view.Entry) string {
+	isTheAnswer := func(e view.Entry) bool { return e.Seq == answer.Seq }
 	for i := range c.Findings {
-		if f := &c.Findings[i]; slices.ContainsFunc(f.Answers, func(e view.Entry) bool { return e.Seq == answer.Seq }) {
+		if f := &c.Findings[i]; slices.ContainsFunc(f.Answers, isTheAnswer) {
 			return sentence(f.Message)
 		}
 	}
-	for _, e := range slices.Backward(c.Journal[:answer.Seq]) {
-		if e.Kind == casefile.Asked && e.Officer == answer.Actor {
-			return e.By + ": " + e.ReasonText
+
+	for _, entry := range slices.Backward(c.Journal[:answer.Seq]) {
+		if entry.Kind == casefile.Asked && entry.Officer == answer.Actor {
+			return entry.By + ": " + entry.ReasonText
 		}
 	}
 	return ""

@@ -33,23 +33,31 @@ const listPageSize = 100
 func (req *request) search() error {
 	params := req.r.URL.Query()
 	text := strings.TrimSpace(params.Get("q"))
+
 	var page listPage
 	if text != "" {
-		district := params.Get("district")
-		found, err := req.listCases(district, engine.Query{Text: text})
+		found, err := req.listCases(params.Get("district"), engine.Query{Text: text})
 		if err != nil {
 			return err
 		}
-		// Each page is sorted by itself. The pages begin with the latest openings, so that the first one has the open cases.
-		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int { return view.CompareUrgency(&a.Case, &b.Case, req.now) })
+
+		// Each page is sorted by itself. The pages begin with the latest openings, so that the first one has the
+		// open cases.
+		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int {
+			return view.CompareUrgency(&a.Case, &b.Case, req.now)
+		})
 		page = req.newListPage(&found)
 		for i := range page.Rows {
 			req.countDownToResult(&page.Rows[i], &found.Cases[i])
 		}
-		if len(page.Rows) == 1 && !params.Has("after") && req.missing == nil {
+
+		// An earlier page, or a district that did not answer, may have more matches.
+		isOnlyMatch := len(page.Rows) == 1 && !params.Has("after") && req.missing == nil
+		if isOnlyMatch {
 			return req.redirect(page.Rows[0].URL)
 		}
 	}
+
 	page.layout = req.newLayout(req.say("Find a case"), "")
 	page.SearchText = text
 	return req.render(http.StatusOK, "case_list.html", page)
@@ -58,84 +66,99 @@ func (req *request) search() error {
 // showCaseList lists the results of a search, or the cases behind a figure on the overview or the desk.
 func (req *request) showCaseList() error {
 	params := req.r.URL.Query()
-	if params.Has("q") {
+	switch {
+	case params.Has("q"):
 		return req.search()
-	}
-	if officer := params.Get("officer"); officer != "" {
-		return req.showCasesOf(officer)
-	}
-	if namesCountedCases(params) {
+	case params.Get("officer") != "":
+		return req.showCasesOf(params.Get("officer"))
+	case namesCountedCases(params):
 		return req.showCountedCases()
-	}
-	if params.Has("findings") {
+	case params.Has("findings"):
 		return req.showFollowUps()
 	}
+
 	district := params.Get("district")
 	doc, err := req.overview(district, report.OverviewQuery{Period: view.Period(params.Get("settled"))})
 	if err != nil {
 		return err
 	}
-	q, heading, total := req.figureOf(&doc, params)
-	found, err := req.listCases(district, q)
+	query, heading, total := req.figureOf(&doc, params)
+	found, err := req.listCases(district, query)
 	if err != nil {
 		return err
 	}
+
 	if district != "" && district != req.home.District {
 		heading += ", " + cmp.Or(doc.District(district).Title, district)
 	}
 	page := req.newListPage(&found)
 	page.layout = req.newLayout(heading, "/city")
 	page.Heading = heading
-	if page.Total = max(total, len(page.Rows)); found.Next == nil && !params.Has("after") {
+
+	// Only a list of one page shows how many of the counted cases it lacks.
+	page.Total = max(total, len(page.Rows))
+	if found.Next == nil && !params.Has("after") {
 		page.Hidden = page.Total - len(page.Rows)
 	}
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 
 // figureOf returns the query, the name and the value of the figure that a URL's parameters select.
-func (req *request) figureOf(doc *report.City, params url.Values) (q engine.Query, name string, value int) {
-	total, source := doc.Total(), ""
-	n := report.SourceCount{Overdue: total.Overdue, Punctuality: total.Punctuality}
-	switch q.Own, q.External = params.Has("own"), params.Has("external"); {
-	case q.External:
-		n, source = total.External, req.say(", on official lists")
-	case q.Own:
-		n = total.Own()
+func (req *request) figureOf(doc *report.City, params url.Values) (query engine.Query, name string, value int) {
+	total := doc.Total()
+	if params.Has("circling") {
+		query = engine.Query{Circulating: true, Own: true, Order: view.ByUrgency}
+		return query, req.say("Cases in a loop"), total.Circulating
+	}
+	if params.Get("between") != "" {
+		units := [2]string{params.Get("between"), params.Get("and")}
+		query = engine.Query{Between: units, Own: true, Order: view.ByUrgency}
+		if loop := doc.Loop; loop != nil && loop.Units == units { // the overview counts only the worst loop
+			return query, req.say("In a loop between %s and %s", loop.Titles[0], loop.Titles[1]), loop.Cases
+		}
+		return query, req.say("In a loop between two units"), 0
+	}
+
+	// The other figures count all cases, or those of one source.
+	query = engine.Query{Own: params.Has("own"), External: params.Has("external")}
+	counts := report.SourceCount{Overdue: total.Overdue, Punctuality: total.Punctuality}
+	source := ""
+	switch {
+	case query.External:
+		counts = total.External
+		source = req.say(", on official lists")
+	case query.Own:
+		counts = total.Own()
 		source = req.say(", received here")
 	}
-	switch {
-	case params.Has("circling"):
-		return engine.Query{Circulating: true, Own: true, Order: view.ByUrgency}, req.say("Cases in a loop"), total.Circulating
-	case params.Get("between") != "":
-		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true, Order: view.ByUrgency}
-		if l := doc.Loop; l != nil && l.Units == q.Between {
-			return q, req.say("In a loop between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
-		}
-		return q, req.say("In a loop between two units"), 0
-	case !params.Has("settled"):
-		q.Open = true
-		q.Overdue = true
-		q.Order = view.ByUrgency
-		return q, req.say("Late cases") + source, n.Overdue
+
+	if !params.Has("settled") {
+		query.Open = true
+		query.Overdue = true
+		query.Order = view.ByUrgency
+		return query, req.say("Late cases") + source, counts.Overdue
 	}
-	q.Settled = doc.Period
-	q.SettledBy = params.Get("by")
-	q.Late = params.Has("late")
-	q.OnTime = params.Has("on-time")
-	q.Order = view.ByChange
-	results := n.Punctuality
-	when := doc.Period.Title().In(req.lang) + source
-	if unit := doc.Unit(q.SettledBy); q.SettledBy != "" {
+
+	query.Settled = doc.Period
+	query.SettledBy = params.Get("by")
+	query.Late = params.Has("late")
+	query.OnTime = params.Has("on-time")
+	query.Order = view.ByChange
+	results := counts.Punctuality
+	scope := doc.Period.Title().In(req.lang) + source
+	if query.SettledBy != "" {
+		unit := doc.Unit(query.SettledBy)
 		results = unit.Punctuality
-		when += ", " + cmp.Or(unit.Title, q.SettledBy)
+		scope += ", " + cmp.Or(unit.Title, query.SettledBy)
 	}
+
 	switch {
-	case q.Late:
-		return q, req.say("Settled late in %s", when), results.Late()
-	case q.OnTime:
-		return q, req.say("Settled on time in %s", when), results.OnTime
+	case query.Late:
+		return query, req.say("Settled late in %s", scope), results.Late()
+	case query.OnTime:
+		return query, req.say("Settled on time in %s", scope), results.OnTime
 	}
-	return q, req.say("Settled in %s", when), results.Settled
+	return query, req.say("Settled in %s", scope), results.Settled
 }
 
 // showCasesOf lists the open cases of an officer of the user's district.
@@ -144,25 +167,29 @@ func (req *request) showCasesOf(officer string) error {
 	if err != nil {
 		return err
 	}
+
 	page := req.newListPage(&found)
 	page.Heading = req.say("Cases held by %s", cmp.Or(req.home.Names[officer], officer))
 	page.Total = len(page.Rows)
-	if page.layout = req.newLayout(page.Heading, "/city"); len(page.Rows) > 0 && req.leads(officer) {
+	page.layout = req.newLayout(page.Heading, "/city")
+	if len(page.Rows) > 0 && req.leads(officer) {
 		page.ReassignURL = reassignURL(officer)
 	}
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 
-// showFollowUps lists the unanswered findings that go to the user, as a head. It has one page, so that all loops come first.
+// showFollowUps lists the unanswered findings that go to the user, as a head. It has one page, so that all loops come
+// first.
 func (req *request) showFollowUps() error {
-	found, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true, Order: view.ByUrgency, Applicants: true})
+	query := engine.Query{FollowUp: true, Order: view.ByUrgency, Applicants: true}
+	found, err := req.client.Within(req.home.District).Cases(req.ctx(), query)
 	if err != nil {
 		return err
 	}
+
 	page := req.newListPage(&found)
 	for i := range page.Rows {
-		row := &page.Rows[i]
-		row.Findings = found.Cases[i].FollowUp
+		page.Rows[i].Findings = found.Cases[i].FollowUp
 	}
 	page.Heading = req.say("Unanswered findings in the units that you lead")
 	page.Total = len(page.Rows)

@@ -19,17 +19,20 @@ func (req *request) newPicture(c *view.CaseDetail) *picture {
 	return req.drawPicture(c, caseURL(c.Number)+"?entry=")
 }
 
-// drawPicture is newPicture with bars that link to entryURL and the number of their entry. If entryURL is "", they are no links.
+// drawPicture is newPicture with bars that link to entryURL and the number of their entry. If entryURL is "", they are
+// no links.
 func (req *request) drawPicture(c *view.CaseDetail, entryURL string) *picture {
-	t := c.Timeline
-	t.EntryURL = entryURL
-	if len(t.Segments) == 0 {
+	timeline := c.Timeline
+	timeline.EntryURL = entryURL
+	if len(timeline.Segments) == 0 {
 		return nil
 	}
+
+	// Package render escapes the text in its drawings, so they are safe as HTML.
 	return &picture{
-		Heading: t.Heading,
-		Facts:   render.TimelineFacts(&t, c.Calendar, req.lang),
-		Wide:    template.HTML(render.Timeline(&t, c.Calendar, render.WideTimeline, req.lang)), // package render escapes its text
-		Narrow:  template.HTML(render.Timeline(&t, c.Calendar, render.PhoneTimeline, req.lang)),
+		Heading: timeline.Heading,
+		Facts:   render.TimelineFacts(&timeline, c.Calendar, req.lang),
+		Wide:    template.HTML(render.Timeline(&timeline, c.Calendar, render.WideTimeline, req.lang)),
+		Narrow:  template.HTML(render.Timeline(&timeline, c.Calendar, render.PhoneTimeline, req.lang)),
 	}
 }

@@ -24,36 +24,38 @@ type replayNote struct {
 
 // showReplay renders a read-only view of a case in the past, with the officers and due
 // dates of that time.
-func (req *request) showReplay(c *view.CaseDetail, q url.Values) error {
-	client, err := req.clientAsOf(c, q)
+func (req *request) showReplay(present *view.CaseDetail, query url.Values) error {
+	client, err := req.clientAsOf(present, query)
 	if err != nil {
 		return err
 	}
-	past, err := client.Case(req.ctx(), c.ID)
+	past, err := client.Case(req.ctx(), present.ID)
 	if err != nil {
 		return err
 	}
-	past.Next = nil
-	p := req.newCasePage(&past)
-	p.JournalURL += "&" + url.Values{"entry": q["entry"], "at": q["at"]}.Encode()
-	p.Replay = req.newReplayNote(c, &past)
-	if q.Get("at") != "" { // a date means its last tick; show it as the end of that day
-		p.Replay.When = view.LongTime(c.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)
+	past.Next = nil // no move can be made in the past
+
+	page := req.newCasePage(&past)
+	page.JournalURL += "&" + url.Values{"entry": query["entry"], "at": query["at"]}.Encode()
+	page.Replay = req.newReplayNote(present, &past)
+	if query.Get("at") != "" { // a date means its last tick; show it as the end of that day
+		page.Replay.When = view.LongTime(present.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)
 	}
-	if err := req.addAudit(p.Replay, c.ID); err != nil {
+	if err := req.addAudit(page.Replay, present.ID); err != nil {
 		return err
 	}
-	if q.Has("journal") {
-		return req.renderJournal(p, &past)
+
+	if query.Has("journal") {
+		return req.renderJournal(page, &past)
 	}
-	p.layout = req.newLayout(p.Name+" "+p.Number, "")
+	page.layout = req.newLayout(page.Name+" "+page.Number, "")
 
 	// The picture runs up to the present, so that its axis is the same for every entry.
-	whole := *c
+	whole := *present
 	whole.Timeline.ViewedAt = past.AsOf.At
 	whole.Timeline.Heading = req.say("The whole case, including what happened later")
-	p.Picture = req.newPicture(&whole)
-	return req.render(http.StatusOK, "case.html", p)
+	page.Picture = req.newPicture(&whole)
+	return req.render(http.StatusOK, "case.html", page)
 }
 
 func (req *request) newReplayNote(present, past *view.CaseDetail) *replayNote {
@@ -62,6 +64,7 @@ func (req *request) newReplayNote(present, past *view.CaseDetail) *replayNote {
 		Entries: max(present.Seq, past.Seq),
 		When:    view.LongTime(present.Calendar, past.At).In(req.lang),
 	}
+
 	if past.Seq > 1 {
 		note.PreviousURL = req.replayURL(present.Number, past.Seq-1)
 	}
@@ -71,7 +74,8 @@ func (req *request) newReplayNote(present, past *view.CaseDetail) *replayNote {
 	return note
 }
 
-// replayURL returns the address of a case as it was after an entry. From the full journal, it leads to the full journal.
+// replayURL returns the address of a case as it was after an entry. From the full journal, it leads to the full
+// journal.
 func (req *request) replayURL(number string, seq int64) string {
 	address := caseURL(number) + "?entry=" + strconv.FormatInt(seq, 10)
 	if req.r.URL.Query().Has("journal") {
@@ -80,28 +84,31 @@ func (req *request) replayURL(number string, seq int64) string {
 	return address
 }
 
-// clientAsOf returns a client that answers as of the instant (?at) or entry (?entry) in q.
-func (req *request) clientAsOf(c *view.CaseDetail, q url.Values) (*engine.Client, error) {
-	if q.Get("at") != "" {
-		at, err := view.ParseAsOf(q.Get("at"), c.Zone)
+// clientAsOf returns a client that answers as of the instant (?at) or entry (?entry) in the query.
+func (req *request) clientAsOf(c *view.CaseDetail, query url.Values) (*engine.Client, error) {
+	if text := query.Get("at"); text != "" {
+		at, err := view.ParseAsOf(text, c.Zone)
 		if err != nil {
-			return nil, badDate(q.Get("at"))
+			return nil, badDate(text)
 		}
 		return req.client.At(at), nil
 	}
-	n, _ := strconv.ParseInt(q.Get("entry"), 10, 64) // an invalid number means the first entry
-	return req.client.AtEntry(c.ID, min(max(n, 1), c.Seq)), nil
+
+	seq, _ := strconv.ParseInt(query.Get("entry"), 10, 64) // an invalid number means the first entry
+	return req.client.AtEntry(c.ID, min(max(seq, 1), c.Seq)), nil
 }
 
 // addAudit adds the audit of a case and the hash of the entry shown, if the user may audit.
 func (req *request) addAudit(note *replayNote, id string) error {
 	doc, err := audit.For(req.client).Audit(req.ctx(), id)
-	if errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) { // no audit finds a case that was received for another district
+	// No audit finds a case that was received for another district.
+	if errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
+
 	note.Audit = req.newAuditResult(&doc.Audit)
 	if note.Row.Seq <= int64(len(doc.Hashes)) {
 		note.Hash = doc.Hashes[note.Row.Seq-1]

@@ -2,6 +2,7 @@ package webui
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
@@ -12,30 +13,40 @@ import (
 var resultFields = []string{procedure.ResultNumber, procedure.CollectedBy, procedure.PostalCode, procedure.FeePaid}
 
 // addResult moves what belongs to the result, or to its draft, into a section of its own, and adds the dates.
-func (req *request) addResult(p *casePage, c *view.CaseDetail) {
-	p.Documents = slices.DeleteFunc(p.Documents, func(d documentRow) bool {
-		belongs := d.name == procedure.Signed || d.name == procedure.Draft && c.Ending.Draft != nil
-		if belongs {
-			p.ResultDocuments = append(p.ResultDocuments, d)
+func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
+	isOfResult := func(row documentRow) bool {
+		return row.name == procedure.Signed || (row.name == procedure.Draft && detail.Ending.Draft != nil)
+	}
+	for _, row := range page.Documents {
+		if isOfResult(row) {
+			page.ResultDocuments = append(page.ResultDocuments, row)
 		}
-		return belongs
-	})
-	if c.Decided != nil {
+	}
+	page.Documents = slices.DeleteFunc(page.Documents, isOfResult)
+
+	addDate := func(title string, at time.Time) {
+		page.ResultValues = append(page.ResultValues, valueRow{Title: title, Value: view.FormatTime(at, detail.Zone)})
+	}
+	if detail.Decided != nil {
 		title := req.say("at_time::Decided")
-		if c.Ending.IsRefusal {
+		if detail.Ending.IsRefusal {
 			title = req.say("at_time::Refused")
 		}
-		p.ResultValues = append(p.ResultValues, valueRow{Title: title, Value: view.FormatTime(*c.Decided, c.Zone)})
+		addDate(title, *detail.Decided)
 	}
+
 	for _, name := range resultFields {
-		if name == procedure.CollectedBy && c.HandedOver != nil {
-			p.ResultValues = append(p.ResultValues, valueRow{Title: req.say("at_time::Handed over"), Value: view.FormatTime(*c.HandedOver, c.Zone)})
+		// The time of the hand-over stands just before who collected the result.
+		if name == procedure.CollectedBy && detail.HandedOver != nil {
+			addDate(req.say("at_time::Handed over"), *detail.HandedOver)
 		}
-		if i := slices.IndexFunc(p.Values, func(v valueRow) bool { return v.name == name }); i >= 0 {
-			p.ResultValues = append(p.ResultValues, p.Values[i])
+		if i := slices.IndexFunc(page.Values, func(v valueRow) bool { return v.name == name }); i >= 0 {
+			page.ResultValues = append(page.ResultValues, page.Values[i])
 		}
 	}
-	p.Values = slices.DeleteFunc(p.Values, func(v valueRow) bool { return v.name == procedure.IsPart || slices.Contains(resultFields, v.name) })
+	page.Values = slices.DeleteFunc(page.Values, func(v valueRow) bool {
+		return v.name == procedure.IsPart || slices.Contains(resultFields, v.name)
+	})
 }
 
 // undoHandOver returns the button that asks to reopen a case whose result was handed over, or nil.

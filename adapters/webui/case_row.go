@@ -54,58 +54,65 @@ var urgencyTones = map[view.Urgency]string{view.Overdue: "danger", view.StepLate
 
 // newCaseRow returns the row of a case, without a check box or an action. Times follow the calendar of the case's
 // own district.
-func (req *request) newCaseRow(c *view.ListedCase) caseRow {
-	cal := cmp.Or(c.Calendar, req.cal)
-	standing := c.Standing(cal, req.now)
+func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
+	cal := cmp.Or(listed.Calendar, req.cal)
+	standing := listed.Standing(cal, req.now)
 	row := caseRow{
-		Anchor:    c.Number,
+		Anchor:    listed.Number,
 		Left:      standing.Headline.In(req.lang),
 		Tone:      urgencyTones[standing.Urgency],
 		Due:       standing.Due.In(req.lang),
-		URL:       caseURL(c.Number),
-		Number:    externallist.Number(c.Number),
-		Applicant: c.Applicant,
-		Title:     c.Heading(),
-		Duty:      cmp.Or(deref(c.Duty), c.StateTitle),
-		Doubt:     c.Doubt,
+		URL:       caseURL(listed.Number),
+		Number:    externallist.Number(listed.Number),
+		Applicant: listed.Applicant,
+		Title:     listed.Heading(),
+		Duty:      cmp.Or(deref(listed.Duty), listed.StateTitle),
+		Doubt:     listed.Doubt,
+		Cause:     req.describeCause(&listed.Case),
 	}
-	if c.Outcome != nil {
+	row.Holder, row.HolderNote = req.describeRowHolder(&listed.Case)
+
+	if listed.Outcome != nil {
 		row.Left = view.Capitalise(req.say("ended"))
 	}
-	if c.Settled != nil && c.ResultDue == nil {
-		row.Due = req.say("Settled on %s", cal.Zone().Format(*c.Settled, "{date}"))
+	if listed.Settled != nil && listed.ResultDue == nil {
+		row.Due = req.say("Settled on %s", cal.Zone().Format(*listed.Settled, "{date}"))
 	}
-	if c.AskingOffice != "" {
-		row.Tags = append(row.Tags, rowTag{Text: req.say("Asked by %s", c.AskingOffice)})
+
+	if listed.AskingOffice != "" {
+		row.Tags = append(row.Tags, rowTag{Text: req.say("Asked by %s", listed.AskingOffice)})
 	}
-	if c.EarlierObjection != "" {
+	if listed.EarlierObjection != "" {
 		row.Tags = append(row.Tags, rowTag{req.say("Agreeing lifts the earlier objection"), "warning"})
 	}
-	if n := deref(c.Latest.Handover).Return; n > 0 {
-		row.Tags = append(row.Tags, rowTag{req.say("Sent back %d {time|times}", n), "warning"})
+	if returns := deref(listed.Latest.Handover).Return; returns > 0 {
+		row.Tags = append(row.Tags, rowTag{req.say("Sent back %d {time|times}", returns), "warning"})
 	}
-	row.Holder, row.HolderNote = req.describeRowHolder(&c.Case)
-	row.Cause = req.describeCause(&c.Case)
-	if external := c.External; external != nil {
+
+	if external := listed.External; external != nil {
 		row.System = external.System
 		row.SystemURL = req.Systems[external.System]
 		row.Applicant = external.Applicant
-		row.Duty = c.StateTitle
+		row.Duty = listed.StateTitle
 		row.Cause = view.Capitalise(external.Origin)
 	}
-	if req.isElsewhere(c.District) {
-		row.Title += " (" + c.DistrictTitle + ")"
+	if req.isElsewhere(listed.District) {
+		row.Title += " (" + listed.DistrictTitle + ")"
 	}
 	return row
 }
 
-// countDownToResult replaces the time that is left for a step with the time until the applicant's due date, which is what
-// a clerk who searches for a case has been asked. A row that reports a missed limit or a suspension stays as it is.
+// countDownToResult replaces the time that is left for a step with the time until the applicant's due date, which is
+// what a clerk who searches for a case has been asked. A row that reports a missed limit or a suspension stays as it
+// is.
 func (req *request) countDownToResult(row *caseRow, c *view.ListedCase) {
 	deadline := c.Deadline(req.now)
-	if c.Overdue || c.Suspended || deadline.Before(req.now) || !deadline.Before(deref(c.ResultDue)) {
+	hasMissedLimit := c.Overdue || deadline.Before(req.now)
+	isResultDueLater := deadline.Before(deref(c.ResultDue))
+	if hasMissedLimit || c.Suspended || !isResultDueLater {
 		return
 	}
+
 	cal := cmp.Or(c.Calendar, req.cal)
 	row.Left = view.Capitalise(view.TimeLeft(cal, *c.ResultDue, req.now).In(req.lang))
 	if cal.DueDate(*c.ResultDue) != cal.DateOf(req.now) {
@@ -114,29 +121,33 @@ func (req *request) countDownToResult(row *caseRow, c *view.ListedCase) {
 }
 
 // describeRowHolder returns the two lines of the holder column.
-func (req *request) describeRowHolder(c *view.Case) (holder, note string) {
-	h := c.Holder
-	if h == nil {
+func (req *request) describeRowHolder(c *view.Case) (name, note string) {
+	holder := c.Holder
+	if holder == nil {
 		return "", ""
 	}
-	unit := cmp.Or(h.UnitTitle, h.Unit)
-	isUser := deref(h.Officer) == req.user.Officer && !req.isElsewhere(c.District)
+
+	unit := cmp.Or(holder.UnitTitle, holder.Unit)
+	// An officer of another district may have the same id.
+	isUser := deref(holder.Officer) == req.user.Officer && !req.isElsewhere(c.District)
+
 	switch {
-	case isUser && h.Returned:
+	case isUser && holder.Returned:
 		return req.say("Me"), req.say("returned to me")
 	case isUser:
 		return req.say("Me"), ""
-	case h.Returned:
-		return h.OfficerLabel(), req.say("%s, returned to them", unit)
-	case h.OfficerLabel() != "":
-		return h.OfficerLabel(), unit
-	case h.IsUnnamed || c.WaitsFor != nil:
+	case holder.Returned:
+		return holder.OfficerLabel(), req.say("%s, returned to them", unit)
+	case holder.OfficerLabel() != "":
+		return holder.OfficerLabel(), unit
+	case holder.IsUnnamed || c.WaitsFor != nil:
 		return unit, ""
 	}
 	return unit, req.say("not claimed")
 }
 
-// describeCause names the unit that lost the time, if a case was already late when its holder got it. Otherwise it returns "".
+// describeCause names the unit that lost the time, if a case was already late when its holder got it. Otherwise it
+// returns "".
 func (req *request) describeCause(c *view.Case) string {
 	switch {
 	case c.Inherited == nil:
