@@ -2,7 +2,6 @@ package webui
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"net/http"
 	"net/url"
@@ -100,13 +99,21 @@ func (req *request) showCity() error {
 func (req *request) renderCity(status int, district string, lists listsPart) error {
 	params := req.r.URL.Query()
 	showsDetails := params.Has("details") || lists.Notice != nil // an upload returns to the page that has the lists
-	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Urgent: showsDetails, Findings: !showsDetails}
-	doc, err := req.overview(district, query)
+	doc, err := req.overview(district, report.OverviewQuery{
+		Period:   view.Period(params.Get("period")),
+		Urgent:   showsDetails,
+		Findings: !showsDetails,
+	})
 	mayLoad := req.can(auth.OpCaseExternal, req.user.District)
-	onlyLoads := errors.Is(err, engine.ErrDenied) && mayLoad && cmp.Or(district, req.user.District) == req.user.District
-	if err != nil && !onlyLoads {
+	if err != nil {
+		isOwnDistrict := district == "" || district == req.user.District
+		if errors.Is(err, engine.ErrDenied) && mayLoad && isOwnDistrict {
+			return req.renderListsOnly(status, lists)
+		}
 		return err
 	}
+
+	// An overview of several districts has the lists of the user's own.
 	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city"), Lists: lists}
 	if len(doc.Districts) == 1 {
 		err = req.completeLists(&head.Lists, doc.Districts[0].District)
@@ -116,24 +123,33 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 	if err != nil {
 		return err
 	}
-	if onlyLoads {
-		return req.render(status, "list.html", head)
-	}
-	b := cityBuilder{request: req, doc: &doc, district: district, showsDetails: showsDetails}
-	b.completeHead(&head)
+
+	builder := cityBuilder{request: req, doc: &doc, district: district, showsDetails: showsDetails}
+	builder.completeHead(&head)
 	if showsDetails {
-		return req.render(status, "city_details.html", b.detailsPage(head))
+		return req.render(status, "city_details.html", builder.detailsPage(head))
 	}
-	page, err := b.overviewPage(head)
+	page, err := builder.overviewPage(head)
 	if err != nil {
 		return err
 	}
 	return req.render(status, "city.html", page)
 }
 
+// renderListsOnly renders the form that loads the lists of the user's district, without the overview.
+func (req *request) renderListsOnly(status int, lists listsPart) error {
+	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city"), Lists: lists}
+	if err := req.completeLists(&head.Lists, req.user.District); err != nil {
+		return err
+	}
+	return req.render(status, "list.html", head)
+}
+
+// downloadCity sends the overview as an Excel workbook.
 func (req *request) downloadCity() error {
 	params := req.r.URL.Query()
-	doc, err := req.overview(params.Get("district"), report.OverviewQuery{Period: view.Period(params.Get("period")), Rows: true})
+	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Rows: true}
+	doc, err := req.overview(params.Get("district"), query)
 	if err != nil {
 		return err
 	}
@@ -141,6 +157,7 @@ func (req *request) downloadCity() error {
 	if err := render.Workbook(&file, doc, req.lang); err != nil {
 		return err
 	}
+
 	req.w.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
 	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.say("overview-")+string(doc.Period)+`.xlsx"`)
 	_, _ = req.w.Write(file.Bytes()) // a failed write means that the client has gone
@@ -158,17 +175,18 @@ type cityBuilder struct {
 // figure returns a number with the link to a list of a district's cases. filters are the names and
 // values of the parameters of showCaseList.
 func (b *cityBuilder) figure(n int, district string, filters ...string) figure {
-	q := url.Values{}
-	if b.doc.OmitsExternal {
-		q.Set("own", "")
+	query := url.Values{}
+	if b.doc.OmitsExternal { // the list must leave out what the figure does not count
+		query.Set("own", "")
 	}
 	if district != "" {
-		q.Set("district", district)
+		query.Set("district", district)
 	}
 	for pair := range slices.Chunk(filters, 2) {
-		q.Set(pair[0], pair[1])
+		query.Set(pair[0], pair[1])
 	}
-	return figure{N: n, Text: groupDigits(n, b.lang), URL: buildURL("/cases", q)}
+
+	return figure{N: n, Text: groupDigits(n, b.lang), URL: buildURL("/cases", query)}
 }
 
 // groupDigits formats a count: "48.210" in Vietnamese, "48,210" in English.
@@ -190,12 +208,13 @@ func (b *cityBuilder) resultRow(p report.Punctuality, district string, filters .
 	}
 }
 
-func (b *cityBuilder) districtRow(district string, n *report.DistrictCount) figureRow {
-	row := b.resultRow(n.Punctuality, district)
-	row.Title, row.Slowest = n.Title, n.Slowest
+func (b *cityBuilder) districtRow(district string, count *report.DistrictCount) figureRow {
+	row := b.resultRow(count.Punctuality, district)
+	row.Title = count.Title
+	row.Slowest = count.Slowest
 	row.URL = buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
-	row.Overdue = b.figure(n.ResultOverdue, district, "overdue", "")
-	row.StepLate = b.figure(n.StepLate, district, "step-late", "")
+	row.Overdue = b.figure(count.ResultOverdue, district, "overdue", "")
+	row.StepLate = b.figure(count.StepLate, district, "step-late", "")
 	return row
 }
 
@@ -224,29 +243,33 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 	total := doc.Total()
 	head.Doc = doc
 	head.Total = b.districtRow(b.district, &total)
+	for _, system := range doc.Systems {
+		head.Doubts = append(head.Doubts, system.Doubts...)
+	}
+
 	head.Period = view.Capitalise(doc.Period.Title().In(b.lang))
 	head.Periods = b.periods()
 	head.OverviewURL = b.link("/city", doc.Period, false)
 	head.DetailsURL = b.link("/city", doc.Period, true)
 	head.ExcelURL = b.link("/city/excel", doc.Period, false)
-	for _, s := range doc.Systems {
-		head.Doubts = append(head.Doubts, s.Doubts...)
-	}
 
 	scope := b.say("%d {district|districts}", len(b.districtRows()))
 	if len(doc.Districts) == 1 {
 		scope = doc.Districts[0].Title
 	}
 	head.Dateline = b.say("%s · %s · as of %s", scope, head.Period, view.FormatTime(doc.Until, doc.Zone))
+
 	hasFindings := slices.ContainsFunc(doc.Families, func(f report.FamilyCount) bool { return f.Count() > 0 })
-	head.IsEmpty = !hasFindings && total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind+len(doc.Systems) == 0
+	hasFigures := total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind+len(doc.Systems) != 0
+	head.IsEmpty = !hasFindings && !hasFigures
 	switch {
 	case head.IsEmpty:
 		head.Results = b.say("There are no cases to report on yet.")
 	case total.Settled == 0:
 		head.Results = b.say("In %s, no case was settled.", doc.Period.Title().In(b.lang))
 	default:
-		head.Results = b.say("%s of %s settled on time.", head.Total.OnTime.Text, b.say("%s {case|cases}", head.Total.Settled.Text))
+		settled := b.say("%s {case|cases}", head.Total.Settled.Text)
+		head.Results = b.say("%s of %s settled on time.", head.Total.OnTime.Text, settled)
 	}
 }
 
@@ -255,17 +278,22 @@ func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
 	if head.IsEmpty {
 		return page, nil
 	}
+
 	for i := range b.doc.Families {
 		page.Tiles = append(page.Tiles, b.tile(&b.doc.Families[i]))
 	}
 	for _, lost := range b.doc.MostLost() {
 		page.Lost = append(page.Lost, lostRow{
-			Title: lost.Title, Amount: lost.Amount().In(b.lang), Percent: int(100 * lost.Time.Hours() / b.doc.Lost[0].Time.Hours()),
-			URL: b.figure(len(lost.Cases), b.district, "lost", lost.ID, "period", string(b.doc.Period)).URL,
+			Title:   lost.Title,
+			Amount:  lost.Amount().In(b.lang),
+			Percent: int(100 * lost.Time.Hours() / b.doc.Lost[0].Time.Hours()),
+			URL:     b.figure(len(lost.Cases), b.district, "lost", lost.ID, "period", string(b.doc.Period)).URL,
 		})
 	}
 	late := slices.Concat(b.doc.ResultOverdue, b.doc.StepLate)
 	page.AllLate = b.figure(len(late), b.district, "overdue", "", "step-late", "")
+
+	// An overview of several districts names districts to follow up and to praise.
 	if len(b.doc.Districts) != 1 {
 		for _, id := range b.doc.FollowUp {
 			page.FollowUp = append(page.FollowUp, b.districtRow(id, new(b.doc.District(id))))
@@ -275,49 +303,58 @@ func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
 		}
 		return page, nil
 	}
+
+	// That of one district praises units, and has single cases to follow up.
 	for _, id := range b.doc.Praised {
 		page.Praise = append(page.Praise, b.unitRow(b.doc.Unit(id)))
 	}
-	found, err := b.readCases(late[:min(len(late), maxLateRows)], engine.Query{Applicants: true, Details: true})
+	found, err := b.readCases(firstN(late, maxLateRows), engine.Query{Applicants: true, Details: true})
+	if err != nil {
+		return page, err
+	}
 	for i := range found.Cases {
 		page.Late = append(page.Late, b.followUpRow(&found.Cases[i]))
 	}
-	return page, err
+	return page, nil
 }
 
 // maxTileIndicators is the most indicators that a tile names.
 const maxTileIndicators = 2
 
-func (b *cityBuilder) tile(f *report.FamilyCount) tile {
-	t := tile{
-		figure: b.figure(f.Count(), b.district, "family", string(f.Family), "period", string(b.doc.Period)),
-		Title:  f.Family.Title().In(b.lang), Tone: "warning",
+func (b *cityBuilder) tile(family *report.FamilyCount) tile {
+	result := tile{
+		figure: b.figure(family.Count(), b.district, "family", string(family.Family), "period", string(b.doc.Period)),
+		Title:  family.Family.Title().In(b.lang),
+		Tone:   "warning",
 	}
+
+	// The cases that are overdue now say nothing about a period that is over.
 	total := b.doc.Total()
 	overdue := 0
 	if b.doc.IsCurrent() {
 		overdue = total.ResultOverdue
 	}
+
 	switch {
-	case f.IsOmitted:
-		t.figure = figure{Text: "–", URL: b.link("/city", b.doc.Period, true)}
-		t.Tone = "muted"
-		t.Note = b.say("Could not be checked")
+	case family.IsOmitted:
+		result.figure = figure{Text: "–", URL: b.link("/city", b.doc.Period, true)}
+		result.Tone = "muted"
+		result.Note = b.say("Could not be checked")
 		if len(b.doc.Districts) > 1 {
-			t.Note = b.say("See each district")
+			result.Note = b.say("See each district")
 		}
-	case t.N == 0:
-		t.Tone = "success"
-		t.Note = b.say("Nothing found")
-	case f.Family == finding.Delay && overdue+total.Late() > 0:
-		t.Tone = "danger"
-		t.Note = b.delayNote(overdue, total.Late(), t.N)
-	case len(f.Indicators) > maxTileIndicators:
-		t.Note = strings.Join(f.Indicators[:maxTileIndicators], " · ") + "…"
+	case result.N == 0:
+		result.Tone = "success"
+		result.Note = b.say("Nothing found")
+	case family.Family == finding.Delay && overdue+total.Late() > 0:
+		result.Tone = "danger"
+		result.Note = b.delayNote(overdue, total.Late(), result.N)
+	case len(family.Indicators) > maxTileIndicators:
+		result.Note = strings.Join(family.Indicators[:maxTileIndicators], " · ") + "…"
 	default:
-		t.Note = strings.Join(f.Indicators, " · ")
+		result.Note = strings.Join(family.Indicators, " · ")
 	}
-	return t
+	return result
 }
 
 // delayNote divides the delayed cases. The rest lay idle or were late requests, or are late results of another period.
@@ -339,13 +376,15 @@ func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
 func (b *cityBuilder) followUpRow(c *view.ListedCase) caseRow {
 	row := b.newCaseRow(c)
 	row.Duty = "" // a leader needs the holder and the cause, and the card is narrow
+
 	row.Move = b.followUpMove(c)
 	if row.Move != nil && row.System != "" { // the button takes the place in which a row names its system
 		row.Tags = append(row.Tags, rowTag{Text: row.System})
 	}
-	for _, p := range c.Prompts {
-		if p.Kind == casefile.Reminded {
-			row.Remark = view.Capitalise(p.Message)
+
+	for _, prompt := range c.Prompts {
+		if prompt.Kind == casefile.Reminded {
+			row.Remark = view.Capitalise(prompt.Message)
 		}
 	}
 	return row
@@ -356,6 +395,7 @@ func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
 	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
 		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
 	})
+
 	switch {
 	case isPossible(c.Next, engine.AcceptAnswer):
 		return &moveButton{Title: b.say("Read the answer"), FormURL: caseURL(c.Number)}
@@ -370,12 +410,19 @@ func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
 }
 
 // periods returns the last twelve months, four quarters and two years, and the period shown.
-func (b *cityBuilder) periods() (options []periodOption) {
-	add := func(p view.Period) {
-		if !slices.ContainsFunc(options, func(o periodOption) bool { return o.Value == p }) {
-			options = append(options, periodOption{p, view.Capitalise(p.Title().In(b.lang)), b.link("/city", p, b.showsDetails)})
+func (b *cityBuilder) periods() []periodOption {
+	var options []periodOption
+	add := func(period view.Period) {
+		if slices.ContainsFunc(options, func(o periodOption) bool { return o.Value == period }) {
+			return
 		}
+		options = append(options, periodOption{
+			Value: period,
+			Title: view.Capitalise(period.Title().In(b.lang)),
+			URL:   b.link("/city", period, b.showsDetails),
+		})
 	}
+
 	year, month, _ := b.doc.Zone.DateOf(b.doc.Until).Civil()
 	for back := range time.Month(12) {
 		add(view.MonthOf(calendar.DateOf(year, month-back, 1)))

@@ -1,7 +1,6 @@
 package webui
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -38,24 +37,28 @@ type trendBar struct {
 func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 	total := b.doc.Total()
 	page := cityDetailsPage{
-		cityHead: head, Sources: b.sources(&total), Trend: b.trend(),
+		cityHead: head,
+		Sources:  b.sources(&total),
+		Trend:    b.trend(),
 		Circling: b.figure(total.Circulating, b.district, "circling", ""),
 	}
-	if l := b.doc.Loop; l != nil {
-		page.InLoop = b.figure(l.Cases, l.District, "between", l.Units[0], "and", l.Units[1])
+	if loop := b.doc.Loop; loop != nil {
+		page.InLoop = b.figure(loop.Cases, loop.District, "between", loop.Units[0], "and", loop.Units[1])
 	}
 	for _, text := range b.doc.Definitions() {
 		page.Definitions = append(page.Definitions, text.In(b.lang))
 	}
+
 	if len(b.doc.Districts) != 1 {
 		page.Districts = b.districtRows()
 		return page
 	}
+
 	page.Message = render.OverviewMessage(*b.doc, b.lang)
 	page.Unplaced = total.Settled
-	for _, u := range b.doc.Units {
-		page.Units = append(page.Units, b.unitRow(u))
-		page.Unplaced -= u.Settled
+	for _, unit := range b.doc.Units {
+		page.Units = append(page.Units, b.unitRow(unit))
+		page.Unplaced -= unit.Settled
 	}
 	return page
 }
@@ -64,6 +67,7 @@ func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 func (b *cityBuilder) sources(total *report.DistrictCount) []figureRow {
 	sum := b.districtRow(b.district, total)
 	sum.Title = b.say("Total")
+
 	own := b.resultRow(total.Own().Punctuality, b.district, "own", "")
 	own.Title = b.say("Received here")
 	own.Overdue = b.figure(total.ResultOverdue-total.External.Overdue, b.district, "overdue", "", "own", "")
@@ -71,6 +75,7 @@ func (b *cityBuilder) sources(total *report.DistrictCount) []figureRow {
 	if len(b.doc.Systems) == 0 && total.External == (report.SourceCount{}) {
 		return []figureRow{own}
 	}
+
 	external := b.resultRow(total.External.Punctuality, b.district, "external", "")
 	external.Title = b.doc.ListsTitle().In(b.lang)
 	external.Overdue = b.figure(total.External.Overdue, b.district, "overdue", "", "external", "")
@@ -89,21 +94,34 @@ func (b *cityBuilder) districtRows() (rows []figureRow) {
 }
 
 // trend returns the bars of the late results, or nil if no month has results.
-func (b *cityBuilder) trend() (bars []trendBar) {
-	const base, tallest, pitch = 150, 116, 70
+func (b *cityBuilder) trend() []trendBar {
+	const (
+		baseline = 150 // the Y on which the bars stand
+		tallest  = 116 // the height of the month with the most late results
+		pitch    = 70  // from one bar to the next
+	)
 	if !slices.ContainsFunc(b.doc.Trend, func(m report.MonthCount) bool { return m.Settled > 0 }) {
 		return nil
 	}
-	most := max(1, slices.MaxFunc(b.doc.Trend, func(x, y report.MonthCount) int { return cmp.Compare(x.Late(), y.Late()) }).Late())
-	for i, m := range b.doc.Trend {
-		first, _, _ := m.Month.Dates()
+
+	mostLate := 1 // it is a divisor
+	for _, count := range b.doc.Trend {
+		mostLate = max(mostLate, count.Late())
+	}
+
+	var bars []trendBar
+	for i, count := range b.doc.Trend {
+		first, _, _ := count.Month.Dates()
 		year, month, _ := first.Civil()
-		height := max(2, tallest*m.Late()/most)
+		height := max(2, tallest*count.Late()/mostLate)
 		bars = append(bars, trendBar{
-			figure: b.figure(m.Late(), b.district, "settled", string(m.Month), "late", ""),
-			Month:  fmt.Sprintf("%d/%d", month, year),
-			Label:  b.say("%d late {result|results}, %s", m.Late(), m.Month.Title().In(b.lang)),
-			X:      pitch*i + pitch/2, Y: base - height, Height: height, HasAnyResults: m.Settled > 0,
+			figure:        b.figure(count.Late(), b.district, "settled", string(count.Month), "late", ""),
+			Month:         fmt.Sprintf("%d/%d", month, year),
+			Label:         b.say("%d late {result|results}, %s", count.Late(), count.Month.Title().In(b.lang)),
+			X:             pitch*i + pitch/2,
+			Y:             baseline - height,
+			Height:        height,
+			HasAnyResults: count.Settled > 0,
 		})
 	}
 	return bars

@@ -36,14 +36,14 @@ func (req *request) confirmClock() error {
 	if err := req.parseForm(); err != nil {
 		return err
 	}
-	err := req.confirmPostedTime()
-	if err == nil {
-		return req.redirect("/")
+
+	if err := req.confirmPostedTime(); err != nil {
+		if code, _ := web.Classify(err); code == web.CodeInvalid {
+			return req.renderClock(req.rejection(err))
+		}
+		return err
 	}
-	if code, _ := web.Classify(err); code == web.CodeInvalid {
-		return req.renderClock(req.rejection(err))
-	}
-	return err
+	return req.redirect("/")
 }
 
 func (req *request) confirmPostedTime() error {

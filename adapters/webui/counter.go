@@ -34,8 +34,12 @@ func (p *counterPage) FocusesMatch() bool {
 
 // FocusesSearch reports whether the search field has the focus, because nothing else waits for input.
 func (p *counterPage) FocusesSearch() bool {
-	hasForm := p.Chosen.Value != "" || len(p.Found) > 0 && p.Found[0].Form != nil
-	return p.IsReady || !hasForm && !p.FocusesMatch()
+	if p.IsReady {
+		return true
+	}
+	hasOpeningForm := p.Chosen.Value != ""
+	hasMoveForm := len(p.Found) > 0 && p.Found[0].Form != nil
+	return !hasOpeningForm && !hasMoveForm && !p.FocusesMatch()
 }
 
 // counterRows is the most cases that a list at the counter shows at once.
@@ -46,41 +50,49 @@ func (req *request) showHome() error {
 	if !req.r.URL.Query().Has(web.SignedInParameter) {
 		return req.showDesk()
 	}
-	if slices.ContainsFunc(req.home.Procedures, func(p view.DistrictProcedure) bool { return p.MayOpen && p.IsForPublic }) {
+
+	receivesApplications := slices.ContainsFunc(req.home.Procedures, func(p view.DistrictProcedure) bool {
+		return p.MayOpen && p.IsForPublic
+	})
+	if receivesApplications {
 		return req.redirect("/reception")
 	}
 	return req.redirect("/")
 }
 
+// showCounter renders the counter. Its main card has the case, the search or the procedure that the URL names, or
+// else the form of the usual procedure.
 func (req *request) showCounter() error {
 	notice, err := req.deskBanner()
 	if err != nil {
 		return err
 	}
-	p, err := req.newCounterPage(notice)
+	page, err := req.newCounterPage(notice)
 	if err != nil {
 		return err
 	}
+
 	params := req.r.URL.Query()
-	p.Query = strings.TrimSpace(params.Get("q"))
+	page.Query = strings.TrimSpace(params.Get("q"))
 	switch {
 	case params.Get("case") != "":
-		err = req.addCase(p, params.Get("case"), nil)
-	case p.Query != "":
-		err = req.searchAtCounter(p)
+		err = req.addCase(page, params.Get("case"), nil)
+	case page.Query != "":
+		err = req.searchAtCounter(page)
 	case params.Has("procedure"):
-		err = req.chooseProcedure(p, params.Get("procedure"))
+		err = req.chooseProcedure(page, params.Get("procedure"))
 	default:
-		p.IsReady = true
-		p.choose(req.usualProcedure(p), p.Procedures)
+		page.IsReady = true
+		page.choose(req.usualProcedure(page), page.Procedures)
 	}
 	if err != nil {
 		return err
 	}
-	if err := req.addOpening(p, nil); err != nil {
+
+	if err := req.addOpening(page, nil); err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "counter.html", p)
+	return req.render(http.StatusOK, "counter.html", page)
 }
 
 // renderCounterRefusal shows a case at the counter again, with the form of the move that was refused. form may be nil.
@@ -96,85 +108,98 @@ func (req *request) renderCounterRefusal(status int, notice *banner, ref string,
 }
 
 // newCounterPage returns the counter with an empty main card.
-func (req *request) newCounterPage(notice *banner) (p *counterPage, err error) {
-	p = &counterPage{layout: req.newLayout(req.say("One-stop counter"), "/reception"), Notice: notice}
-	if err := req.addDistricts(&p.reception); err != nil {
+func (req *request) newCounterPage(notice *banner) (*counterPage, error) {
+	page := &counterPage{layout: req.newLayout(req.say("One-stop counter"), "/reception"), Notice: notice}
+	if err := req.addDistricts(&page.reception); err != nil {
 		return nil, err
 	}
-	if err := req.addProcedures(&p.reception); err != nil {
+	if err := req.addProcedures(&page.reception); err != nil {
 		return nil, err
 	}
-	p.Frequent, err = req.frequentProcedures(p.Procedures)
+
+	frequent, err := req.frequentProcedures(page.Procedures)
 	if err != nil {
 		return nil, err
 	}
-	p.Queue, err = req.newCounterQueue()
-	return p, err
+	page.Frequent = frequent
+
+	page.Queue, err = req.newCounterQueue()
+	return page, err
 }
 
 // usualProcedure returns the procedure that the user received last, or else the most frequent one, or "".
-func (req *request) usualProcedure(p *counterPage) string {
-	last, err := req.r.Cookie(procedureCookie)
-	if err == nil && hasChoice(p.Procedures, last.Value) {
-		return last.Value
+func (req *request) usualProcedure(page *counterPage) string {
+	if last, err := req.r.Cookie(procedureCookie); err == nil {
+		if hasChoice(page.Procedures, last.Value) {
+			return last.Value
+		}
 	}
-	if len(p.Frequent) == 0 {
+	if len(page.Frequent) == 0 {
 		return ""
 	}
-	return p.Frequent[0].Value
+	return page.Frequent[0].Value
 }
 
 // searchAtCounter finds both cases and procedures. If nothing else matches, it chooses the procedure. If the only open
 // case awaits a supplement, it opens that form.
-func (req *request) searchAtCounter(p *counterPage) error {
-	found, err := req.counterCases(engine.Query{Text: p.Query, Limit: listPageSize})
+func (req *request) searchAtCounter(page *counterPage) error {
+	found, err := req.counterCases(engine.Query{Text: page.Query, Limit: listPageSize})
 	if err != nil {
 		return err
 	}
 	if len(found) == 0 {
-		return req.chooseProcedure(p, p.Query)
+		return req.chooseProcedure(page, page.Query)
 	}
-	p.choose(p.Query, p.Procedures)
-	p.Chosen = view.Choice{}
+
+	// The procedures that match are offered beside the cases, but none is chosen.
+	page.choose(page.Query, page.Procedures)
+	page.Chosen = view.Choice{}
+
 	slices.SortStableFunc(found, func(a, b *view.ListedCase) int {
-		return cmp.Or(btoi(a.Outcome != nil)-btoi(b.Outcome != nil), view.CompareUrgency(&a.Case, &b.Case, req.now))
+		openFirst := btoi(a.Outcome != nil) - btoi(b.Outcome != nil)
+		return cmp.Or(openFirst, view.CompareUrgency(&a.Case, &b.Case, req.now))
 	})
-	p.HasMore = len(found) > counterRows
-	found = found[:min(len(found), counterRows)]
-	p.Found, err = req.newCounterRows(found, p.Queue.URL)
+	page.HasMore = len(found) > counterRows
+	found = firstN(found, counterRows)
+	page.Found, err = req.newCounterRows(found, page.Queue.URL)
 	if err != nil {
 		return err
 	}
 	for i, c := range found {
-		req.countDownToResult(&p.Found[i], c)
+		req.countDownToResult(&page.Found[i], c)
 	}
-	first := &p.Found[0]
-	if first.Move == nil || len(found) > 1 && found[1].Outcome == nil {
+
+	// If only one case is open, its move gets the primary button, or its form is opened.
+	first := &page.Found[0]
+	severalAreOpen := len(found) > 1 && found[1].Outcome == nil
+	if first.Move == nil || severalAreOpen {
 		return nil
 	}
 	if first.Move.FormURL == "" {
 		first.Move.Primary = true
 		return nil
 	}
-	first.Form, err = req.newRowForm(found[0], first.Move.Event, p.Queue.URL)
+	first.Form, err = req.newRowForm(found[0], first.Move.Event, page.Queue.URL)
 	return err
 }
 
 // addCase puts one case into the main card, with a form. If form is nil, it is the one that the URL names.
-func (req *request) addCase(p *counterPage, ref string, form *moveForm) error {
+func (req *request) addCase(page *counterPage, ref string, form *moveForm) error {
 	c, err := req.client.Case(req.ctx(), ref)
 	if err != nil {
 		return err
 	}
+
 	listed := &view.ListedCase{Case: c.Case, Calendar: req.cal}
-	p.Found, err = req.newCounterRows([]*view.ListedCase{listed}, p.Queue.URL)
+	page.Found, err = req.newCounterRows([]*view.ListedCase{listed}, page.Queue.URL)
 	if err != nil {
 		return err
 	}
+
 	if form == nil {
-		form, err = req.newRowForm(listed, req.r.URL.Query().Get("do"), p.Queue.URL)
+		form, err = req.newRowForm(listed, req.r.URL.Query().Get("do"), page.Queue.URL)
 	}
-	p.Found[0].Form = form
+	page.Found[0].Form = form
 	return err
 }
 
@@ -190,9 +215,10 @@ func (req *request) frequentProcedures(among []view.Choice) ([]view.Choice, erro
 	if err != nil {
 		return nil, err
 	}
+
 	sorted := slices.Clone(among)
 	slices.SortStableFunc(sorted, func(a, b view.Choice) int { return received[b.Value] - received[a.Value] })
-	return sorted[:min(len(sorted), frequentButtons)], nil
+	return firstN(sorted, frequentButtons), nil
 }
 
 // intake is how many cases of each procedure a district had received lately, at some time.
@@ -209,16 +235,19 @@ func (req *request) countReceived() (map[string]int, error) {
 	if last, ok := stored.(intake); ok && req.now.Sub(last.at).Abs() < time.Hour {
 		return last.counts, nil
 	}
-	recent, err := req.counterCases(engine.Query{Own: true, Opened: view.TimeRange{From: req.now.AddDate(0, 0, -frequentDays)}})
+
+	lately := view.TimeRange{From: req.now.AddDate(0, 0, -frequentDays)}
+	recent, err := req.counterCases(engine.Query{Own: true, Opened: lately})
 	if err != nil {
 		return nil, err
 	}
 	counts := map[string]int{}
 	for _, c := range recent {
-		if c.Parent == nil {
+		if c.Parent == nil { // a child case was not received at the counter
 			counts[c.Procedure]++
 		}
 	}
+
 	if len(recent) > listPageSize {
 		req.intakes.Store(user, intake{at: req.now, counts: counts})
 	}

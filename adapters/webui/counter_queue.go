@@ -32,55 +32,74 @@ var queueTabs = []struct {
 }
 
 // newCounterQueue returns the tabs that have cases. The open one is the one that the URL names, or else the first.
-func (req *request) newCounterQueue() (q counterQueue, err error) {
+func (req *request) newCounterQueue() (counterQueue, error) {
 	work, err := req.counterCases(engine.Query{Mine: req.user.Officer})
 	if err != nil {
-		return q, err
+		return counterQueue{}, err
 	}
-	queues := map[string][]*view.ListedCase{}
+	byTab := map[string][]*view.ListedCase{}
 	for _, c := range work {
 		if c.Queue != "" {
-			queues[string(c.Queue)] = append(queues[string(c.Queue)], c)
+			byTab[string(c.Queue)] = append(byTab[string(c.Queue)], c)
 		}
 	}
+
 	params := req.listPosition()
 	open := ""
 	skip := 0
-	if name := params.Get("tab"); queues[name] != nil {
+	if name := params.Get("tab"); byTab[name] != nil {
 		open = name
 		skip, _ = strconv.Atoi(params.Get("from")) // an invalid number means the first page
 	}
+
+	var queue counterQueue
 	for _, tab := range queueTabs {
 		name := string(tab.queue)
-		if queues[name] == nil {
+		if byTab[name] == nil {
 			continue
 		}
 		if open == "" {
 			open = name
 		}
-		title := tab.title.In(req.lang) + " " + strconv.Itoa(len(queues[name]))
-		q.Tabs = append(q.Tabs, navTab{URL: tabURL("/reception", name, 0), Title: title, Current: name == open})
+		title := tab.title.In(req.lang) + " " + strconv.Itoa(len(byTab[name]))
+		queue.Tabs = append(queue.Tabs, navTab{URL: tabURL("/reception", name, 0), Title: title, Current: name == open})
 	}
-	cases := queues[open]
+
+	// The tab may have fewer cases now than when the URL was made.
+	cases := byTab[open]
 	skip = max(0, min(skip, len(cases)-1))
 	until := min(skip+counterRows, len(cases))
-	q.Remaining = len(cases) - until
+	queue.URL = tabURL("/reception", open, skip)
+	queue.Remaining = len(cases) - until
 	if skip > 0 {
-		q.PreviousURL = tabURL("/reception", open, skip-counterRows)
+		queue.PreviousURL = tabURL("/reception", open, skip-counterRows)
 	}
-	if q.Remaining > 0 {
-		q.NextURL = tabURL("/reception", open, until)
+	if queue.Remaining > 0 {
+		queue.NextURL = tabURL("/reception", open, until)
 	}
-	q.URL = tabURL("/reception", open, skip)
-	q.Rows, err = req.newCounterRows(cases[skip:until], q.URL)
-	for i := range q.Rows {
-		row := &q.Rows[i]
-		row.Anchor = "queued-" + row.Anchor                                               // the main card may have the same case
-		if c := cases[skip+i]; c.Settled != nil && c.ResultDue == nil && row.Tone == "" { // the duty has the date that matters
-			row.Left, row.Due = "", ""
+
+	queue.Rows, err = req.newQueuedRows(cases[skip:until], queue.URL)
+	return queue, err
+}
+
+// newQueuedRows is newCounterRows for the open tab of the queue.
+func (req *request) newQueuedRows(cases []*view.ListedCase, from string) ([]caseRow, error) {
+	rows, err := req.newCounterRows(cases, from)
+	if err != nil {
+		return nil, err
+	}
+
+	for i, c := range cases {
+		row := &rows[i]
+		row.Anchor = "queued-" + row.Anchor // the main card may have the same case
+
+		// The duty of a settled case has the date that matters: since when its result has been ready.
+		if c.Settled != nil && c.ResultDue == nil && row.Tone == "" {
+			row.Left = ""
+			row.Due = ""
 		}
 	}
-	return q, err
+	return rows, nil
 }
 
 // counterCases lists cases of the user's district. There are none for a post that does not handle cases.
@@ -101,6 +120,7 @@ func (req *request) newCounterRows(cases []*view.ListedCase, from string) ([]cas
 	if err := req.complete(cases, true); err != nil {
 		return nil, err
 	}
+
 	rows := make([]caseRow, len(cases))
 	for i, c := range cases {
 		rows[i] = req.newCaseRow(c)
@@ -119,6 +139,7 @@ var phoneNumber = regexp.MustCompile(`\+?\d[\d .-]{6,}\d`)
 func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 	row.Phone = c.Phone
 	row.Dial = strings.NewReplacer(" ", "", ".", "", "-", "").Replace(phoneNumber.FindString(c.Phone))
+
 	day := func(t time.Time) string { return view.ShortDate(req.cal.DateOf(t)).In(req.lang) }
 	switch {
 	case c.Queue == view.QueueApplications && c.Latest.Actor == engine.Applicant:
@@ -130,6 +151,7 @@ func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 	case c.Settled != nil:
 		row.Duty = req.say("The result has been ready since %s", day(*c.Settled))
 	}
+
 	if c.Latest.Event == engine.Note && c.Latest.ReasonText != "" {
 		row.Remark = day(c.Latest.At) + ", " + c.Latest.By + ": " + c.Latest.ReasonText
 	}
@@ -137,22 +159,25 @@ func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 
 // addCounterMoves gives a row its usual move and, if the applicant is awaited, the button that records a call to them.
 func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from string) {
-	button := func(option *view.Option) *moveButton {
-		m := newMoveButton(&c.Case, option)
-		m.From = from
-		return &m
+	newButton := func(option *view.Option) *moveButton {
+		button := newMoveButton(&c.Case, option)
+		button.From = from
+		return &button
 	}
+
 	if option := onwardMove(&c.Case, c.Next); option != nil {
-		row.Move = button(option)
+		row.Move = newButton(option)
 		if needsInput(option) {
 			row.Move.FormURL = rowFormURL(from, c.Number, option.Event)
 		} else if len(option.Fields) > 0 {
 			row.ExtrasURL = rowFormURL(from, c.Number, option.Event)
 		}
 	}
+
 	note := findOption(c.Next, engine.Note)
-	if c.Queue != view.QueueApplications && deref(note).Possible {
-		row.Second = button(note)
+	awaitsApplicant := c.Queue != view.QueueApplications
+	if awaitsApplicant && deref(note).Possible {
+		row.Second = newButton(note)
 		row.Second.Title = req.say("Called")
 		row.Second.Reason = req.say("Called the applicant")
 	}
@@ -162,23 +187,25 @@ func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from strin
 // if the move will be refused anyway.
 func (req *request) checkSupplement(ref string, move engine.Command) error {
 	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
+	if err != nil {
+		return nil // the move is tried all the same, and reports its own error
+	}
 	option := deref(findOption(doc.Options, move.Event))
-	if err != nil || doc.Base != move.Base || !option.Possible {
+	if doc.Base != move.Base || !option.Possible || lacksInput(&option) {
 		return nil
 	}
-	if lacksInput(&option) {
-		return nil
-	}
+
 	var missing []string
-	for _, f := range option.Fields {
-		if f.IsAwaited && !f.Given {
-			missing = append(missing, f.Title)
+	for _, field := range option.Fields {
+		if field.IsAwaited && !field.Given {
+			missing = append(missing, field.Title)
 		}
 	}
 	if missing == nil {
 		return nil
 	}
-	return badRequest(errIncomplete, "nothing was recorded yet. Neither ticked nor attached: %s", strings.Join(missing, "; "))
+	titles := strings.Join(missing, "; ")
+	return badRequest(errIncomplete, "nothing was recorded yet. Neither ticked nor attached: %s", titles)
 }
 
 // errIncomplete is the cause of the error of checkSupplement.

@@ -74,28 +74,37 @@ func (req *request) renderCoverage(status int, notice *banner) error {
 		req.w.Header().Set("Content-Disposition", `attachment; filename="coverage.csv"`)
 		return render.CoverageCSV(req.w, doc, req.lang)
 	}
+
 	req.missing = doc.Missing
-	c := coverage{request: req, doc: &doc, mayAdopt: req.can(auth.OpProcedureAdopt, "")}
-	differing, waiting, common := c.procedureRows()
-	p := coveragePage{
-		layout: req.newLayout(req.say("Procedures across districts"), "/coverage"), Notice: notice,
-		Wards: len(doc.Districts), Common: len(common), Differing: len(differing), InUse: len(common) + len(differing),
+	builder := coverage{request: req, doc: &doc, mayAdopt: req.can(auth.OpProcedureAdopt, "")}
+	differing, waiting, common := builder.procedureRows()
+	page := coveragePage{
+		layout:    req.newLayout(req.say("Procedures across districts"), "/coverage"),
+		Notice:    notice,
+		Wards:     len(doc.Districts),
+		Common:    len(common),
+		Differing: len(differing),
+		InUse:     len(common) + len(differing),
 	}
-	for _, s := range []coverageSection{
-		{ID: "differing", Title: req.say("Still different"), Rows: append(c.calendarRows(), differing...)},
-		{ID: "decisions", Title: req.say("Decisions"), Rows: c.decisionRows()},
-		{ID: "scheduled", Title: req.say("Scheduled"), Rows: c.scheduledRows()},
+
+	sections := []coverageSection{
+		{ID: "differing", Title: req.say("Still different"), Rows: append(builder.calendarRows(), differing...)},
+		{ID: "decisions", Title: req.say("Decisions"), Rows: builder.decisionRows()},
+		{ID: "scheduled", Title: req.say("Scheduled"), Rows: builder.scheduledRows()},
 		{ID: "waiting", Title: req.say("Published, and in force nowhere"), Rows: waiting},
 		{ID: "common", Title: req.say("The same everywhere"), Rows: common},
-	} {
-		if len(s.Rows) > coverageRows && req.r.URL.Query().Get("all") != s.ID {
-			s.Rows, s.Total = s.Rows[:coverageRows], len(s.Rows)
+	}
+	expanded := req.r.URL.Query().Get("all")
+	for _, section := range sections {
+		if len(section.Rows) > coverageRows && section.ID != expanded {
+			section.Total = len(section.Rows)
+			section.Rows = section.Rows[:coverageRows]
 		}
-		if len(s.Rows) > 0 {
-			p.Sections = append(p.Sections, s)
+		if len(section.Rows) > 0 {
+			page.Sections = append(page.Sections, section)
 		}
 	}
-	return req.render(status, "coverage.html", p)
+	return req.render(status, "coverage.html", page)
 }
 
 // cancelAdoption drops a scheduled version in the wards of its row.
@@ -105,15 +114,20 @@ func (req *request) cancelAdoption() error {
 	}
 	form := req.r.PostForm
 	version, _ := strconv.Atoi(form.Get("version")) // none stands for a procedure that is to be stopped
-	a := admin.Adoption{Procedure: form.Get("procedure"), Version: version, Districts: strings.Fields(form.Get("districts")), Cancel: true}
-	_, err := admin.For(req.client.Within("")).Adopt(req.ctx(), a)
-	if err == nil {
-		return req.redirect("/coverage")
+
+	_, err := admin.For(req.client.Within("")).Adopt(req.ctx(), admin.Adoption{
+		Procedure: form.Get("procedure"),
+		Version:   version,
+		Districts: strings.Fields(form.Get("districts")),
+		Cancel:    true,
+	})
+	if errors.Is(err, engine.ErrNotFound) || web.IsClockUntrusted(err) {
+		return req.renderCoverage(req.rejection(err))
 	}
-	if !errors.Is(err, engine.ErrNotFound) && !web.IsClockUntrusted(err) {
+	if err != nil {
 		return err
 	}
-	return req.renderCoverage(req.rejection(err))
+	return req.redirect("/coverage")
 }
 
 // coverage turns a document into rows.
@@ -127,39 +141,55 @@ type coverage struct {
 // the procedures that all wards run alike, each sorted by title after those with cases to migrate.
 func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 	for i := range c.doc.Procedures {
-		p := &c.doc.Procedures[i]
-		used := slices.DeleteFunc(slices.Clone(p.Versions), func(v admin.VersionCoverage) bool { return v.Districts == 0 })
-		if last := p.Versions[len(p.Versions)-1]; last.Districts == 0 && last.Decision == "" && !last.IsWithdrawn && !c.isScheduled(p.Procedure, last.Version) {
-			waiting = append(waiting, c.offer(c.newRow(p, last.Version), p.Procedure, ""))
+		proc := &c.doc.Procedures[i]
+
+		// A version that is scheduled, or part of a decision, appears in that section instead.
+		latest := proc.Versions[len(proc.Versions)-1]
+		isUnadopted := latest.Districts == 0 && !latest.IsWithdrawn
+		if isUnadopted && latest.Decision == "" && !c.isScheduled(proc.Procedure, latest.Version) {
+			waiting = append(waiting, c.offer(c.newRow(proc, latest.Version), proc.Procedure, ""))
 		}
+
+		used := slices.DeleteFunc(slices.Clone(proc.Versions), func(v admin.VersionCoverage) bool {
+			return v.Districts == 0
+		})
 		if len(used) == 0 {
 			continue
 		}
 		highest := used[len(used)-1]
-		row := c.newRow(p, highest.Version)
-		row.Remarks = c.openCases(p, highest.Version)
-		row.Links = c.migrations(p, highest.Version)
+		row := c.newRow(proc, highest.Version)
+		row.Remarks = c.openCases(proc, highest.Version)
+		row.Links = c.migrations(proc, highest.Version)
 		if highest.Districts == len(c.doc.Districts) {
 			common = append(common, row)
 			continue
 		}
+
 		row.Most += ": " + c.places(highest.Districts)
-		for _, v := range slices.Backward(used[:len(used)-1]) {
-			row.Groups = append(row.Groups, c.group(c.version(v.Version), p.RunBy(v.Version)))
+		for _, older := range slices.Backward(used[:len(used)-1]) {
+			row.Groups = append(row.Groups, c.group(c.version(older.Version), proc.RunBy(older.Version)))
 		}
-		if len(p.Lacking) > 0 {
-			row.Groups = append(row.Groups, c.group(c.say("Missing in"), p.Lacking))
+		if len(proc.Lacking) > 0 {
+			row.Groups = append(row.Groups, c.group(c.say("Missing in"), proc.Lacking))
 		}
-		differing = append(differing, c.offer(row, p.Procedure, "&rest"))
+		differing = append(differing, c.offer(row, proc.Procedure, "&rest"))
 	}
+
 	for _, rows := range [][]coverageRow{differing, waiting, common} {
-		slices.SortFunc(rows, func(a, b coverageRow) int { return cmp.Or(len(b.Links)-len(a.Links), compareTitles(a.Title, b.Title)) })
+		slices.SortFunc(rows, func(a, b coverageRow) int {
+			return cmp.Or(len(b.Links)-len(a.Links), compareTitles(a.Title, b.Title))
+		})
 	}
 	return differing, waiting, common
 }
 
 func (c *coverage) newRow(p *admin.ProcedureCoverage, version int) coverageRow {
-	return coverageRow{Title: p.Title, URL: procedureVersionURL(p.Procedure, version), Most: c.version(version), Version: version}
+	return coverageRow{
+		Title:   p.Title,
+		URL:     procedureVersionURL(p.Procedure, version),
+		Most:    c.version(version),
+		Version: version,
+	}
 }
 
 func procedureVersionURL(name string, version int) string {
@@ -175,7 +205,9 @@ func (c *coverage) offer(row coverageRow, procedure, query string) coverageRow {
 }
 
 func (c *coverage) isScheduled(procedure string, version int) bool {
-	return slices.ContainsFunc(c.doc.Scheduled, func(s admin.ScheduledAdoption) bool { return s.Procedure == procedure && s.Version == version })
+	return slices.ContainsFunc(c.doc.Scheduled, func(s admin.ScheduledAdoption) bool {
+		return s.Procedure == procedure && s.Version == version
+	})
 }
 
 // openCases describes the open cases under other versions than one, and the versions that were withdrawn.
@@ -193,7 +225,8 @@ func (c *coverage) openCases(p *admin.ProcedureCoverage, except int) (remarks []
 	return remarks
 }
 
-// migrations returns a link for each amended or withdrawn version that has open cases, to migrate them to the version in force.
+// migrations returns a link for each amended or withdrawn version that has open cases, to migrate them to the version
+// in force.
 func (c *coverage) migrations(p *admin.ProcedureCoverage, inForce int) (links []view.Choice) {
 	for _, v := range p.Versions {
 		if c.mayAdopt && v.Districts == 0 && v.OpenCases > 0 {
@@ -206,56 +239,91 @@ func (c *coverage) migrations(p *admin.ProcedureCoverage, inForce int) (links []
 	return links
 }
 
-// decisionRows returns a row for each decision that is in force, is scheduled or waits to be adopted. It stands for the
-// versions of the decision in the lists of what is scheduled and of what waits. Decisions that are not yet in force come first.
-func (c *coverage) decisionRows() (rows []coverageRow) {
-	type state struct {
-		procedures, inForce int
-		on                  calendar.Date
-	}
-	scheduled := map[string]calendar.Date{}
-	states := map[string]state{}
-	for _, s := range c.doc.Scheduled {
-		if s.Withdraws == 0 {
-			scheduled[fmt.Sprint(s.Procedure, "@", s.Version)] = s.On
-		}
-	}
-	for _, p := range c.doc.Procedures {
-		for i, v := range p.Versions {
-			on := scheduled[fmt.Sprint(p.Procedure, "@", v.Version)]
-			if v.Decision != "" && (v.Districts > 0 || on != 0 || i == len(p.Versions)-1 && !v.IsWithdrawn) {
-				s := states[v.Decision]
-				states[v.Decision] = state{s.procedures + 1, s.inForce + min(v.Districts, 1), max(s.on, on)}
-			}
-		}
-	}
+// decisionRows returns a row for each decision that is in force, is scheduled or waits to be adopted. It stands for
+// the versions of the decision in the lists of what is scheduled and of what waits. Decisions that are not yet in
+// force come first.
+func (c *coverage) decisionRows() []coverageRow {
+	states := c.decisionStates()
 	decisions := slices.SortedFunc(maps.Keys(states), func(a, b string) int {
-		return cmp.Or(min(states[a].inForce, 1)-min(states[b].inForce, 1), compareTitles(a, b))
+		return cmp.Or(btoi(states[a].isInForce)-btoi(states[b].isInForce), compareTitles(a, b))
 	})
+
+	var rows []coverageRow
 	for _, decision := range decisions {
-		s, address := states[decision], decisionURL(decision)
-		row := coverageRow{Title: decision, Most: c.say("%d {procedure|procedures}", s.procedures)}
-		link := view.Choice{Value: address + "&undo=withdraw", Title: c.say("Withdraw the decision")}
+		state := states[decision]
+		address := decisionURL(decision)
+		row := coverageRow{Title: decision, Most: c.say("%d {procedure|procedures}", state.procedures)}
+
+		var action view.Choice
 		switch {
-		case s.on != 0:
-			row.Remarks = []string{c.say("In force from %s", c.cal.Zone().FormatDate(s.on))}
-			link = view.Choice{Value: address + "&undo=cancel", Title: c.say("Cancel the decision")}
-		case s.inForce == 0:
+		case state.scheduledOn != 0:
+			row.Remarks = []string{c.say("In force from %s", c.cal.Zone().FormatDate(state.scheduledOn))}
+			action = view.Choice{Value: address + "&undo=cancel", Title: c.say("Cancel the decision")}
+		case state.isInForce:
+			action = view.Choice{Value: address + "&undo=withdraw", Title: c.say("Withdraw the decision")}
+		default:
 			row.Remarks = []string{c.say("Published, and in force nowhere")}
-			link = view.Choice{Value: address, Title: c.say("Put the decision in force")}
+			action = view.Choice{Value: address, Title: c.say("Put the decision in force")}
 		}
 		if c.mayAdopt {
-			row.URL, row.Links = address, []view.Choice{link}
+			row.URL = address
+			row.Links = []view.Choice{action}
 		}
 		rows = append(rows, row)
 	}
 	return rows
 }
 
+// decisionState sums up the procedure versions that name one decision.
+type decisionState struct {
+	procedures  int
+	isInForce   bool          // some ward runs one of the versions
+	scheduledOn calendar.Date // the last date for which one is scheduled, or 0
+}
+
+// decisionStates returns the state of each decision that is in force, is scheduled or waits to be adopted.
+func (c *coverage) decisionStates() map[string]decisionState {
+	type versionKey struct {
+		procedure string
+		version   int
+	}
+	scheduled := map[versionKey]calendar.Date{}
+	for _, s := range c.doc.Scheduled {
+		if s.Withdraws == 0 {
+			scheduled[versionKey{s.Procedure, s.Version}] = s.On
+		}
+	}
+
+	states := map[string]decisionState{}
+	for _, p := range c.doc.Procedures {
+		for i, v := range p.Versions {
+			// Of the versions that are neither run nor scheduled, only the latest still waits to be adopted.
+			on := scheduled[versionKey{p.Procedure, v.Version}]
+			isLatest := i == len(p.Versions)-1
+			isCurrent := v.Districts > 0 || on != 0 || (isLatest && !v.IsWithdrawn)
+			if v.Decision == "" || !isCurrent {
+				continue
+			}
+
+			state := states[v.Decision]
+			state.procedures++
+			state.isInForce = state.isInForce || v.Districts > 0
+			state.scheduledOn = max(state.scheduledOn, on)
+			states[v.Decision] = state
+		}
+	}
+	return states
+}
+
 // isOfDecision reports whether a published version names a decision.
 func (c *coverage) isOfDecision(procedure string, version int) bool {
 	at := slices.IndexFunc(c.doc.Procedures, func(p admin.ProcedureCoverage) bool { return p.Procedure == procedure })
-	return at >= 0 && slices.ContainsFunc(c.doc.Procedures[at].Versions, func(v admin.VersionCoverage) bool { return v.Version == version && v.Decision != "" })
+	if at < 0 {
+		return false
+	}
+	return slices.ContainsFunc(c.doc.Procedures[at].Versions, func(v admin.VersionCoverage) bool {
+		return v.Version == version && v.Decision != ""
+	})
 }
 
 // calendarRows returns one row if the wards' calendars differ.
@@ -263,39 +331,57 @@ func (c *coverage) calendarRows() []coverageRow {
 	if len(c.doc.Calendars) < 2 {
 		return nil
 	}
+
 	label := func(x admin.CalendarCoverage) string {
 		_, edition, _ := strings.Cut(x.Calendar, "@")
 		return c.say("%s, edition %s", x.Title, edition)
 	}
+
 	most := c.doc.Calendars[0]
 	row := coverageRow{Title: c.say("Calendar"), Most: label(most) + ": " + c.places(len(most.Districts))}
-	for _, x := range c.doc.Calendars[1:] {
-		row.Groups = append(row.Groups, c.group(label(x), x.Districts))
+	for _, other := range c.doc.Calendars[1:] {
+		row.Groups = append(row.Groups, c.group(label(other), other.Districts))
 	}
 	return []coverageRow{row}
 }
 
-func (c *coverage) scheduledRows() (rows []coverageRow) {
-	for _, s := range c.doc.Scheduled {
-		if !s.IsOverdue && s.Withdraws == 0 && c.isOfDecision(s.Procedure, s.Version) {
+func (c *coverage) scheduledRows() []coverageRow {
+	var rows []coverageRow
+	for _, plan := range c.doc.Scheduled {
+		// The row of a decision stands for the adoptions of its versions, unless they are overdue.
+		if !plan.IsOverdue && plan.Withdraws == 0 && c.isOfDecision(plan.Procedure, plan.Version) {
 			continue
 		}
-		row := coverageRow{Date: c.cal.Zone().FormatDate(s.On), Title: s.Title, Most: s.What(c.lang), IsOverdue: s.IsOverdue}
-		if row.Groups = []wardGroup{c.group("", s.Districts)}; len(s.Districts) == len(c.doc.Districts) {
-			row.Groups = []wardGroup{{First: c.places(len(s.Districts))}}
+
+		wards := c.group("", plan.Districts)
+		if len(plan.Districts) == len(c.doc.Districts) {
+			wards = wardGroup{First: c.places(len(plan.Districts))}
 		}
-		if s.IsOverdue {
-			row.Remarks = append([]string{c.say("Due, but not recorded yet")}, s.WhyOverdue(c.lang)...)
+		row := coverageRow{
+			Date:      c.cal.Zone().FormatDate(plan.On),
+			Title:     plan.Title,
+			Most:      plan.What(c.lang),
+			Groups:    []wardGroup{wards},
+			IsOverdue: plan.IsOverdue,
 		}
-		if s.Version != 0 {
-			row.URL = procedureVersionURL(s.Procedure, s.Version)
+
+		if plan.IsOverdue {
+			row.Remarks = append([]string{c.say("Due, but not recorded yet")}, plan.WhyOverdue(c.lang)...)
 		}
-		if s.Version != 0 && len(rows) < coverageRows { // each costs two compilations
-			row.Remarks = append(row.Remarks, c.changes(s.Procedure, s.Version)...)
+		if plan.Version != 0 {
+			row.URL = procedureVersionURL(plan.Procedure, plan.Version)
+			// Only the first rows get their differences, because each costs two compilations.
+			if len(rows) < coverageRows {
+				row.Remarks = append(row.Remarks, c.changes(plan.Procedure, plan.Version)...)
+			}
 		}
-		if c.mayAdopt && s.Procedure != "" {
-			version := strconv.Itoa(cmp.Or(s.Withdraws, s.Version))
-			row.Cancel = url.Values{"procedure": {s.Procedure}, "version": {version}, "districts": {strings.Join(s.Districts, " ")}}
+
+		if c.mayAdopt && plan.Procedure != "" {
+			row.Cancel = url.Values{
+				"procedure": {plan.Procedure},
+				"version":   {strconv.Itoa(cmp.Or(plan.Withdraws, plan.Version))},
+				"districts": {strings.Join(plan.Districts, " ")},
+			}
 		}
 		rows = append(rows, row)
 	}
@@ -305,24 +391,37 @@ func (c *coverage) scheduledRows() (rows []coverageRow) {
 // maxChanges is how many differences a scheduled version shows.
 const maxChanges = 2
 
-// changes returns the first differences between the version that most wards run and another.
+// changes returns the first differences between the version that most wards run and another. It returns nil if either
+// cannot be read, because the row is complete without them.
 func (c *coverage) changes(procedure string, version int) []string {
 	at := slices.IndexFunc(c.doc.Procedures, func(p admin.ProcedureCoverage) bool { return p.Procedure == procedure })
 	if at < 0 {
 		return nil
 	}
-	usual := slices.MaxFunc(c.doc.Procedures[at].Versions, func(a, b admin.VersionCoverage) int { return cmp.Compare(a.Districts, b.Districts) })
-	from, fromErr := c.client.Procedure(c.ctx(), procedure, usual.Version)
-	to, toErr := c.client.Procedure(c.ctx(), procedure, version)
-	if usual.Districts == 0 || fromErr != nil || toErr != nil { // the row is complete without them
+	usual := slices.MaxFunc(c.doc.Procedures[at].Versions, func(a, b admin.VersionCoverage) int {
+		return cmp.Compare(a.Districts, b.Districts)
+	})
+	if usual.Districts == 0 {
 		return nil
 	}
-	diff := render.NewProcedureDiff(from, to, c.lang)
+
+	from, err := c.client.Procedure(c.ctx(), procedure, usual.Version)
+	if err != nil {
+		return nil
+	}
+	to, err := c.client.Procedure(c.ctx(), procedure, version)
+	if err != nil {
+		return nil
+	}
+
 	// Every version has another decision, which is not worth one of so few lines.
-	diff.Differences = slices.DeleteFunc(diff.Differences, func(d render.Difference) bool { return d.Path == "legal.decision" })
+	diff := render.NewProcedureDiff(from, to, c.lang)
+	differences := slices.DeleteFunc(diff.Differences, func(d render.Difference) bool {
+		return d.Path == "legal.decision"
+	})
 	var lines []string
-	for _, d := range firstN(diff.Differences, maxChanges) {
-		lines = append(lines, render.DifferenceLine(d, c.lang))
+	for _, difference := range firstN(differences, maxChanges) {
+		lines = append(lines, render.DifferenceLine(difference, c.lang))
 	}
 	return lines
 }
@@ -333,12 +432,18 @@ func (c *coverage) places(n int) string { return c.say("%d {district|districts}"
 
 func (c *coverage) group(label string, districts []string) wardGroup {
 	titles := make([]string, len(districts))
-	for i, d := range districts {
-		titles[i] = c.doc.Titles[d]
+	for i, district := range districts {
+		titles[i] = c.doc.Titles[district]
 	}
+
 	shown := len(titles)
 	if shown > coverageWards {
 		shown = coverageWards - 1
 	}
-	return wardGroup{Label: label, First: strings.Join(titles[:shown], ", "), Rest: strings.Join(titles[shown:], ", "), More: len(titles) - shown}
+	return wardGroup{
+		Label: label,
+		First: strings.Join(titles[:shown], ", "),
+		Rest:  strings.Join(titles[shown:], ", "),
+		More:  len(titles) - shown,
+	}
 }

@@ -29,8 +29,8 @@ func RenderDailyReport(w io.Writer, m *externallist.DailyReport, l i18n.Lang) er
 	return execute(w, "daily_report.html", l, newDailyReportPage(view.NewDailyReport(m), l, false))
 }
 
-// newDailyReportPage builds the digest. If a server shows it, dossiers link to their pages, and the overview around it
-// has the urgent dossiers and the message.
+// newDailyReportPage builds the digest. If a server shows it, cases link to their pages, and the overview around it
+// has the urgent cases and the message.
 func newDailyReportPage(m view.DailyReport, l i18n.Lang, isServed bool) dailyReportPage {
 	b := &dailyReportBuilder{m: m, lang: l, isServed: isServed}
 	return b.build()
@@ -56,7 +56,7 @@ type dailyReportPage struct {
 	Notes                 []string // problems found in the lists
 	Worklists             []worklist
 	Collapsed             worklistGroup                // the worklists that do not fit on the sheet
-	Overdue, DueSoon      int                          // dossiers that need a letter of apology, or soon may
+	Overdue, DueSoon      int                          // cases that need a letter of apology, or soon may
 	AskedTwice, AskedOnce collapsible[externalCaseRow] // requests for further papers
 	Waiting               collapsible[externalCaseRow]
 	Documents, Unpaid     int               // how many of Waiting wait for papers, and for payment
@@ -81,19 +81,19 @@ func collapse[T any](rows []T, open int) collapsible[T] {
 	return collapsible[T]{rows[:open], rows[open:]}
 }
 
-// worklist holds the urgent dossiers of an officer or a unit.
+// worklist holds the urgent cases of an officer or a unit.
 type worklist struct {
 	Name, Unit string // Unit is "" if Name is the unit's
 	Rows       collapsible[externalCaseRow]
 }
 
-// worklistGroup is several worklists and the total of their dossiers.
+// worklistGroup is several worklists and the total of their cases.
 type worklistGroup struct {
 	Worklists []worklist
 	Len       int
 }
 
-// externalCaseRow is a dossier in any section of the page. Each section sets only the fields
+// externalCaseRow is a case in any section of the page. Each section sets only the fields
 // it shows.
 type externalCaseRow struct {
 	Code, Number, Title string
@@ -116,7 +116,7 @@ type changeGroup struct {
 	Rows  collapsible[externalCaseRow]
 }
 
-// progressIndex is the estimated score under Decision 766. AtStake is what the dossiers
+// progressIndex is the estimated score under Decision 766. AtStake is what the cases
 // that are nearly due would cost.
 type progressIndex struct {
 	Points, AtStake string
@@ -124,66 +124,83 @@ type progressIndex struct {
 	Costs           []indexCost
 }
 
-// indexCost is one reason for lost points, with the dossiers concerned.
+// indexCost is one reason for lost points, with the cases concerned.
 type indexCost struct {
 	Kind, Points string
 	Cases        []externalCaseRow
 }
 
 func (b *dailyReportBuilder) build() dailyReportPage {
-	m := b.m
-	today := m.Today()
+	daily := b.m
+	today := daily.Today()
 	page := dailyReportPage{
-		Place: m.PlaceName(), Day: view.LongDate(today).In(b.lang), Clock: m.AsOf.Format("15:04"),
-		Lists: len(m.Days), First: b.date(m.Days[0]),
-		Late:    len(m.Overdue) > 0,
-		Overdue: len(m.Overdue), DueSoon: len(m.FinishToday) + len(m.FinishNext),
-		Message: render.ChatMessage(m, b.lang), Index: b.index(),
-		Doubts: m.DoubtTexts(b.lang, sheetRows), IsListDoubted: m.DoubtsList(), IsServed: b.isServed,
+		Place:         daily.PlaceName(),
+		Day:           view.LongDate(today).In(b.lang),
+		Clock:         daily.AsOf.Format("15:04"),
+		Lists:         len(daily.Days),
+		First:         b.date(daily.Days[0]),
+		Late:          len(daily.Overdue) > 0,
+		Overdue:       len(daily.Overdue),
+		DueSoon:       len(daily.FinishToday) + len(daily.FinishNext),
+		Message:       render.ChatMessage(daily, b.lang),
+		Index:         b.index(),
+		Doubts:        daily.DoubtTexts(b.lang, sheetRows),
+		IsListDoubted: daily.DoubtsList(),
+		IsServed:      b.isServed,
+		AskedTwice:    collapse(b.externalCases(daily.SecondSupplement), columnRows),
+		AskedOnce:     collapse(b.externalCases(daily.NextIsSecond), columnRows),
 	}
-	if latest := m.Days[len(m.Days)-1]; latest != today {
+
+	if latest := daily.Days[len(daily.Days)-1]; latest != today {
 		page.Stale = b.date(latest)
 	}
-	for _, t := range m.Headline()[:2] {
-		page.Headline = append(page.Headline, t.In(b.lang))
+	for _, text := range daily.Headline()[:2] {
+		page.Headline = append(page.Headline, text.In(b.lang))
 	}
-	for _, n := range m.Notes {
-		page.Notes = append(page.Notes, n.In(b.lang))
+	for _, note := range daily.Notes {
+		page.Notes = append(page.Notes, note.In(b.lang))
 	}
-	open := 0
-	for _, w := range m.Worklists() {
-		list := b.worklist(w)
-		if len(page.Collapsed.Worklists) > 0 || open+len(list.Rows.Open) > allWorklistRows {
-			page.Collapsed.Worklists = append(page.Collapsed.Worklists, list)
-			page.Collapsed.Len += list.Rows.Len()
-			continue
-		}
-		page.Worklists = append(page.Worklists, list)
-		open = open + len(list.Rows.Open)
-	}
-	page.AskedTwice = collapse(b.externalCases(m.SecondSupplement), columnRows)
-	page.AskedOnce = collapse(b.externalCases(m.NextIsSecond), columnRows)
+
+	expandedRows := b.addWorklists(&page)
 	b.addWaiting(&page)
-	if len(m.Days) > 1 {
-		last := m.Days[len(m.Days)-2]
-		page.Previous = i18n.Weekday(last.Weekday()).In(b.lang) + " " + b.date(last)
-		b.addChanges(&page, max(minChangeRows, sheetRows-open))
+	if len(daily.Days) > 1 { // changes need an earlier list
+		previous := daily.Days[len(daily.Days)-2]
+		page.Previous = i18n.Weekday(previous.Weekday()).In(b.lang) + " " + b.date(previous)
+		b.addChanges(&page, max(minChangeRows, sheetRows-expandedRows))
 	}
 	return page
 }
 
+// addWorklists adds the worklists in their order, and collapses all from the first one that does not fit.
+func (b *dailyReportBuilder) addWorklists(page *dailyReportPage) (expandedRows int) {
+	for _, w := range b.m.Worklists() {
+		list := b.worklist(w)
+		fits := expandedRows+len(list.Rows.Open) <= allWorklistRows
+		if !fits || len(page.Collapsed.Worklists) > 0 {
+			page.Collapsed.Worklists = append(page.Collapsed.Worklists, list)
+			page.Collapsed.Len += list.Rows.Len()
+			continue
+		}
+
+		page.Worklists = append(page.Worklists, list)
+		expandedRows += len(list.Rows.Open)
+	}
+	return expandedRows
+}
+
 func (b *dailyReportBuilder) date(d calendar.Date) string { return view.ShortDate(d).In(b.lang) }
 
-// externalCase returns the row for a dossier, from the latest list.
+// externalCase returns the row for a case, from the latest list.
 func (b *dailyReportBuilder) externalCase(code string) externalCaseRow {
 	row := externalCaseRow{Code: code, Number: externallist.Number(code)}
 	if b.isServed {
 		row.URL = caseURL(code)
 	}
-	if d := b.m.Latest(code); d != nil {
-		row.Title = cmp.Or(d.Procedure, d.Field)
-		row.To = externallist.Holder{Unit: d.Unit, Officer: d.Officer}
-		row.AwaitsPayment = d.Condition == externallist.AwaitingPayment
+
+	if latest := b.m.Latest(code); latest != nil {
+		row.Title = cmp.Or(latest.Procedure, latest.Field)
+		row.To = externallist.Holder{Unit: latest.Unit, Officer: latest.Officer}
+		row.AwaitsPayment = latest.Condition == externallist.AwaitingPayment
 	}
 	return row
 }
@@ -197,19 +214,25 @@ func (b *dailyReportBuilder) externalCases(codes []string) []externalCaseRow {
 }
 
 func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
+	classes := [...]string{view.Overdue: "late", view.DueToday: "now", view.DueTomorrow: "next"}
+
 	rows := make([]externalCaseRow, len(w.Rows))
-	for i, r := range w.Rows {
-		d := b.externalCase(r.Code)
-		d.Class = [...]string{view.Overdue: "late", view.DueToday: "now", view.DueTomorrow: "next"}[r.Urgency]
-		d.When, d.Due = r.When(b.m).In(b.lang), b.date(r.Due.Date)
-		if r.Urgency != view.Overdue && r.Due.Clock > 0 {
-			d.Due = fmt.Sprintf("%02d:%02d %s", r.Due.Clock/60, r.Due.Clock%60, d.Due)
+	for i, urgent := range w.Rows {
+		row := b.externalCase(urgent.Code)
+		row.Class = classes[urgent.Urgency]
+		row.When = urgent.When(b.m).In(b.lang)
+		row.Due = b.date(urgent.Due.Date)
+		if minutes := urgent.Due.Clock; urgent.Urgency != view.Overdue && minutes > 0 {
+			row.Due = fmt.Sprintf("%02d:%02d %s", minutes/60, minutes%60, row.Due)
 		}
-		if d.Origin = r.Origin.In(b.lang); r.Urgency == view.DueToday && r.Due.Date > b.m.Today() {
-			d.Origin = say(b.lang, "today is the last working day before that")
+
+		row.Origin = urgent.Origin.In(b.lang)
+		if urgent.Urgency == view.DueToday && urgent.Due.Date > b.m.Today() {
+			row.Origin = say(b.lang, "today is the last working day before that")
 		}
-		rows[i] = d
+		rows[i] = row
 	}
+
 	list := worklist{Name: w.Name().In(b.lang), Rows: collapse(rows, worklistRows)}
 	if w.Officer != "" {
 		list.Unit = w.Unit
@@ -217,7 +240,7 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 	return list
 }
 
-// addWaiting adds the dossiers that wait for their applicant, the longest wait first, as
+// addWaiting adds the cases that wait for their applicant, the longest wait first, as
 // far as the lists show.
 func (b *dailyReportBuilder) addWaiting(page *dailyReportPage) {
 	type wait struct {
@@ -233,17 +256,20 @@ func (b *dailyReportBuilder) addWaiting(page *dailyReportPage) {
 		} else {
 			page.Unpaid++
 		}
+
+		// Go back to the first list of the current wait.
 		for i > 0 && snapshots[i-1].Condition == snapshots[i].Condition {
 			i--
 		}
 		waits = append(waits, wait{code, snapshots[i].Day})
 	}
-	slices.SortStableFunc(waits, func(a, b wait) int { return cmp.Compare(a.since, b.since) })
+	slices.SortStableFunc(waits, func(x, y wait) int { return cmp.Compare(x.since, y.since) })
+
 	rows := make([]externalCaseRow, len(waits))
 	for i, w := range waits {
 		rows[i] = b.externalCase(w.code)
 		switch {
-		case len(b.m.Days) == 1:
+		case len(b.m.Days) == 1: // a single list does not show since when
 		case w.since == b.m.Days[0]:
 			rows[i].When = say(b.lang, "since before %s", b.date(w.since))
 		default:
@@ -254,29 +280,30 @@ func (b *dailyReportBuilder) addWaiting(page *dailyReportPage) {
 }
 
 func (b *dailyReportBuilder) index() progressIndex {
-	x := b.m.Index
+	score := b.m.Index
+	dueSoon := len(b.m.FinishToday) + len(b.m.FinishNext)
 	index := progressIndex{
-		Points: render.FormatPoints(x.Tenths(), b.lang), Total: x.Total,
-		AtStake: render.FormatPoints(x.Cost(len(b.m.FinishToday)+len(b.m.FinishNext)), b.lang),
+		Points:  render.FormatPoints(score.Tenths(), b.lang),
+		Total:   score.Total,
+		AtStake: render.FormatPoints(score.Cost(dueSoon), b.lang),
 	}
-	for _, c := range []struct {
-		kind  string
-		codes []string
-	}{{"open", x.LateOpen}, {"ended", x.LateEnded}, {"gone", x.LateGone}, {"second", x.Second}} {
-		if len(c.codes) > 0 {
-			index.Costs = append(index.Costs, indexCost{c.kind, render.FormatPoints(x.Cost(len(c.codes)), b.lang), b.externalCases(c.codes)})
+
+	addCost := func(kind string, codes []string) {
+		if len(codes) > 0 {
+			points := render.FormatPoints(score.Cost(len(codes)), b.lang)
+			index.Costs = append(index.Costs, indexCost{Kind: kind, Points: points, Cases: b.externalCases(codes)})
 		}
 	}
+	addCost("open", score.LateOpen)
+	addCost("ended", score.LateEnded)
+	addCost("gone", score.LateGone)
+	addCost("second", score.Second)
 	return index
 }
 
 // addChanges adds the changes since the previous list: findings, then returned, stalled
-// and moved dossiers. The groups share room expanded rows.
+// and moved cases. The groups share room expanded rows.
 func (b *dailyReportBuilder) addChanges(page *dailyReportPage, room int) {
-	c := b.m.Changes()
-	if b.isServed { // it has no worklists that show these
-		c.Stalled, c.StalledAbove = b.m.Stalled, 0
-	}
 	page.New = b.externalCases(b.m.New)
 	for _, code := range b.m.Closed {
 		if b.m.Latest(code) == nil {
@@ -285,42 +312,58 @@ func (b *dailyReportBuilder) addChanges(page *dailyReportPage, room int) {
 			page.Ended = append(page.Ended, b.externalCase(code))
 		}
 	}
-	var signs, returned, still, moved []externalCaseRow
-	for _, x := range c.Signs {
-		d := b.changedExternalCase(x.Code, externallist.Holder{}, 0)
-		d.Evidence = view.Evidence(x).In(b.lang)
-		signs = append(signs, d)
+
+	changed := b.m.Changes()
+	if b.isServed { // the served page has no worklists that show some of these
+		changed.Stalled = b.m.Stalled
+		changed.StalledAbove = 0
 	}
-	for _, x := range c.Returned {
-		returned = append(returned, b.changedExternalCase(x.Code, x.From, 0))
+
+	var signs, returned, stalled, moved []externalCaseRow
+	for _, sign := range changed.Signs {
+		row := b.externalCase(sign.Code)
+		row.Evidence = view.Evidence(sign).In(b.lang)
+		signs = append(signs, row)
 	}
-	for _, s := range c.Stalled {
-		still = append(still, b.changedExternalCase(s.Code, externallist.Holder{}, s.Days))
+	for _, move := range changed.Returned {
+		returned = append(returned, b.changedExternalCase(move.Code, move.From, 0))
 	}
-	for _, x := range c.Moved {
-		moved = append(moved, b.changedExternalCase(x.Code, x.From, 0))
+	for _, stall := range changed.Stalled {
+		stalled = append(stalled, b.changedExternalCase(stall.Code, externallist.Holder{}, stall.Days))
 	}
-	parts := []struct {
+	for _, move := range changed.Moved {
+		moved = append(moved, b.changedExternalCase(move.Code, move.From, 0))
+	}
+
+	groups := []struct {
 		kind  string
 		above int
 		rows  []externalCaseRow
-	}{{"signs", 0, signs}, {"returned", c.ReturnedAbove, returned}, {"still", c.StalledAbove, still}, {"moved", 0, moved}}
-	for i, part := range parts {
-		left := len(parts) - i
-		rows := collapse(part.rows, max(0, room+left-1)/left) // an equal share of the remaining room, rounded up
+	}{
+		{"signs", 0, signs},
+		{"returned", changed.ReturnedAbove, returned},
+		{"still", changed.StalledAbove, stalled},
+		{"moved", 0, moved},
+	}
+	for i, group := range groups {
+		// Each group gets an equal share of the remaining room, rounded up.
+		groupsLeft := len(groups) - i
+		share := max(0, room+groupsLeft-1) / groupsLeft
+		rows := collapse(group.rows, share)
 		room -= len(rows.Open)
-		if total := len(part.rows) + part.above; total > 0 {
-			page.Changes = append(page.Changes, changeGroup{part.kind, total, part.above, rows})
+		if total := len(group.rows) + group.above; total > 0 {
+			page.Changes = append(page.Changes, changeGroup{group.kind, total, group.above, rows})
 		}
 	}
 }
 
-// changedExternalCase returns the row for a dossier that moved from a holder, or has been
+// changedExternalCase returns the row for a case that moved from a holder, or has been
 // unchanged for some days.
 func (b *dailyReportBuilder) changedExternalCase(code string, from externallist.Holder, days int) externalCaseRow {
-	d := b.externalCase(code)
-	d.From, d.Days = from, days
-	return d
+	row := b.externalCase(code)
+	row.From = from
+	row.Days = days
+	return row
 }
 
 // UnreadableFile is a file that could not be read as a list of cases.

@@ -40,13 +40,23 @@ func (req *request) showDemo() error {
 	if err != nil {
 		return err
 	}
+
 	chair, head := headsAbove(&district, story.Holder.Unit)
 	holder := cmp.Or(deref(story.Holder.Officer), head, chair)
-	roles := []demoRole{
-		{story.District, chair, "/city", req.say("View as the chair"), req.say("What is overdue, and which units do well")},
-		{story.District, head, "/", req.say("View as the head of a unit"), req.say("Today’s work, the most urgent first")},
-		{story.District, counterClerk(&district), "/reception", req.say("View as a clerk at the counter"), req.say("Receive an application and print its receipt")},
-	}
+	roles := []demoRole{{
+		District: story.District, Officer: chair, Next: "/city",
+		Title:   req.say("View as the chair"),
+		Summary: req.say("What is overdue, and which units do well"),
+	}, {
+		District: story.District, Officer: head, Next: "/",
+		Title:   req.say("View as the head of a unit"),
+		Summary: req.say("Today’s work, the most urgent first"),
+	}, {
+		District: story.District, Officer: counterClerk(&district), Next: "/reception",
+		Title:   req.say("View as a clerk at the counter"),
+		Summary: req.say("Receive an application and print its receipt"),
+	}}
+
 	page := demoPage{
 		layout:  req.newPublicLayout(req.say("A sample city")),
 		Story:   story,

@@ -46,12 +46,13 @@ func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 	steps := 0
 	var walk func(path []string)
 	walk = func(path []string) {
-		if steps++; steps > 20_000 {
+		steps++
+		if steps > 20_000 {
 			return // too many paths; the best so far is good enough
 		}
 		s := m.State(path[len(path)-1])
 		if s.Final() {
-			if result := s.Outcome == procedure.Done; result && !done || result == done && len(path) > len(best) {
+			if result := s.Outcome == procedure.Done; (result && !done) || (result == done && len(path) > len(best)) {
 				best, done = slices.Clone(path), result
 			}
 			return
@@ -140,7 +141,7 @@ func (g *diagram) addArcs() {
 		for _, mv := range g.state(i).Moves {
 			for _, b := range mv.Branches {
 				to := g.rowOf(b.To)
-				if to < 0 || to == i || g.rows[i].onMainPath && to == g.nextOnMainPath(i) ||
+				if to < 0 || to == i || (g.rows[i].onMainPath && to == g.nextOnMainPath(i)) ||
 					slices.ContainsFunc(g.arcs, func(a arc) bool { return a.from == i && a.to == to }) {
 					continue
 				}
@@ -231,7 +232,7 @@ func (g *diagram) drawRow(row int) template.HTML {
 			continue
 		}
 		class := "arc"
-		if a.both || !g.rows[a.to].onMainPath && a.to > a.from {
+		if a.both || (!g.rows[a.to].onMainPath && a.to > a.from) {
 			class = "arc off"
 		}
 		side := 1 // the lane is on the right of the node
@@ -247,7 +248,7 @@ func (g *diagram) drawRow(row int) template.HTML {
 		default:
 			path(&head, class, "M%d 0V%d", x, g.headHeight)
 		}
-		if row == a.to || a.both && row == a.from {
+		if row == a.to || (a.both && row == a.from) {
 			path(&head, "tip", "M%d %dl%d-%dv%dz", near, g.nodeY, side*g.bend, g.radius-3, 2*g.radius-6)
 		}
 		if row < last {
