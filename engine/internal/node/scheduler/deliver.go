@@ -93,7 +93,7 @@ func (s *Scheduler) deliverPage(
 			worker.delivery.DelayRetries(otherDistrictPause)
 		}
 		if attempt.err != nil {
-			errs.Add(fmt.Errorf("position %d: %worker", attempt.Position, attempt.err))
+			errs.Add(fmt.Errorf("position %d: %w", attempt.Position, attempt.err))
 		}
 	}
 	return arrived
