@@ -32,7 +32,7 @@ type highWaterMark struct {
 func (k *Keeper) reconnect(ctx context.Context, db store.Store, rewind store.Rewind) error {
 	k.stopWork()
 
-	// The store has no sign of a rollback, but this node may still have seen more than it has.
+	// The store has no sign of a rollback, but this node may have seen entries or records that it lacks.
 	if rewind.Occasion == "" {
 		if err := k.compare(ctx, db, true); err != nil { // one host that is down must not close the others
 			health.LogError(ctx, k.log, "cannot compare the logs with what this node has seen", "", err)

@@ -46,21 +46,6 @@ type Config struct {
 	Wakeup concurrent.Signal
 }
 
-// subscriptionsOf returns the subscriptions that read a district's log.
-func (dp *Dispatcher) subscriptionsOf(district string) []*Subscription {
-	index := dp.byDistrict.Load()
-	if index == nil {
-		return nil
-	}
-
-	ofAll := (*index)[""]
-	ofDistrict := (*index)[district]
-	if ofDistrict == nil { // every commit comes here, so copy only if need be
-		return ofAll
-	}
-	return slices.Concat(ofAll, ofDistrict)
-}
-
 // Dispatcher runs the subscriptions of one node. It is safe for concurrent use.
 type Dispatcher struct {
 	store     store.Store
@@ -109,6 +94,21 @@ func New(config Config) *Dispatcher {
 
 // ClearJournals drops the cached journals.
 func (dp *Dispatcher) ClearJournals() { dp.journals.clear() }
+
+// subscriptionsOf returns the subscriptions that read a district's log.
+func (dp *Dispatcher) subscriptionsOf(district string) []*Subscription {
+	index := dp.byDistrict.Load()
+	if index == nil {
+		return nil
+	}
+
+	ofAll := (*index)[""]
+	ofDistrict := (*index)[district]
+	if ofDistrict == nil { // every commit comes here, so copy only if need be
+		return ofAll
+	}
+	return slices.Concat(ofAll, ofDistrict)
+}
 
 // All returns the node's subscriptions by name.
 func (dp *Dispatcher) All() map[string]*Subscription {
