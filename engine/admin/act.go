@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -25,137 +24,168 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// act is the state of one call of [Client.Adopt]. It is checked procedure by procedure, and written district by district.
+// act is the state of one call of [Client.Adopt]. It is checked procedure by procedure, and written district by
+// district.
 type act struct {
 	*call
-	Adoption
+	req Adoption // what the caller has asked for
+
 	isCentral     bool // the caller is a central administrator
 	isForAll      bool // a central administrator has named no district
 	hasBothLevels bool // there are procedures of the province, and others
 	withdrawn     districts.Withdrawals
 	now           time.Time
-	warnings      []string                    // of publishing Files
-	publish       func(context.Context) error // stores Files; nil if they are not to be published
+	warnings      []string                    // of publishing req.Files
+	publish       func(context.Context) error // stores req.Files; nil if they are not to be published
 	rollouts      []*rollout
 	lineages      map[string]*lineage // those read so far, by district
 	concerned     []*lineage          // those in which the act does something, sorted by district
 }
 
-func (x *act) isList() bool { return x.Decision != "" || len(x.Files) > 1 }
+// isList reports whether the act is about a decision or several files, and so may cover several procedures.
+func (x *act) isList() bool { return x.req.Decision != "" || len(x.req.Files) > 1 }
 
 // findSubjects records the plans whose date has come, and then makes a rollout of each procedure or of the calendar.
 func (x *act) findSubjects(ctx context.Context) (err error) {
-	if x.now, err = x.call.Districts.Now(ctx); err != nil {
+	if x.now, err = x.Districts.Now(ctx); err != nil {
 		return err
 	}
-	if !x.DryRun {
-		x.call.Districts.TryApplyPlans(ctx, x.now)
+	if !x.req.DryRun {
+		x.Districts.TryApplyPlans(ctx, x.now)
 	}
-	if x.withdrawn, err = x.call.Districts.Withdrawals(ctx); err != nil {
+	if x.withdrawn, err = x.Districts.Withdrawals(ctx); err != nil {
 		return errmap.Wrap(err)
 	}
+
 	switch {
-	case x.Decision != "":
+	case x.req.Decision != "":
 		return x.findDecision(ctx)
-	case len(x.Files) > 0:
+	case len(x.req.Files) > 0:
 		return x.compileFiles(ctx)
 	}
-	x.rollouts = []*rollout{{act: x, Procedure: x.Procedure, Version: x.Version}}
-	if x.Calendar != nil {
+
+	x.rollouts = []*rollout{{act: x, Procedure: x.req.Procedure, Version: x.req.Version}}
+	if x.req.Calendar != nil {
 		return nil
 	}
 	return x.rollouts[0].findSubject(ctx)
 }
 
-// findDecision adds the versions that name the decision, and completes x.Decision to its whole text.
+// findDecision adds the versions that name the decision, and completes x.req.Decision to its whole text.
 func (x *act) findDecision(ctx context.Context) error {
-	published, err := x.call.Node.Machines.List(ctx)
+	published, err := x.Node.Machines.List(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	asked, found := i18n.Fold(x.Decision), map[string]string{} // the whole texts, by their folded form
-	for _, v := range published {
-		if number, _, _ := strings.Cut(v.Decision, " "); v.Decision != "" && (i18n.Fold(v.Decision) == asked || i18n.Fold(number) == asked) {
-			found[i18n.Fold(v.Decision)] = v.Decision
-		}
+	decision, err := resolveDecision(published, x.req.Decision)
+	if err != nil {
+		return err
 	}
-	switch all := slices.Sorted(maps.Values(found)); {
-	case len(all) == 0:
-		return &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("no published procedure names the decision «%s»", x.Decision)}
-	case len(all) > 1 && found[asked] == "":
-		return &errs.Error{
-			Kind: errs.ErrInvalid, Message: i18n.T("several decisions have this number: %s", strings.Join(all, "; ")),
-			Hint: i18n.T("give its date too"),
+	x.req.Decision = decision
+
+	for _, listed := range published {
+		if i18n.Fold(listed.Decision) != i18n.Fold(decision) {
+			continue
 		}
-	default:
-		x.Decision = cmp.Or(found[asked], all[0])
-	}
-	for _, v := range published {
-		if i18n.Fold(v.Decision) == i18n.Fold(x.Decision) {
-			p, err := x.call.Districts.Procedure(ctx, v.Name, v.Version)
-			if err != nil {
-				return err
-			}
-			x.add(p)
+		version, err := x.Districts.Procedure(ctx, listed.Name, listed.Version)
+		if err != nil {
+			return err
 		}
+		x.add(version)
 	}
 	return nil
 }
 
-// compileFiles adds the versions of x.Files, and prepares their publication if they are to be put in force.
+// resolveDecision returns the whole text of the decision that the caller has typed, either in full or by its number,
+// which is its first word.
+func resolveDecision(published []catalogue.Listed, typed string) (string, error) {
+	asked := i18n.Fold(typed)
+	matches := map[string]string{} // the whole texts, by their folded form
+	for _, listed := range published {
+		if listed.Decision == "" {
+			continue
+		}
+		number, _, _ := strings.Cut(listed.Decision, " ")
+		whole := i18n.Fold(listed.Decision)
+		if whole == asked || i18n.Fold(number) == asked {
+			matches[whole] = listed.Decision
+		}
+	}
+
+	if exact := matches[asked]; exact != "" {
+		return exact, nil
+	}
+
+	all := slices.Sorted(maps.Values(matches))
+	switch len(all) {
+	case 0:
+		return "", errs.New(errs.ErrNotFound, "no published procedure names the decision «%s»", typed)
+	case 1:
+		return all[0], nil
+	default:
+		return "", errs.New(errs.ErrInvalid, "several decisions have this number: %s", strings.Join(all, "; ")).
+			WithHint("give its date too")
+	}
+}
+
+// compileFiles adds the versions of the files, and prepares their publication if they are to be put in force.
 func (x *act) compileFiles(ctx context.Context) (err error) {
+	files := x.req.Files
+	publishes := !x.req.DryRun && !x.req.isUndo()
 	var faults source.Faults
-	publishes := !x.DryRun && !x.Cancel && !x.Withdraw
 	if publishes {
-		if faults, err = x.checkPublishing(ctx, x.Files); err != nil {
+		if faults, err = x.checkPublishing(ctx, files); err != nil {
 			return err
 		}
 	}
-	compiled, publish, err := x.call.Node.Machines.Prepare(ctx, x.Files, districts.Beside(x.Files...), x.Config.Procedures, faults...)
+
+	beside := districts.Beside(files...)
+	compiled, publish, err := x.Node.Machines.Prepare(ctx, files, beside, x.Config.Procedures, faults...)
 	if err != nil {
 		return errmap.WrapFileError(err)
 	}
-	for _, p := range compiled {
-		if x.add(p); publishes {
+
+	for _, version := range compiled {
+		x.add(version)
+		if publishes {
 			x.publish = publish
-			x.warnings = append(x.warnings, faultTexts(p.Warnings, x.Lang)...)
+			x.warnings = append(x.warnings, faultTexts(version.Warnings, x.Lang)...)
 		}
 	}
 	return nil
 }
 
-// add adds a version to the rollout of its procedure.
+// add adds a version to the rollout of its procedure. The highest version becomes the subject of that rollout.
 func (x *act) add(p catalogue.Published) {
 	i := slices.IndexFunc(x.rollouts, func(r *rollout) bool { return r.Procedure == p.Name })
 	if i < 0 {
 		i = len(x.rollouts)
 		x.rollouts = append(x.rollouts, &rollout{act: x, Procedure: p.Name, lowest: p.Version})
 	}
+
 	r := x.rollouts[i]
-	if r.lowest = min(r.lowest, p.Version); p.Version > r.Version {
-		r.Version, r.subject = p.Version, p
+	r.lowest = min(r.lowest, p.Version)
+	if p.Version > r.Version {
+		r.Version = p.Version
+		r.subject = p
 	}
 }
 
 // check decides what will happen in each district, and finds the obstacles.
 func (x *act) check(ctx context.Context) error {
-	published, err := x.call.Node.Machines.List(ctx)
+	published, err := x.Node.Machines.List(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	x.hasBothLevels = slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return r.isOfProvince() != x.rollouts[0].isOfProvince() })
+	x.hasBothLevels = slices.ContainsFunc(x.rollouts, func(r *rollout) bool {
+		return r.isOfProvince() != x.rollouts[0].isOfProvince()
+	})
+
 	for _, r := range x.rollouts {
-		if x.Calendar == nil {
-			own := catalogue.Listed{Heading: source.Heading{Name: r.Procedure, Version: r.Version, Title: r.subject.Title, Code: r.subject.Code, Level: r.subject.Level}}
-			r.decisions = map[int]string{}
-			for _, other := range published {
-				if other.Name == own.Name {
-					r.decisions[other.Version] = other.Decision
-				} else if own.HasCodeOf(other.Heading) {
-					r.sameCode = append(r.sameCode, other)
-				}
-			}
-			published = append(slices.Clip(published), own) // it may not be published yet
+		if x.req.Calendar == nil {
+			r.noteRelatedVersions(published)
+			// The subject may not be published yet, but the later procedures must be compared with it too.
+			published = append(slices.Clip(published), r.listing())
 		}
 		if err := r.findTargets(ctx); err != nil {
 			return err
@@ -164,11 +194,14 @@ func (x *act) check(ctx context.Context) error {
 			return err
 		}
 	}
+
 	for _, district := range slices.Sorted(maps.Keys(x.lineages)) {
-		if l := x.lineages[district]; l.parts != nil {
+		if l := x.lineages[district]; l.targets != nil {
 			x.concerned = append(x.concerned, l)
 		}
 	}
+
+	// A version can be barred although no district runs it.
 	if len(x.concerned) == 0 && !slices.ContainsFunc(x.rollouts, (*rollout).addsBar) {
 		return x.errNoTarget()
 	}
@@ -178,14 +211,16 @@ func (x *act) check(ctx context.Context) error {
 // errNoTarget returns the error for a call that concerns no district.
 func (x *act) errNoTarget() error {
 	what := x.subjectText()
+	areAllAmended := !slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return !r.isAmended })
+
 	err := &errs.Error{Kind: errs.ErrNotFound}
 	switch {
-	case !slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return !r.isAmended }):
+	case areAllAmended:
 		err.Message = i18n.T("%v: later versions have replaced all the procedures", what)
-	case x.Cancel:
+	case x.req.Cancel:
 		err.Message = i18n.T("%v is not scheduled", what)
 		err.Hint = i18n.T("a version that is in force already must be withdrawn")
-	case x.Withdraw:
+	case x.req.Withdraw:
 		err.Message = i18n.T("%v is neither in force nor scheduled", what)
 	default:
 		err.Message = i18n.T("no district uses %v", what)
@@ -199,49 +234,72 @@ func (x *act) errNoTarget() error {
 // refusal returns an error that names the districts that are not ready, or nil if all are. Districts with the same
 // reason share a line.
 func (x *act) refusal(ctx context.Context) error {
-	var reasons []i18n.Text
-	var hint i18n.Text
-	byReason := map[i18n.Text][]i18n.Text{}
+	var reasons []i18n.Text // in the order in which they were found
+	districtsByReason := map[i18n.Text][]i18n.Text{}
 	for _, l := range x.concerned {
-		var own []i18n.Text
-		for _, t := range l.parts {
-			if t.status == RolloutRefused {
-				own = appendNew(own, districts.ObstaclesText(t.obstacles, t.machine))
-			}
-			for _, role := range t.obstacles.Unbound {
-				if x.publish != nil && !strings.Contains(role, "@") && !procedure.IsRank(role) {
-					hint = i18n.T("if a role is new, publish the files first, so that districts can bind it")
-				}
-				if body, unit := l.likelyUnit(role); unit != nil {
-					own = appendNew(own, i18n.T("«%s» seems to be the unit «%v»", body, unit.Title))
-				}
-			}
-		}
-		for _, why := range own {
-			label := (&match.Candidate{ID: l.district, Title: x.call.Districts.DistrictTitle(ctx, l.district)}).Label()
+		for _, why := range l.whyNotReady() {
+			district := &match.Candidate{ID: l.district, Title: x.Districts.DistrictTitle(ctx, l.district)}
 			reasons = appendNew(reasons, why)
-			byReason[why] = append(byReason[why], label)
+			districtsByReason[why] = append(districtsByReason[why], district.Label())
 		}
 	}
 	if reasons == nil {
 		return nil
 	}
+
 	lines := []i18n.Text{i18n.T("%v: nothing was recorded in any district, because some are not ready", x.subjectText())}
 	for _, why := range reasons {
-		lines = append(lines, i18n.T("  %v: %v", i18n.Join(byReason[why], ", "), why))
+		lines = append(lines, i18n.T("  %v: %v", i18n.Join(districtsByReason[why], ", "), why))
 	}
-	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n"), Hint: hint}
+
+	err := &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n")}
+	if x.publish != nil && slices.ContainsFunc(x.concerned, (*lineage).mayLackNewRole) {
+		err.Hint = i18n.T("if a role is new, publish the files first, so that districts can bind it")
+	}
+	return err
 }
 
-// likelyUnit returns the body of a role, and the unit with the shortest title that has all the words of the body's name.
-// The unit is nil if there is none.
+// whyNotReady returns the distinct obstacles in a district, with suggestions for the roles that are bound to no unit.
+func (l *lineage) whyNotReady() (reasons []i18n.Text) {
+	for _, t := range l.targets {
+		if t.status == RolloutRefused {
+			reasons = appendNew(reasons, districts.ObstaclesText(t.obstacles, t.machine))
+		}
+		for _, role := range t.obstacles.Unbound {
+			if body, unit := l.likelyUnit(role); unit != nil {
+				reasons = appendNew(reasons, i18n.T("«%s» seems to be the unit «%v»", body, unit.Title))
+			}
+		}
+	}
+	return reasons
+}
+
+// mayLackNewRole reports whether the district has left a role unbound that the files may have introduced: one that is
+// neither a rank nor of the form "rank@body".
+func (l *lineage) mayLackNewRole() bool {
+	mayBeNew := func(role string) bool { return !strings.Contains(role, "@") && !procedure.IsRank(role) }
+	return slices.ContainsFunc(l.targets, func(t *target) bool {
+		return slices.ContainsFunc(t.obstacles.Unbound, mayBeNew)
+	})
+}
+
+// likelyUnit returns the body of a role, which is the part after its "@", and the unit with the shortest title that
+// has all the words of the body's name. The unit is nil if there is none.
 func (l *lineage) likelyUnit(role string) (body string, likely *organisation.Unit) {
 	_, body, _ = strings.Cut(role, "@")
-	for _, u := range l.state.Timeline.Latest().Units() {
-		title := i18n.Fold(u.Title.VI)
-		lacks := func(word string) bool { return !strings.Contains(title, word) }
-		if body != "" && !slices.ContainsFunc(strings.Split(body, "_"), lacks) && (likely == nil || len(u.Title.VI) < len(likely.Title.VI)) {
-			likely = &u
+	if body == "" {
+		return "", nil
+	}
+
+	words := strings.Split(body, "_")
+	for _, unit := range l.state.Timeline.Latest().Units() {
+		title := i18n.Fold(unit.Title.VI)
+		lacksWord := slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(title, word) })
+		if lacksWord {
+			continue
+		}
+		if likely == nil || len(unit.Title.VI) < len(likely.Title.VI) {
+			likely = &unit
 		}
 	}
 	return body, likely
@@ -260,64 +318,97 @@ func appendNew[T comparable](list []T, value T) []T {
 const parallelDistricts = 8
 
 // write publishes the files, and records or schedules the act in all districts. Its error names the districts in which
-// that failed.
+// that failed. In a dry run it does nothing.
 func (x *act) write(ctx context.Context) error {
+	if x.req.DryRun {
+		return nil
+	}
+
 	if x.publish != nil {
 		if err := x.publish(ctx); err != nil {
 			for _, l := range x.concerned {
-				l.err = err
+				l.err = err // so that the response shows it as not written
 			}
 			return errmap.WrapFileError(err)
 		}
 	}
+
 	if err := x.recordWithdrawals(ctx); err != nil {
 		return err
 	}
-	var (
-		group errgroup.Group
-		mu    sync.Mutex
-		done  int
-	)
-	if group.SetLimit(parallelDistricts); x.call.Districts.IsVirtual {
+	if err := x.writeLineages(ctx); err != nil {
+		return x.errUnfinished(err)
+	}
+	return nil
+}
+
+// writeLineages writes the districts in parallel. A district that fails keeps its error, and does not stop the others.
+// The result is the first of those errors.
+func (x *act) writeLineages(ctx context.Context) error {
+	var mu sync.Mutex
+	done := 0
+	reportProgress := func() {
+		mu.Lock()
+		defer mu.Unlock()
+		done++
+		if x.req.Progress != nil {
+			x.req.Progress(done, len(x.concerned))
+		}
+	}
+
+	var group errgroup.Group
+	group.SetLimit(parallelDistricts)
+	if x.Districts.IsVirtual {
 		group.SetLimit(1) // each record moves the clock
 	}
+
 	for _, l := range x.concerned {
 		group.Go(func() error {
-			if l.err = ctx.Err(); l.err == nil {
+			l.err = ctx.Err()
+			if l.err == nil {
 				l.err = x.writeLineage(ctx, l)
 			}
-			mu.Lock()
-			defer mu.Unlock()
-			if done++; x.Progress != nil {
-				x.Progress(done, len(x.concerned))
-			}
+			reportProgress()
 			return l.err
 		})
 	}
-	cause := group.Wait()
-	if cause == nil {
-		return nil
-	}
+	return group.Wait()
+}
+
+// errUnfinished returns the error that names the districts which could not be written.
+func (x *act) errUnfinished(cause error) error {
 	var left []string
 	for _, l := range x.concerned {
 		if l.err != nil {
 			left = append(left, l.district)
 		}
 	}
+
+	total := len(x.concerned)
+	done := total - len(left)
+	names := strings.Join(left, ", ")
 	return &errs.Error{
-		Kind: errs.ErrUnavailable, Err: cause, Hint: i18n.T("repeat the request to finish"),
-		Message: i18n.T("%v: done in %d of %d districts; left: %s", x.subjectText(), len(x.concerned)-len(left), len(x.concerned), strings.Join(left, ", ")),
+		Kind:    errs.ErrUnavailable,
+		Message: i18n.T("%v: done in %d of %d districts; left: %s", x.subjectText(), done, total, names),
+		Hint:    i18n.T("repeat the request to finish"),
+		Err:     cause,
 	}
 }
 
 // describe returns the response. If the act succeeded, the response counts the open cases that remain on the replaced
 // versions.
 func (x *act) describe(ctx context.Context, succeeded bool) (Rollout, error) {
-	doc := Rollout{IsWithdrawal: x.Withdraw, IsDryRun: x.DryRun, Districts: []RolloutDistrict{}, Warnings: x.warnings}
+	doc := Rollout{
+		IsWithdrawal: x.req.Withdraw,
+		IsDryRun:     x.req.DryRun,
+		Districts:    []RolloutDistrict{},
+		Warnings:     x.warnings,
+	}
+
 	switch first := x.rollouts[0]; {
-	case x.Calendar != nil:
-		doc.Calendar = districts.CalendarEdition(x.Calendar.Data())
-		doc.Title = x.Calendar.Data().Title.In(x.Lang)
+	case x.req.Calendar != nil:
+		doc.Calendar = districts.CalendarEdition(x.req.Calendar.Data())
+		doc.Title = x.req.Calendar.Data().Title.In(x.Lang)
 	case !x.isList():
 		doc.Procedure = first.Procedure
 		doc.Version = first.Version
@@ -325,22 +416,33 @@ func (x *act) describe(ctx context.Context, succeeded bool) (Rollout, error) {
 	default:
 		doc.Title = view.Capitalise(x.subjectText().In(x.Lang))
 		for _, r := range x.rollouts {
-			v := RolloutVersion{
-				Procedure: r.Procedure, Version: r.Version, Title: r.subject.Title.In(x.Lang), Districts: len(r.targets), Replaces: []int{}, IsAmended: r.isAmended,
-			}
-			for _, t := range r.targets {
-				v.Replaces = appendNew(v.Replaces, t.From)
-			}
-			doc.Versions = append(doc.Versions, v)
+			doc.Versions = append(doc.Versions, r.describeVersion())
 		}
 	}
+
 	var failure error
 	for _, l := range x.concerned {
-		d, err := x.describeLineage(ctx, l, succeeded)
-		doc.Districts = append(doc.Districts, d)
+		district, err := x.describeLineage(ctx, l, succeeded)
+		doc.Districts = append(doc.Districts, district)
 		failure = errors.Join(failure, err)
 	}
 	return doc, failure
+}
+
+// describeVersion describes one procedure of a list.
+func (r *rollout) describeVersion() RolloutVersion {
+	doc := RolloutVersion{
+		Procedure: r.Procedure,
+		Version:   r.Version,
+		Title:     r.subject.Title.In(r.Lang),
+		Districts: len(r.targets),
+		Replaces:  []int{},
+		IsAmended: r.isAmended,
+	}
+	for _, t := range r.targets {
+		doc.Replaces = appendNew(doc.Replaces, t.From)
+	}
+	return doc
 }
 
 // statusOrder lists the statuses by weight. A district has the weightiest status of its procedures.
@@ -348,57 +450,79 @@ var statusOrder = []RolloutStatus{
 	RolloutUnchanged, RolloutBarred, RolloutCancelled, RolloutAdopted, RolloutScheduled, RolloutRefused,
 }
 
+// describeLineage sums up what the act does in one district. If a count cannot be read, the rest of the description is
+// returned with the error.
 func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (RolloutDistrict, error) {
-	d := RolloutDistrict{District: l.district, Title: x.call.Districts.DistrictTitle(ctx, l.district).In(x.Lang)}
+	doc := RolloutDistrict{District: l.district, Title: x.Districts.DistrictTitle(ctx, l.district).In(x.Lang)}
 	adjusted, failure := x.Rights.WithoutHiddenMoves(ctx, l.adjusted)
-	for _, a := range adjusted {
-		d.MovedDues += len(a.Dues)
+	for _, adjustment := range adjusted {
+		doc.MovedDues += len(adjustment.Dues)
 	}
-	for _, t := range l.parts {
-		if slices.Index(statusOrder, t.status) > slices.Index(statusOrder, d.Status) {
-			d.Status = t.status
-		}
-		if t.on != 0 && (d.On == nil || t.on > *d.On) {
-			d.On, d.Zone = &t.on, t.state.Zone()
-		}
-		if !x.isList() {
-			d.From, d.To = t.From, t.To
-		}
-		for _, role := range slices.Concat(t.obstacles.Unbound, t.obstacles.Vacant) {
-			unfilled := UnfilledRole{Role: role, Title: t.machine.Role(role).Title.In(x.Lang)}
-			if _, unit := l.likelyUnit(role); unit != nil {
-				unfilled.Unit = unit.Title.In(x.Lang)
-			}
-			if !slices.ContainsFunc(d.Unfilled, func(u UnfilledRole) bool { return u.Role == role }) {
-				d.Unfilled = append(d.Unfilled, unfilled)
-			}
-		}
-		for _, why := range t.obstacles.Others {
-			d.Problems = appendNew(d.Problems, why.In(x.Lang))
-		}
-		for _, warning := range t.warnings {
-			d.Warnings = appendNew(d.Warnings, warning.In(x.Lang))
-		}
-		if d.IsDuplicate = d.IsDuplicate || t.isDuplicate; succeeded && t.From != 0 && t.From != t.To {
-			open, err := x.call.Districts.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})
-			d.OpenCases += open[t.From]
+
+	for _, t := range l.targets {
+		x.addOutcome(&doc, t)
+		x.addObstacles(&doc, t)
+
+		replacesVersion := t.From != 0 && t.From != t.To
+		if succeeded && replacesVersion {
+			open, err := x.Districts.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})
+			doc.OpenCases += open[t.From]
 			failure = errors.Join(failure, err)
 		}
 	}
+
 	if l.err != nil {
-		d.Status = RolloutLeft
+		doc.Status = RolloutLeft
 	}
-	return d, failure
+	return doc, failure
+}
+
+// addOutcome merges the status, date and versions of a target into the description of its district, which shows the
+// weightiest status and the latest date.
+func (x *act) addOutcome(doc *RolloutDistrict, t *target) {
+	if slices.Index(statusOrder, t.status) > slices.Index(statusOrder, doc.Status) {
+		doc.Status = t.status
+	}
+	if t.on != 0 && (doc.On == nil || t.on > *doc.On) {
+		doc.On = &t.on
+		doc.Zone = t.state.Zone()
+	}
+	if !x.isList() {
+		doc.From = t.From
+		doc.To = t.To
+	}
+}
+
+// addObstacles adds the obstacles and warnings of a target to the description of its district, each of them once.
+func (x *act) addObstacles(doc *RolloutDistrict, t *target) {
+	for _, role := range slices.Concat(t.obstacles.Unbound, t.obstacles.Vacant) {
+		if slices.ContainsFunc(doc.Unfilled, func(u UnfilledRole) bool { return u.Role == role }) {
+			continue
+		}
+		unfilled := UnfilledRole{Role: role, Title: t.machine.Role(role).Title.In(x.Lang)}
+		if _, unit := t.likelyUnit(role); unit != nil {
+			unfilled.Unit = unit.Title.In(x.Lang)
+		}
+		doc.Unfilled = append(doc.Unfilled, unfilled)
+	}
+
+	for _, why := range t.obstacles.Others {
+		doc.Problems = appendNew(doc.Problems, why.In(x.Lang))
+	}
+	for _, warning := range t.warnings {
+		doc.Warnings = appendNew(doc.Warnings, warning.In(x.Lang))
+	}
+	doc.IsDuplicate = doc.IsDuplicate || t.isDuplicate
 }
 
 // subjectText names what the act is about, for a message.
 func (x *act) subjectText() i18n.Text {
 	r := x.rollouts[0]
 	switch {
-	case x.Calendar != nil:
-		return i18n.T("calendar «%s»", x.Calendar.Name())
-	case x.Decision != "":
-		return i18n.T("decision %s", x.Decision)
+	case x.req.Calendar != nil:
+		return i18n.T("calendar «%s»", x.req.Calendar.Name())
+	case x.req.Decision != "":
+		return i18n.T("decision %s", x.req.Decision)
 	case x.isList():
 		return i18n.T("the list of %d procedures", len(x.rollouts))
 	case r.Version == 0:
@@ -416,26 +540,28 @@ func (x *act) recordWithdrawals(ctx context.Context) error {
 	if len(changes) == 0 {
 		return nil
 	}
-	logs, err := x.call.Node.Districts.Logs(ctx)
+
+	logs, err := x.Node.Districts.Logs(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	metadata, err := x.call.Districts.ListMetadata(ctx, logs)
+	metadata, err := x.Districts.ListMetadata(ctx, logs)
 	if err != nil {
 		return err
 	}
-	if err := x.call.Districts.IndexWithdrawals(ctx, changes); err != nil {
+
+	if err := x.Districts.IndexWithdrawals(ctx, changes); err != nil {
 		return err
 	}
 	for _, meta := range metadata {
-		if meta.HasLeft {
+		if meta.HasLeft { // it has moved to another database, and is closed here
 			continue
 		}
 		by, err := x.Rights.AuthorIn(ctx, meta.District)
 		if err != nil {
 			return err
 		}
-		if err := x.call.Districts.RecordWithdrawals(ctx, meta.District, by, changes); err != nil {
+		if err := x.Districts.RecordWithdrawals(ctx, meta.District, by, changes); err != nil {
 			return err
 		}
 	}

@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
@@ -71,8 +70,9 @@ type Adoption struct {
 //
 // Adopt checks every district before it records anything. It returns
 //
-//   - [engine.ErrNotFound] if the version, the decision or a district is unknown, or if there is nothing to cancel or withdraw;
-//   - [engine.ErrInvalid] if the fields of a contradict each other, if the date is too early, or if a district is not
+//   - [engine.ErrNotFound] if the version, the decision or a district is unknown, or if there is nothing to cancel or
+//     withdraw;
+//   - [engine.ErrInvalid] if the fields of req contradict each other, if the date is too early, or if a district is not
 //     ready, for example because a role is vacant there, it has shortened a time limit by more than the version
 //     allows, or a procedure could no longer open its child cases there;
 //   - [engine.ErrUnavailable] if some districts cannot be written. The others are written, and repeating the call
@@ -80,25 +80,30 @@ type Adoption struct {
 //
 // If districts are not ready or cannot be written, the error names them, and the response is returned too, with the
 // details.
-func (c Client) Adopt(ctx context.Context, a Adoption) (Rollout, error) {
-	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
+func (c Client) Adopt(ctx context.Context, req Adoption) (Rollout, error) {
+	// Only the checks use the cache of registers, because a write must see every new record.
+	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return Rollout{}, err
 	}
 	if err := call.Rights.Check(checkCtx, auth.OpProcedureAdopt, call.Who.District, ""); err != nil {
 		return Rollout{}, err
 	}
-	if err := a.check(); err != nil {
+	if err := req.check(); err != nil {
 		return Rollout{}, err
 	}
-	x := &act{call: call, Adoption: a, isCentral: call.isCentral(checkCtx), lineages: map[string]*lineage{}}
+
+	x := &act{call: call, req: req, isCentral: call.isCentral(checkCtx), lineages: map[string]*lineage{}}
 	if err := x.findSubjects(ctx); err != nil {
 		return Rollout{}, err
 	}
 	if err := x.check(ctx); err != nil {
 		return Rollout{}, err
 	}
-	if err = x.refusal(ctx); err == nil && !a.DryRun {
+
+	// A refusal or a failed write is returned together with the response, which has the details.
+	err = x.refusal(ctx)
+	if err == nil {
 		err = x.write(ctx)
 	}
 	doc, readErr := x.describe(ctx, err == nil)
@@ -107,9 +112,16 @@ func (c Client) Adopt(ctx context.Context, a Adoption) (Rollout, error) {
 
 // check returns ErrInvalid if the fields contradict each other.
 func (a *Adoption) check() error {
-	subjects := slices.DeleteFunc([]bool{a.Procedure != "", a.Decision != "", len(a.Files) > 0, a.Calendar != nil}, func(isSet bool) bool { return !isSet })
+	subjects := 0
+	for _, isSet := range []bool{a.Procedure != "", a.Decision != "", len(a.Files) > 0, a.Calendar != nil} {
+		if isSet {
+			subjects++
+		}
+	}
+	hasStrayVersion := a.Version > 0 && a.Procedure == ""
+
 	switch {
-	case len(subjects) != 1 || a.Version < 0 || a.Version > 0 && a.Procedure == "":
+	case subjects != 1 || a.Version < 0 || hasStrayVersion:
 		return errs.New(errs.ErrInvalid, "name either a version of a procedure, a decision or a calendar")
 	case a.Cancel && (a.Withdraw || a.On != 0):
 		return errs.New(errs.ErrInvalid, "cancelling takes neither a date nor a withdrawal")
@@ -119,3 +131,6 @@ func (a *Adoption) check() error {
 	}
 	return nil
 }
+
+// isUndo reports whether the request cancels or withdraws, instead of putting something in force.
+func (a *Adoption) isUndo() bool { return a.Cancel || a.Withdraw }

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/health"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -36,8 +37,10 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 	if err != nil {
 		return describeStalls(host.Node.Health.Stalls()), err
 	}
-	all, err = storedAlerts(ctx, host, now)
+
+	all, storedErr := storedAlerts(ctx, host, now)
 	lags, lagErr := host.Node.Scheduler.Lags(ctx)
+
 	for district, due := range host.Node.Health.Status().Timers {
 		if meta := host.Node.Registers.LastMetadata(district); meta != nil && meta.HasLeft { // its timers fire elsewhere
 			continue
@@ -48,8 +51,10 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 			Remedy: readTheLog,
 		})
 	}
-	all = append(all, describeStalls(append(host.Node.Health.Stalls(), lags...))...)
-	return all, cmp.Or(err, errmap.Wrap(lagErr))
+
+	stalls := append(host.Node.Health.Stalls(), lags...)
+	all = append(all, describeStalls(stalls)...)
+	return all, cmp.Or(storedErr, errmap.Wrap(lagErr))
 }
 
 // describeStalls returns an alert for each stall.
@@ -100,6 +105,9 @@ var stallAlerts = map[health.Work]view.Alert{
 // storedAlerts returns the alerts about the clock and the registers, and those of the plugins.
 func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []view.Alert, err error) {
 	untrusted, err := host.Districts.UntrustedClock(ctx)
+	if err != nil {
+		return nil, err
+	}
 	if untrusted != nil {
 		all = append(all, view.Alert{
 			What: "clock", Left: view.AtOnce, Err: errors.New(untrusted.Doubt().EN),
@@ -107,43 +115,56 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 			Remedy: i18n.T("Correct the clock. If it is right, confirm the date and time."),
 		})
 	}
-	if err != nil {
-		return all, err
-	}
+
 	logs, err := host.Node.Districts.Logs(ctx)
 	if _, err = directory.Missing(err); err != nil {
 		return all, errmap.Wrap(err)
 	}
+
+	// From here on, a source that fails does not hide the alerts of the others.
 	metadata, metadataErr := host.Node.Districts.ListMetadata(ctx, logs)
 	for _, meta := range metadata {
-		if !meta.UnapprovedSince.IsZero() {
-			all = append(all, view.Alert{
-				What: "approval", District: cmp.Or(meta.ContinuedBy, meta.District), Left: min(meta.UnapprovedSince.Sub(now), view.AtOnce),
-				Cause:  i18n.T("The database was restored or moved and is not approved, so it sends nothing and accepts no token."),
-				Remedy: i18n.T("If this is the database in use, ask an administrator to approve it on the Administration page."),
-			})
-		}
-		if meta.HasLeft || meta.ContinuedBy != "" {
-			continue
-		}
-		if !meta.DecidedUntil.IsZero() {
-			year := meta.DecidedUntil.Add(24 * time.Hour).Year() // it is a local midnight
-			all = append(all, view.Alert{
-				What: "calendar", District: meta.District, Left: meta.DecidedUntil.Sub(now) - calendarNotice,
-				Cause:  i18n.T("The days off of %d are missing, so due dates in that year are provisional.", year),
-				Remedy: i18n.T("Enter the days off as soon as they are announced."),
-			})
-		}
-		if age := now.Sub(meta.LastLoss); age < lossNotice {
-			all = append(all, view.Alert{
-				What: "loss", District: meta.District, Left: min(-age, view.AtOnce),
-				Cause:  i18n.T("The database was restored, or a standby has taken over, so acknowledged work may be lost."),
-				Remedy: i18n.T("Repeat the lost work, beginning with token revocations, password resets and erasures."),
-			})
-		}
+		all = append(all, registerAlerts(meta, now)...)
 	}
 	undelivered, deliveryErr := deliveryAlerts(ctx, host, now)
-	ofPlugins, err := host.Hooks.Alerts(ctx, now)
-	_, err = directory.Missing(err)
-	return slices.Concat(all, undelivered, ofPlugins), errors.Join(errmap.Wrap(metadataErr), deliveryErr, errmap.Wrap(err))
+	ofPlugins, pluginErr := host.Hooks.Alerts(ctx, now)
+	_, pluginErr = directory.Missing(pluginErr)
+
+	err = errors.Join(errmap.Wrap(metadataErr), deliveryErr, errmap.Wrap(pluginErr))
+	return slices.Concat(all, undelivered, ofPlugins), err
+}
+
+// registerAlerts returns the alerts that follow from one register. A district that has moved away or was merged into
+// another can only lack an approval.
+func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
+	if !meta.UnapprovedSince.IsZero() {
+		all = append(all, view.Alert{
+			What:     "approval",
+			District: cmp.Or(meta.ContinuedBy, meta.District),
+			Left:     min(meta.UnapprovedSince.Sub(now), view.AtOnce),
+			Cause:    i18n.T("The database was restored or moved and is not approved, so it sends nothing and accepts no token."),
+			Remedy:   i18n.T("If this is the database in use, ask an administrator to approve it on the Administration page."),
+		})
+	}
+	if meta.HasLeft || meta.ContinuedBy != "" {
+		return all
+	}
+
+	if !meta.DecidedUntil.IsZero() {
+		year := meta.DecidedUntil.Add(24 * time.Hour).Year() // it is a local midnight
+		all = append(all, view.Alert{
+			What: "calendar", District: meta.District, Left: meta.DecidedUntil.Sub(now) - calendarNotice,
+			Cause:  i18n.T("The days off of %d are missing, so due dates in that year are provisional.", year),
+			Remedy: i18n.T("Enter the days off as soon as they are announced."),
+		})
+	}
+
+	if age := now.Sub(meta.LastLoss); age < lossNotice {
+		all = append(all, view.Alert{
+			What: "loss", District: meta.District, Left: min(-age, view.AtOnce),
+			Cause:  i18n.T("The database was restored, or a standby has taken over, so acknowledged work may be lost."),
+			Remedy: i18n.T("Repeat the lost work, beginning with token revocations, password resets and erasures."),
+		})
+	}
+	return all
 }

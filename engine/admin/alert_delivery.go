@@ -49,68 +49,95 @@ var (
 const (
 	// maxNamed is how many rejected notifications an alert names.
 	maxNamed = 10
-	// minNotificationAttempts keeps a notification that has failed just before closing time from raising an alert overnight. With
-	// fewer attempts, its countdown stops an hour before the end.
+	// minNotificationAttempts keeps a notification that has failed just before closing time from raising an alert
+	// overnight. With fewer attempts, its countdown stops an hour before the end.
 	minNotificationAttempts = 10
 )
 
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
 // about rejected notifications. There is one of each kind for a lineage, dated by its oldest failure.
-func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []view.Alert, err error) {
-	subs := host.Node.Subscriptions.All()
-	if len(subs) == 0 {
+func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]view.Alert, error) {
+	subscriptions := host.Node.Subscriptions.All()
+	if len(subscriptions) == 0 {
 		return nil, nil
 	}
-	index, named := map[[2]string]int{}, map[int][]string{}
-	add := func(a view.Alert, log, subscription string, since time.Time, reason subscription.Reason) int {
-		lineage, _, _ := host.Districts.LineageOf(ctx, log)
-		a.District = cmp.Or(lineage, log)
-		a.Left -= now.Sub(since)
-		a.Err = fmt.Errorf("%s: %s", subscription, reason.Error)
-		key := [2]string{a.Cause.EN, a.District}
-		i, isKnown := index[key]
-		if !isKnown {
-			i = len(all)
-			index[key] = i
-			all = append(all, a)
-		} else if a.Left < all[i].Left {
-			all[i] = a
-		}
-		return i
-	}
+	alerts := deliveryAlertSet{host: host, now: now, indexOf: map[[2]string]int{}}
+
 	parked, parkedErr := host.Districts.Parked(ctx, "")
 	for _, p := range parked {
-		switch {
-		case !p.HasFailed() || subs[p.Subscription] == nil:
-		case subscription.IsBuiltIn(p.Subscription):
-			if p.Attempts < minNotificationAttempts {
-				p.Since = calendar.Later(p.Since, now.Add(time.Hour-waitingNotifications.Left))
-			}
-			if p.Attempts > 0 { // the others only wait for a sender that is paused, which has its own alert
-				add(waitingNotifications, p.District, p.Subscription, p.Since, p.Reason)
-			}
-		case p.Case == uuid.Nil:
-			add(waitingEpoch, p.District, p.Subscription, p.Since, p.Reason)
-		default:
-			add(waitingEvents, p.District, p.Subscription, p.Since, p.Reason)
+		if p.HasFailed() && subscriptions[p.Subscription] != nil {
+			alerts.addParked(ctx, p)
 		}
 	}
+
+	recipients := map[int][]string{} // of the rejected notifications, by the index of their alert
 	letters, lettersErr := host.Districts.DeadLetters(ctx, "")
-	for _, l := range letters {
-		if now.Sub(l.Since) >= subscription.DeadLetterAge {
+	for _, letter := range letters {
+		if now.Sub(letter.Since) >= subscription.DeadLetterAge {
 			continue
 		}
-		if l.Officer == "" && !subscription.IsBuiltIn(l.Subscription) {
-			if subs[l.Subscription] != nil {
-				add(rejectedEvents, l.District, l.Subscription, l.Since, l.Reason)
+		switch isNotification := letter.Officer != "" || subscription.IsBuiltIn(letter.Subscription); {
+		case isNotification:
+			i := alerts.add(ctx, rejectedNotifications, letter.District, "notifications", letter.Since, letter.Reason)
+			if len(recipients[i]) < maxNamed {
+				recipients[i] = append(recipients[i], cmp.Or(letter.Officer, letter.Number))
 			}
-		} else if i := add(rejectedNotifications, l.District, "notifications", l.Since, l.Reason); len(named[i]) < maxNamed {
-			named[i] = append(named[i], cmp.Or(l.Officer, l.Number))
+		case subscriptions[letter.Subscription] != nil:
+			alerts.add(ctx, rejectedEvents, letter.District, letter.Subscription, letter.Since, letter.Reason)
 		}
 	}
-	for i, names := range named {
-		all[i].Cause = i18n.T("Notifications were rejected, most likely for a wrong address: %s.", strings.Join(names, ", "))
+	for i, names := range recipients {
+		alerts.all[i].Cause = i18n.T("Notifications were rejected, most likely for a wrong address: %s.", strings.Join(names, ", "))
 	}
-	_, err = directory.Missing(cmp.Or(parkedErr, lettersErr))
-	return all, errmap.Wrap(err)
+
+	_, err := directory.Missing(cmp.Or(parkedErr, lettersErr))
+	return alerts.all, errmap.Wrap(err)
+}
+
+// deliveryAlertSet keeps the most urgent alert of each kind for each lineage.
+type deliveryAlertSet struct {
+	host    *core.Engine
+	now     time.Time
+	all     []view.Alert
+	indexOf map[[2]string]int // into all, by cause and district
+}
+
+// addParked adds the alert about a parked case whose delivery has failed.
+func (s *deliveryAlertSet) addParked(ctx context.Context, p subscription.Parked) {
+	kind := waitingEvents
+	switch {
+	case subscription.IsBuiltIn(p.Subscription):
+		if p.Attempts <= 0 { // it only waits for a sender that is paused, which has its own alert
+			return
+		}
+		kind = waitingNotifications
+		if p.Attempts < minNotificationAttempts {
+			p.Since = calendar.Later(p.Since, s.now.Add(time.Hour-waitingNotifications.Left))
+		}
+	case p.Case == uuid.Nil:
+		kind = waitingEpoch
+	}
+	s.add(ctx, kind, p.District, p.Subscription, p.Since, p.Reason)
+}
+
+// add completes an alert for a delivery of the named subscription that has been failing in a log since the given time.
+// It returns the index in s.all of the alert that stands for this failure.
+func (s *deliveryAlertSet) add(
+	ctx context.Context, alert view.Alert, log, name string, since time.Time, reason subscription.Reason,
+) int {
+	lineage, _, _ := s.host.Districts.LineageOf(ctx, log)
+	alert.District = cmp.Or(lineage, log)
+	alert.Left -= s.now.Sub(since)
+	alert.Err = fmt.Errorf("%s: %s", name, reason.Error)
+
+	key := [2]string{alert.Cause.EN, alert.District}
+	i, isKnown := s.indexOf[key]
+	if !isKnown {
+		i = len(s.all)
+		s.indexOf[key] = i
+		s.all = append(s.all, alert)
+	} else if alert.Left < s.all[i].Left {
+		s.all[i] = alert
+	}
+	return i
 }

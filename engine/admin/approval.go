@@ -79,19 +79,25 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	if len(waiting) > 0 && base != "" && base != doc.Base {
 		return doc, errApprovalIsStale()
 	}
-	for some := range slices.Chunk(waiting, approvalsAtOnce) {
+
+	for batch := range slices.Chunk(waiting, approvalsAtOnce) {
 		var appends sync.WaitGroup
-		failures := make([]error, len(some))
-		for i, seen := range some {
-			var by string
-			if by, failures[i] = call.Rights.AuthorIn(checkCtx, seen.District); failures[i] == nil {
-				appends.Go(func() { failures[i] = call.recordApproval(ctx, seen, by) })
+		failures := make([]error, len(batch))
+		for i, seen := range batch {
+			by, err := call.Rights.AuthorIn(checkCtx, seen.District)
+			if err != nil {
+				failures[i] = err
+				continue
 			}
+			appends.Go(func() { failures[i] = call.recordApproval(ctx, seen, by) })
 		}
-		if appends.Wait(); errors.Join(failures...) != nil {
-			return doc, errors.Join(failures...)
+
+		appends.Wait()
+		if err := errors.Join(failures...); err != nil {
+			return doc, err
 		}
 	}
+
 	for i := range doc.Epochs {
 		doc.Epochs[i].AwaitsApproval = false
 	}
@@ -105,6 +111,7 @@ func (c *call) unlessOperatorMisses() error {
 	for _, m := range c.MissingDistricts() {
 		names = append(names, m.District)
 	}
+
 	if !c.IsOperator || len(names) == 0 {
 		return nil
 	}
@@ -121,6 +128,7 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 	if err != nil {
 		return doc, nil, err
 	}
+
 	metadata, err := c.metadataOf(ctx, districts)
 	var continued []string
 	for _, meta := range metadata {
@@ -130,6 +138,7 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 	if err := cmp.Or(err, predecessorsErr); err != nil {
 		return doc, nil, err
 	}
+
 	base := sha256.New()
 	for _, meta := range append(metadata, predecessors...) {
 		if meta.UnapprovedSince.IsZero() { // the registers of a whole country would take long to read
@@ -143,11 +152,14 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 		if err != nil {
 			return doc, nil, err
 		}
+
+		unapproved := slices.DeleteFunc(presenter.Epochs(state), func(e view.Epoch) bool { return !e.AwaitsApproval })
+		doc.Epochs = append(doc.Epochs, unapproved...)
+		doc.Messages += messages
 		waiting = append(waiting, state)
-		doc.Messages = doc.Messages + messages
-		doc.Epochs = append(doc.Epochs, slices.DeleteFunc(presenter.Epochs(state), func(e view.Epoch) bool { return !e.AwaitsApproval })...)
 		io.WriteString(base, state.LastSignOut().ID)
 	}
+
 	doc.Base = hex.EncodeToString(base.Sum(nil)[:16])
 	return doc, waiting, nil
 }
@@ -157,6 +169,7 @@ func (c *call) metadataOf(ctx context.Context, districts []string) ([]*register.
 	if len(districts) == 0 {
 		return nil, nil
 	}
+
 	logs, err := c.Node.Districts.Logs(ctx, districts...)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -168,6 +181,7 @@ func (c *call) metadataOf(ctx context.Context, districts []string) ([]*register.
 func (c *call) recordApproval(ctx context.Context, seen *register.State, by string) error {
 	epoch := seen.LastSignOut().ID
 	defer c.Hooks.Wake(seen.District)
+
 	return c.Districts.AppendEvidence(ctx, seen.District, by, func(s *register.State) ([]register.Record, error) {
 		switch {
 		case s.LastSignOut().ID != epoch:

@@ -21,7 +21,8 @@ import (
 //   - [engine.ErrUnavailable] if the store does not answer.
 //
 // A method that writes, even in a dry run, returns [engine.ErrInvalid] if the client asks about another time (see
-// [engine.Client.At]). Except for [Client.ConfirmClock], it also returns [engine.ErrUnavailable] while there is an [UntrustedClock].
+// [engine.Client.At]). Except for [Client.ConfirmClock], it also returns [engine.ErrUnavailable] while there is an
+// [UntrustedClock].
 type Client struct{ client *engine.Client }
 
 // For returns a Client that acts for the caller of c.

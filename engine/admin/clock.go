@@ -24,8 +24,8 @@ type ClockConfirmed struct {
 	Zone calendar.Zone `json:"-"`
 }
 
-// UntrustedClock returns the times that disagree, or nil if the engine trusts the system clock. A wrong clock must be kept from
-// firing timers and dating entries, so the engine stops trusting it
+// UntrustedClock returns the times that disagree, or nil if the engine trusts the system clock. A wrong clock must
+// be kept from firing timers and dating entries, so the engine stops trusting it
 //
 //   - if the system clock and the elapsed time drift five minutes apart while the engine runs;
 //   - if, at start-up, the clock is five minutes behind the time at which the store was last in use, or more than ten
@@ -40,16 +40,18 @@ func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock
 	return core.Unwrap(e).Districts.UntrustedClock(ctx)
 }
 
-// ConfirmClock makes the engine trust its clock again after real downtime. stated is the date and time that a person has read from
-// another clock. The register of every district records the gap and who confirmed it. Timers then fire with the times
-// at which they were due, so an untrusted clock hides no lateness.
+// ConfirmClock makes the engine trust its clock again after real downtime. stated is the date and time that a person
+// has read from another clock. The register of every district records the gap and who confirmed it. Timers then fire
+// with the times at which they were due, so an untrusted clock hides no lateness.
 //
 // An entry that a wrong clock has dated in the future cannot be undone. For that reason ConfirmClock calls backUp,
 // unless it is nil, after all checks have passed. If backUp fails, its error is returned and nothing is written.
 //
-// The caller needs [auth.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if the clock is trusted, if
-// stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
-func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (ClockConfirmed, error) {
+// The caller needs [auth.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if the clock is trusted,
+// if stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
+func (c Client) ConfirmClock(
+	ctx context.Context, stated time.Time, backUp func(context.Context) error,
+) (ClockConfirmed, error) {
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return ClockConfirmed{}, err
@@ -57,6 +59,7 @@ func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(
 	if err := call.Rights.Check(ctx, auth.OpClockConfirm, "", ""); err != nil {
 		return ClockConfirmed{}, err
 	}
+
 	untrusted, err := call.Districts.UntrustedClock(ctx)
 	if err != nil {
 		return ClockConfirmed{}, err
@@ -64,24 +67,29 @@ func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(
 	if err := call.checkStated(ctx, untrusted, stated); err != nil {
 		return ClockConfirmed{}, err
 	}
+
 	if backUp != nil {
 		if err := backUp(ctx); err != nil {
 			return ClockConfirmed{}, err
 		}
 	}
-	return ClockConfirmed{From: untrusted.Trusted, To: untrusted.Seen, Zone: untrusted.Zone}, call.recordConfirmation(ctx, untrusted)
+
+	doc := ClockConfirmed{From: untrusted.Trusted, To: untrusted.Seen, Zone: untrusted.Zone}
+	return doc, call.recordConfirmation(ctx, untrusted)
 }
 
-// checkStated checks that the clock is untrusted, that the stated time agrees with the system clock, and that no entry is
-// later.
+// checkStated checks that the clock is untrusted, that the stated time agrees with the system clock, and that no entry
+// is later.
 func (c *call) checkStated(ctx context.Context, untrusted *view.UntrustedClock, stated time.Time) error {
 	if untrusted == nil {
 		return errs.New(errs.ErrInvalid, "the system clock has not jumped, so there is nothing to confirm")
 	}
+
 	format := func(t time.Time) string { return view.FormatTime(t, untrusted.Zone) }
 	if stated.Sub(untrusted.Seen).Abs() >= clock.MaxJump {
 		return errs.New(errs.ErrInvalid, "the system clock shows %s, not %s; if the clock is wrong, correct it", format(untrusted.Seen), format(stated))
 	}
+
 	districts, err := c.Store.Districts(ctx)
 	for _, d := range districts {
 		if d.Last.After(untrusted.Seen) {
@@ -97,21 +105,26 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 	if err != nil {
 		return errmap.Wrap(err)
 	}
+
+	gap := register.Gap{From: untrusted.Trusted, To: untrusted.Seen}
 	for _, d := range districts {
 		by, err := c.Rights.AuthorIn(ctx, d.Name)
 		if err != nil {
 			return err
 		}
-		_, err = c.Districts.AppendAt(ctx, d.Name, untrusted.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
-			return s.RecordsForGap(register.Gap{From: untrusted.Trusted, To: untrusted.Seen}, by, at)
-		})
-		if err != nil {
+		records := func(s *register.State, at time.Time) ([]register.Record, error) { return s.RecordsForGap(gap, by, at) }
+		if _, err := c.Districts.AppendAt(ctx, d.Name, untrusted.Seen, records); err != nil {
 			return err
 		}
 	}
-	now, err := c.Districts.UntrustedClock(ctx) // a backup may have taken minutes
-	if now == nil {
+
+	// Read the clock again, because a backup may have taken minutes.
+	current, err := c.Districts.UntrustedClock(ctx)
+	if err != nil {
 		return err
 	}
-	return errmap.Wrap(c.Node.Clock.Trust(ctx, now.Seen))
+	if current == nil { // it is trusted already
+		return nil
+	}
+	return errmap.Wrap(c.Node.Clock.Trust(ctx, current.Seen))
 }

@@ -34,6 +34,7 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 	if err := call.Rights.Check(ctx, auth.OpProcedureShow, "", ""); err != nil {
 		return Coverage{}, err
 	}
+
 	published, err := call.Node.Machines.List(ctx)
 	if err != nil {
 		return Coverage{}, errmap.Wrap(err)
@@ -42,36 +43,56 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 	if err != nil {
 		return Coverage{}, err
 	}
-	doc := Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []ProcedureCoverage{}, Common: []string{}}
+
+	doc := Coverage{
+		Districts:  []string{},
+		Titles:     map[string]string{},
+		Procedures: []ProcedureCoverage{},
+		Common:     []string{},
+	}
 	for _, d := range covered {
 		doc.Districts = append(doc.Districts, d.District)
 		doc.Titles[d.District] = d.Title
 	}
+
 	if doc.Scheduled, err = call.scheduledAdoptions(ctx, covered, published); err != nil {
 		return Coverage{}, err
 	}
+
+	// Tolerate a timeout here, because the registers show most withdrawals too.
 	withdrawals, err := call.Today.Districts.Withdrawals(ctx)
-	if _, err := directory.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
+	if _, err := directory.Missing(err); err != nil {
 		return Coverage{}, errmap.Wrap(err)
 	}
+
+	isRunByAll := func(v VersionCoverage) bool { return len(covered) > 0 && v.Districts == len(covered) }
+	for _, versions := range groupByProcedure(published) {
+		coverage, err := call.coverageOf(ctx, versions, covered, withdrawals)
+		if err != nil {
+			return Coverage{}, err
+		}
+		if slices.ContainsFunc(coverage.Versions, isRunByAll) {
+			doc.Common = append(doc.Common, coverage.Procedure)
+		}
+		doc.Procedures = append(doc.Procedures, coverage)
+	}
+
+	doc.Calendars = call.calendarsOf(covered)
+	doc.Missing = call.MissingDistricts()
+	return doc, nil
+}
+
+// groupByProcedure splits a list that is sorted by name into the versions of each procedure.
+func groupByProcedure(published []catalogue.Listed) (groups [][]catalogue.Listed) {
 	for len(published) > 0 {
 		n := 1
 		for n < len(published) && published[n].Name == published[0].Name {
 			n++
 		}
-		p, err := call.coverageOf(ctx, published[:n], covered, withdrawals)
-		if err != nil {
-			return Coverage{}, err
-		}
-		if slices.ContainsFunc(p.Versions, func(v VersionCoverage) bool { return len(covered) > 0 && v.Districts == len(covered) }) {
-			doc.Common = append(doc.Common, p.Procedure)
-		}
-		doc.Procedures = append(doc.Procedures, p)
+		groups = append(groups, published[:n])
 		published = published[n:]
 	}
-	doc.Calendars = call.calendarsOf(covered)
-	doc.Missing = call.MissingDistricts()
-	return doc, nil
+	return groups
 }
 
 // minSettled is the number of settled cases that a district needs before its on-time rate is compared with others.
@@ -87,7 +108,8 @@ type coveredDistrict struct {
 
 // coveredDistricts returns the districts of [Client.Coverage], sorted by id.
 func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict, err error) {
-	scope, err := c.Scope(ctx) // must come first: it forgets missing districts in which the caller has no post
+	// Scope must come first, because it forgets the missing districts in which the caller has no post.
+	scope, err := c.Scope(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -95,33 +117,44 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 	if err != nil {
 		return nil, err
 	}
-	var logs [][]string
+
+	var logs [][]string // those of each covered district and its predecessors
 	for _, d := range all {
-		if !d.OnlyOversees {
-			logs = append(logs, append([]string{d.District}, d.Continues...))
-			covered = append(covered, coveredDistrict{TitledDistrict: d, counts: map[string]CaseCounts{}, open: map[string]int{}})
+		if d.OnlyOversees {
+			continue
 		}
+		logs = append(logs, append([]string{d.District}, d.Continues...))
+		covered = append(covered, coveredDistrict{
+			TitledDistrict: d,
+			counts:         map[string]CaseCounts{},
+			open:           map[string]int{},
+		})
 	}
+
 	counts, err := c.List.CountLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
 	if err != nil {
 		return nil, err
 	}
+
 	withPost := districts.NamesOf(scope)
 	for i := range covered {
 		d := &covered[i]
-		var report, adopt auth.Reach
+		showOpen := false
 		if _, hasPost := slices.BinarySearch(withPost, d.District); hasPost {
-			var reportErr error
-			report, reportErr = c.Rights.Reach(ctx, auth.OpReport, d.District)
-			if adopt, err = c.Rights.Reach(ctx, auth.OpProcedureAdopt, d.District); reportErr != nil || err != nil {
-				return nil, cmp.Or(reportErr, err)
+			report, reportErr := c.Rights.Reach(ctx, auth.OpReport, d.District)
+			adopt, adoptErr := c.Rights.Reach(ctx, auth.OpProcedureAdopt, d.District)
+			if err := cmp.Or(reportErr, adoptErr); err != nil {
+				return nil, err
 			}
+			d.showFigures = report > auth.ReachNothing
+			showOpen = d.showFigures || adopt > auth.ReachNothing
 		}
-		d.showFigures = report > auth.ReachNothing
-		for _, n := range counts[i] {
-			d.counts[n.Procedure] = d.counts[n.Procedure].Plus(CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
-			if n.Outcome == "" && max(report, adopt) > auth.ReachNothing {
-				d.open[n.Procedure] += int(n.Cases)
+
+		for _, group := range counts[i] {
+			cases := CaseCounts{Cases: group.Cases, Late: group.Late, Settled: group.Settled, SettledLate: group.SettledLate}
+			d.counts[group.Procedure] = d.counts[group.Procedure].Plus(cases)
+			if isOpen := group.Outcome == ""; isOpen && showOpen {
+				d.open[group.Procedure] += int(group.Cases)
 			}
 		}
 	}
@@ -129,51 +162,71 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 }
 
 // coverageOf returns the coverage of one procedure, given its versions in ascending order.
-func (c *call) coverageOf(ctx context.Context, versions []catalogue.Listed, covered []coveredDistrict, withdrawals districts.Withdrawals) (ProcedureCoverage, error) {
+func (c *call) coverageOf(
+	ctx context.Context, versions []catalogue.Listed, covered []coveredDistrict, withdrawals districts.Withdrawals,
+) (ProcedureCoverage, error) {
 	latest := versions[len(versions)-1]
 	name := latest.Name
-	doc := ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []DistrictCoverage{}, Lacking: []string{}}
+	doc := ProcedureCoverage{
+		Procedure: name,
+		Title:     latest.Title.In(c.Lang),
+		Districts: []DistrictCoverage{},
+		Lacking:   []string{},
+	}
 	untightened := presenter.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most districts
-	uses := map[int]int{}
+	bestShare := -1.0
+
+	// These are by version.
+	runBy := map[int]int{}
 	open := map[int]int{}
 	withdrawn := map[int]bool{}
-	bestShare := -1.0
+
 	for i := range covered {
-		d := &covered[i]
-		run := d.Run(name)
-		running := run.Version
-		if err := c.addOpenCases(ctx, open, d, versions); err != nil {
+		district := &covered[i]
+		run := district.Run(name)
+		if err := c.addOpenCases(ctx, open, district, versions); err != nil {
 			return doc, err
 		}
-		for _, v := range run.ReportedWithdrawn(latest.Version) {
-			withdrawn[v] = true
+		for _, version := range run.ReportedWithdrawn(latest.Version) {
+			withdrawn[version] = true
 		}
-		at := slices.IndexFunc(versions, func(v catalogue.Listed) bool { return v.Version == running })
+
+		at := slices.IndexFunc(versions, func(v catalogue.Listed) bool { return v.Version == run.Version })
 		if at < 0 {
-			doc.Lacking = append(doc.Lacking, d.District)
+			doc.Lacking = append(doc.Lacking, district.District)
 			continue
 		}
-		x := d.coverage(run, &versions[at])
-		if x.Allowances = untightened; run.Tightened != nil { // only then: compiling a province's catalogue takes seconds
-			m, err := c.Node.Machines.Get(ctx, x.RulesHash)
+
+		row := district.coverage(run, &versions[at])
+		row.Allowances = untightened
+		if run.Tightened != nil { // only then, because compiling a province's catalogue takes seconds
+			machine, err := c.Node.Machines.Get(ctx, row.RulesHash)
 			if err != nil {
 				return doc, errmap.Wrap(err)
 			}
-			x.Allowances = presenter.Allowances(m, run.Tightened, c.Lang)
+			row.Allowances = presenter.Allowances(machine, run.Tightened, c.Lang)
 		}
-		if x.Settled >= minSettled && *x.OnTime > bestShare {
-			doc.Best, bestShare = new(d.District), *x.OnTime
+
+		// The best district is named even if the caller may not see its figures.
+		if row.Settled >= minSettled && *row.OnTime > bestShare {
+			doc.Best = new(district.District)
+			bestShare = *row.OnTime
 		}
-		if !d.showFigures {
-			x.CaseCounts, x.OnTime = CaseCounts{}, nil
+		if !district.showFigures {
+			row.CaseCounts = CaseCounts{}
+			row.OnTime = nil
 		}
-		doc.Districts = append(slices.Grow(doc.Districts, len(covered)-i), x)
-		uses[running]++
+		doc.Districts = append(slices.Grow(doc.Districts, len(covered)-i), row)
+		runBy[run.Version]++
 	}
+
 	for _, v := range versions {
-		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.Has(name, v.Version))
 		doc.Versions = append(doc.Versions, VersionCoverage{
-			Version: v.Version, Districts: uses[v.Version], OpenCases: open[v.Version], IsWithdrawn: isWithdrawn, Decision: v.Decision,
+			Version:     v.Version,
+			Districts:   runBy[v.Version],
+			OpenCases:   open[v.Version],
+			IsWithdrawn: runBy[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.Has(name, v.Version)),
+			Decision:    v.Decision,
 		})
 	}
 	return doc, nil
@@ -193,89 +246,127 @@ func (d *coveredDistrict) coverage(run register.Run, v *catalogue.Listed) Distri
 
 // addOpenCases adds a district's open cases of a procedure to open, by version. Summaries do not record the version, so
 // it reads the cases, but only those that are older than the version in force.
-func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDistrict, versions []catalogue.Listed) error {
+func (c *call) addOpenCases(
+	ctx context.Context, open map[int]int, d *coveredDistrict, versions []catalogue.Listed,
+) error {
 	name := versions[0].Name
-	total, run := d.open[name], d.Run(name)
-	switch {
-	case total == 0:
+	total := d.open[name]
+	if total == 0 {
 		return nil
-	case len(versions) == 1:
+	}
+	if len(versions) == 1 {
 		open[versions[0].Version] += total
 		return nil
 	}
+
+	run := d.Run(name)
 	var openedBefore time.Time
 	if run.Version != 0 && len(d.Continues) == 0 {
 		openedBefore = d.Since(run).Add(calendar.Tick)
 	}
-	found, err := c.Today.Districts.OpenByVersion(ctx, d.District, name, c.RewoundTo, openedBefore)
-	for version, n := range found {
-		open[version], total = open[version]+n, total-n
+	older, err := c.Today.Districts.OpenByVersion(ctx, d.District, name, c.RewoundTo, openedBefore)
+	if err != nil {
+		return err
 	}
-	open[run.Version] += max(total, 0)
-	return err
+
+	rest := total
+	for version, n := range older {
+		open[version] += n
+		rest -= n
+	}
+	open[run.Version] += max(rest, 0)
+	return nil
 }
 
-// scheduledAdoptions returns the adoptions that wait for their date in the districts, the earliest first.
-func (c *call) scheduledAdoptions(ctx context.Context, covered []coveredDistrict, published []catalogue.Listed) ([]ScheduledAdoption, error) {
+// scheduledAdoptions returns the adoptions that wait for their date in the districts, the earliest first. Districts
+// that get the same on the same date share one element.
+func (c *call) scheduledAdoptions(
+	ctx context.Context, covered []coveredDistrict, published []catalogue.Listed,
+) ([]ScheduledAdoption, error) {
 	list := []ScheduledAdoption{}
-	if c.Districts.Present != nil { // plans leave no history
+	if isOtherTime := c.Districts.Present != nil; isOtherTime { // plans leave no history
 		return list, nil
 	}
+
 	plans, err := c.Today.Districts.UncheckedPlans(ctx, "")
 	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)
 	}
+
 	type key struct {
 		on                  calendar.Date
 		procedure, calendar string
 		to, withdraws       int
 	}
-	places := map[key]int{}      // indexes into list
-	covering := map[string]int{} // indexes into covered, by log
-	for i, d := range covered {
-		covering[d.District] = i
-		for _, log := range d.Continues {
-			covering[log] = i
-		}
-	}
-	for _, p := range plans {
-		at, isCovered := covering[p.District]
-		a := p.Adoption
-		if a == nil || !isCovered {
+	indexOf := map[key]int{} // into list
+	districtOf := coveredByLog(covered)
+
+	for _, plan := range plans {
+		district := districtOf[plan.District]
+		if plan.Adoption == nil || district == nil {
 			continue
 		}
-		district := covered[at].District
-		if isOvertaken, err := c.isOvertaken(ctx, a, covered[at].Metadata); err != nil {
-			return nil, err
-		} else if isOvertaken {
-			continue
-		}
-		s := c.describeScheduled(a, p.Date(), published)
-		s.IsOverdue = c.At.Sub(p.At) > time.Minute
-		k := key{s.On, s.Procedure, s.Calendar, s.Version, s.Withdraws}
-		if _, isListed := places[k]; !isListed {
-			places[k], list = len(list), append(list, s)
-		}
-		listed := &list[places[k]]
-		if slices.Contains(listed.Districts, district) {
-			continue
-		}
-		if listed.Districts = append(listed.Districts, district); !s.IsOverdue {
-			continue
-		}
-		state, err := c.Districts.Register(ctx, district)
+
+		isOvertaken, err := c.isOvertaken(ctx, plan.Adoption, district.Metadata)
 		if err != nil {
 			return nil, err
 		}
-		why, err := c.Today.Districts.AdoptionObstacle(ctx, state, a)
-		if err != nil {
-			return nil, err
+		if isOvertaken {
+			continue
 		}
-		if !why.IsZero() {
-			listed.Problems = append(listed.Problems, covered[at].Title+": "+why.In(c.Lang))
+
+		scheduled := c.describeScheduled(plan.Adoption, plan.Date(), published)
+		scheduled.IsOverdue = c.At.Sub(plan.At) > time.Minute // a running engine records a plan in its first minute
+		k := key{scheduled.On, scheduled.Procedure, scheduled.Calendar, scheduled.Version, scheduled.Withdraws}
+		if _, isListed := indexOf[k]; !isListed {
+			indexOf[k] = len(list)
+			list = append(list, scheduled)
+		}
+
+		listed := &list[indexOf[k]]
+		if slices.Contains(listed.Districts, district.District) { // another log of its lineage has the same plan
+			continue
+		}
+		listed.Districts = append(listed.Districts, district.District)
+		if scheduled.IsOverdue {
+			if err := c.addOverdueProblem(ctx, listed, district, plan.Adoption); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return list, nil
+}
+
+// coveredByLog indexes the districts by their own ids and by those of their predecessors.
+func coveredByLog(covered []coveredDistrict) map[string]*coveredDistrict {
+	byLog := map[string]*coveredDistrict{}
+	for i := range covered {
+		d := &covered[i]
+		byLog[d.District] = d
+		for _, log := range d.Continues {
+			byLog[log] = d
+		}
+	}
+	return byLog
+}
+
+// addOverdueProblem adds to doc what holds up an overdue adoption in a district, if anything does.
+func (c *call) addOverdueProblem(
+	ctx context.Context, doc *ScheduledAdoption, d *coveredDistrict, adoption *districts.Adoption,
+) error {
+	state, err := c.Districts.Register(ctx, d.District)
+	if err != nil {
+		return err
+	}
+	why, err := c.Today.Districts.AdoptionObstacle(ctx, state, adoption)
+	if err != nil {
+		return err
+	}
+
+	if !why.IsZero() {
+		doc.Problems = append(doc.Problems, d.Title+": "+why.In(c.Lang))
+	}
+	return nil
 }
 
 // isOvertaken is [districts.Adoption.IsOvertaken], but needs no register for the adoption of a central administrator.
@@ -283,25 +374,34 @@ func (c *call) isOvertaken(ctx context.Context, a *districts.Adoption, district 
 	if a.IsCommon {
 		return a.IsBehind(district.Edition, district.Run(a.Procedure).Version), nil
 	}
+
 	state, err := c.Districts.Register(ctx, district.District)
-	return err == nil && a.IsOvertaken(state), err
+	if err != nil {
+		return false, err
+	}
+	return a.IsOvertaken(state), nil
 }
 
 // describeScheduled describes a planned adoption. published must be sorted by name and version.
-func (c *call) describeScheduled(a *districts.Adoption, on calendar.Date, published []catalogue.Listed) ScheduledAdoption {
-	s := ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
+func (c *call) describeScheduled(
+	a *districts.Adoption, on calendar.Date, published []catalogue.Listed,
+) ScheduledAdoption {
+	doc := ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
 	if a.Calendar != nil {
-		s.Calendar = districts.CalendarEdition(*a.Calendar)
-		s.Title = a.Calendar.Title.In(c.Lang)
-		return s
+		doc.Calendar = districts.CalendarEdition(*a.Calendar)
+		doc.Title = a.Calendar.Title.In(c.Lang)
+		return doc
 	}
-	at, isPublished := slices.BinarySearchFunc(published, a, func(p catalogue.Listed, a *districts.Adoption) int {
-		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, cmp.Or(a.To, a.From)))
+
+	// A procedure that ends has no new version, so it takes the title of the old one.
+	at, isPublished := slices.BinarySearchFunc(published, cmp.Or(a.To, a.From), func(p catalogue.Listed, version int) int {
+		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, version))
 	})
-	if s.Title = a.Procedure; isPublished {
-		s.Title = published[at].Title.In(c.Lang)
+	doc.Title = a.Procedure
+	if isPublished {
+		doc.Title = published[at].Title.In(c.Lang)
 	}
-	return s
+	return doc
 }
 
 // calendarsOf groups districts by their base calendar, the most used first.
@@ -317,6 +417,7 @@ func (c *call) calendarsOf(covered []coveredDistrict) []CalendarCoverage {
 		}
 		list[at].Districts = append(list[at].Districts, d.District)
 	}
+
 	slices.SortStableFunc(list, func(a, b CalendarCoverage) int { return cmp.Compare(len(b.Districts), len(a.Districts)) })
 	return list
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -97,14 +98,16 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 	if err != nil {
 		return DistrictFile{}, err
 	}
-	f, _, err := call.Districts.CurrentFile(ctx, district)
+
+	file, _, err := call.Districts.CurrentFile(ctx, district)
 	if err != nil {
 		return DistrictFile{}, err
 	}
-	for i := range f.Procedures {
-		f.Procedures[i].Version = 0 // means the version in force when the file is loaded
+	for i := range file.Procedures {
+		file.Procedures[i].Version = 0 // means the version in force when the file is loaded
 	}
-	doc := DistrictFile{District: district, Base: f.Base, File: string(source.FormatDistrict(f))}
+
+	doc := DistrictFile{District: district, Base: file.Base, File: string(source.FormatDistrict(file))}
 	for key := range call.Node.Registers.Cached(district).Timeline.Adoptions() {
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)
@@ -126,11 +129,12 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 	if err != nil {
 		return doc, err
 	}
-	d, err := call.District(ctx, name)
+
+	district, err := call.District(ctx, name)
 	if err != nil {
 		return doc, err
 	}
-	runs, err := call.Districts.Procedures(ctx, d.Organisation())
+	procedures, err := call.Districts.Procedures(ctx, district.Organisation())
 	if err != nil {
 		return doc, err
 	}
@@ -138,39 +142,50 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 	if err != nil {
 		return doc, err
 	}
-	doc, err = call.History(ctx, d, changes, runs)
-	if err != nil || call.IsRewound() {
+
+	doc, err = call.History(ctx, district, changes, procedures)
+	if err != nil {
 		return doc, err
 	}
-	doc.Plans, err = call.describePlans(ctx, d)
+	if call.IsRewound() { // plans leave no history
+		return doc, nil
+	}
+	doc.Plans, err = call.describePlans(ctx, district)
 	return doc, err
 }
 
 // loadDistrict is [Client.LoadDistrict] with the further options that [Client.SetStaff] needs.
-func (c Client) loadDistrict(ctx context.Context, f engine.File, o districts.LoadOptions) (LoadResult, error) {
-	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
+func (c Client) loadDistrict(ctx context.Context, file engine.File, opts districts.LoadOptions) (LoadResult, error) {
+	// Only the checks use the cache of registers, because a write must see every new record.
+	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return LoadResult{}, err
 	}
-	call.Rights.ActAs(o.By)
-	o.By, err = call.authorOf(checkCtx, &f, o.By)
+	call.Rights.ActAs(opts.By)
+	opts.By, err = call.authorOf(checkCtx, &file, opts.By)
 	if err != nil {
 		return LoadResult{}, err
 	}
-	if o.IsAlone = !call.isCentral(checkCtx); f.Beside != nil && o.IsAlone {
-		f.Beside = onlyCalendars(f.Beside)
+
+	// A procedure beside the file would be published, which only a central administrator may do.
+	opts.IsAlone = !call.isCentral(checkCtx)
+	if opts.IsAlone && file.Beside != nil {
+		file.Beside = onlyCalendars(file.Beside)
 	}
-	l, err := call.Districts.Load(ctx, f, o)
+	loaded, err := call.Districts.Load(ctx, file, opts)
 	if err != nil {
 		return LoadResult{}, err
 	}
-	confidential := countConfidentialLifts(l.Adjusted)
-	l.Adjusted, err = call.Rights.WithoutHiddenMoves(ctx, l.Adjusted)
+
+	// Count the confidential cases before those that the caller may not read are removed.
+	confidential := countConfidentialLifts(loaded.Adjusted)
+	loaded.Adjusted, err = call.Rights.WithoutHiddenMoves(ctx, loaded.Adjusted)
 	if err != nil {
 		return LoadResult{}, err
 	}
-	doc, err := call.describeLoad(ctx, &l, o.On)
-	doc.DryRun = o.DryRun
+
+	doc, err := call.describeLoad(ctx, &loaded, opts.On)
+	doc.DryRun = opts.DryRun
 	doc.ConfidentialNoLongerLate = confidential
 	return LoadResult{Districts: []LoadedDistrict{doc}}, err
 }
@@ -189,10 +204,14 @@ func countConfidentialLifts(adjusted []scheduler.Adjustment) int {
 // onlyCalendars restricts a lookup to the files of calendars.
 func onlyCalendars(find source.Lookup) source.Lookup {
 	return func(name string) ([]byte, error) {
-		if text, err := find(name); err == nil && source.KindOf(text) == source.KindCalendar {
-			return text, nil
+		text, err := find(name)
+		if err != nil {
+			return nil, fs.ErrNotExist
 		}
-		return nil, fs.ErrNotExist
+		if source.KindOf(text) != source.KindCalendar {
+			return nil, fs.ErrNotExist
+		}
+		return text, nil
 	}
 }
 
@@ -206,6 +225,7 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 			return "", err
 		}
 	}
+
 	file := source.District(f.Name, f.Text)
 	district := cmp.Or(file.District, c.Within, c.Who.District) // an invalid file may name none
 	switch {
@@ -216,7 +236,9 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 	case by != "" && by != c.Who.Officer:
 		return "", errmap.ImpersonationError()
 	}
-	for _, d := range append([]string{district}, file.Continues...) { // the district takes over all their cases
+
+	// The right is needed in the predecessors too, because the district takes over all their cases.
+	for _, d := range append([]string{district}, file.Continues...) {
 		if err := c.Rights.Check(ctx, auth.OpDistrictLoad, d, ""); err != nil {
 			return "", err
 		}
@@ -225,55 +247,78 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 }
 
 // describeLoad describes the result of loading a file that takes effect on the given date, or now for 0.
-func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calendar.Date) (doc LoadedDistrict, err error) {
+func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on calendar.Date) (LoadedDistrict, error) {
 	lang := c.Lang
-	doc = LoadedDistrict{
-		District: l.District, Title: c.Districts.DistrictTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
-		Reorganised: []ReorganisedCase{}, MovedDues: []view.RecomputedDue{}, Warnings: faultTexts(l.Warnings, lang),
-		IsEarly: slices.ContainsFunc(l.Warnings, source.Fault.IsEarly),
+	doc := LoadedDistrict{
+		District:    loaded.District,
+		Title:       c.Districts.DistrictTitle(ctx, loaded.District).In(lang),
+		Records:     loaded.Records,
+		Position:    loaded.Position,
+		Calendar:    loaded.Calendar,
+		Reorganised: []ReorganisedCase{},
+		MovedDues:   []view.RecomputedDue{},
+		Warnings:    faultTexts(loaded.Warnings, lang),
+		IsEarly:     slices.ContainsFunc(loaded.Warnings, source.Fault.IsEarly),
 	}
 	if on != 0 {
 		doc.On = &on
-		doc.Zone, _ = c.Node.Districts.Zone(ctx, l.District) // a district that does not exist yet has none
+		doc.Zone, _ = c.Node.Districts.Zone(ctx, loaded.District) // a district that does not exist yet has none
 	}
-	for _, change := range l.Changes {
+
+	for _, change := range loaded.Changes {
 		doc.Changes = append(doc.Changes, change.In(lang))
 	}
-	for _, w := range l.Warnings {
-		doc.Cautions = append(doc.Cautions, w.Text().In(lang))
+	for _, warning := range loaded.Warnings {
+		doc.Cautions = append(doc.Cautions, warning.Text().In(lang))
 	}
-	if l.Previewed != nil {
-		l.Previewed.Lang = lang
-		c.Assume(l.Previewed)
-	}
-	for _, r := range l.Continued {
+	for _, continued := range loaded.Continued {
 		doc.Continued = append(doc.Continued, ContinuedDistrict{
-			District: r.District, Title: c.Districts.DistrictTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
+			District: continued.District,
+			Title:    c.Districts.DistrictTitle(ctx, continued.District).In(lang),
+			Records:  continued.Records,
+			Position: continued.Position,
 		})
 	}
-	for _, r := range l.Adjusted {
-		d, err := c.District(ctx, l.District)
+
+	// A preview is not in the register, so the cases must be described with the district as the file would leave it.
+	if loaded.Previewed != nil {
+		loaded.Previewed.Lang = lang
+		c.Assume(loaded.Previewed)
+	}
+	for i := range loaded.Adjusted {
+		district, err := c.District(ctx, loaded.District)
 		if err != nil {
 			return doc, err
 		}
-		if r.From != r.To {
-			doc.Reorganised = append(doc.Reorganised, ReorganisedCase{Case: r.Case, Number: r.Number, From: d.Holder(r.From), To: d.Holder(r.To)})
-		}
-		if r.Leave != nil || r.IsVacant {
-			doc.Unattended = append(doc.Unattended, describeUnattended(d, r.Case, r.Number, r.To, r.Due, r.Leave, r.Blocked))
-		}
-		for _, due := range r.Dues {
-			doc.MovedDues = append(doc.MovedDues, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
-		}
-		if r.IsConfidential {
-			continue
-		}
-		for _, due := range r.Lifted {
-			doc.NoLongerLate = append(doc.NoLongerLate, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
+		doc.addAdjustment(district, &loaded.Adjusted[i])
+	}
+
+	planned, err := c.Districts.PlannedDates(ctx, loaded.District)
+	doc.Planned = planned
+	return doc, err
+}
+
+// addAdjustment lists a case under each effect that the file has on it.
+func (doc *LoadedDistrict) addAdjustment(d *presenter.District, adj *scheduler.Adjustment) {
+	if adj.From != adj.To {
+		moved := ReorganisedCase{Case: adj.Case, Number: adj.Number, From: d.Holder(adj.From), To: d.Holder(adj.To)}
+		doc.Reorganised = append(doc.Reorganised, moved)
+	}
+	if adj.Leave != nil || adj.IsVacant {
+		doc.Unattended = append(doc.Unattended, describeUnattended(d, adj))
+	}
+
+	describe := func(due scheduler.MovedDue) view.RecomputedDue {
+		return d.RecomputedDue(adj.Case, adj.Number, due.Clock, due.Title, due.From, due.To)
+	}
+	for _, due := range adj.Dues {
+		doc.MovedDues = append(doc.MovedDues, describe(due))
+	}
+	if !adj.IsConfidential { // those are only counted, in ConfidentialNoLongerLate
+		for _, due := range adj.Lifted {
+			doc.NoLongerLate = append(doc.NoLongerLate, describe(due))
 		}
 	}
-	doc.Planned, err = c.Districts.PlannedDates(ctx, l.District)
-	return doc, err
 }
 
 // faultTexts returns one line for each error or warning of a file. The result is never nil.

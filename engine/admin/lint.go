@@ -47,7 +47,14 @@ type Fault struct {
 
 // In formats the error or warning in one language, as "file:line:col path: code problem; remedy".
 func (f Fault) In(lang i18n.Lang) string {
-	return source.Fault{File: f.File, Line: f.Line, Col: f.Col, Fault: procedure.Fault{Code: f.Code, Path: f.Path}, Message: f.Text}.In(lang)
+	fault := source.Fault{
+		File:    f.File,
+		Line:    f.Line,
+		Col:     f.Col,
+		Fault:   procedure.Fault{Code: f.Code, Path: f.Path},
+		Message: f.Text,
+	}
+	return fault.In(lang)
 }
 
 // NewLint returns the response for the errors for which files were refused, whatever their kind.
@@ -56,6 +63,7 @@ func NewLint(refused *source.Error) (l Lint) {
 	for _, f := range refused.Faults {
 		byFile[f.File] = append(byFile[f.File], f)
 	}
+
 	for _, file := range slices.Sorted(maps.Keys(byFile)) {
 		faults := byFile[file]
 		l.add(LintFile{File: file, OK: faults.ErrorCount() == 0}, faults)
@@ -66,21 +74,23 @@ func NewLint(refused *source.Error) (l Lint) {
 // Add adds a file that was read. m is nil if the file has errors. A second file with the same
 // procedure and version is an error.
 func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, faults source.Faults) {
-	for _, f := range l.Files {
-		if f.File != file && d.Name != "" && f.Procedure == d.Name && f.Version == d.Version {
-			duplicate := source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
-			faults = append(faults, source.Fault{
-				File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: duplicate.Text(),
-			})
-			m = nil
-			break
-		}
+	first := slices.IndexFunc(l.Files, func(other LintFile) bool {
+		return other.File != file && d.Name != "" && other.Procedure == d.Name && other.Version == d.Version
+	})
+	if first >= 0 {
+		duplicate := source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{l.Files[first].File, file}}
+		faults = append(faults, source.Fault{
+			File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: duplicate.Text(),
+		})
+		m = nil
 	}
-	f := LintFile{File: file, OK: m != nil, Procedure: d.Name, Version: d.Version}
+
+	result := LintFile{File: file, OK: m != nil, Procedure: d.Name, Version: d.Version}
 	if m != nil {
-		f.RulesHash, f.Compiled = m.RulesHash, new(view.NewProcedure(m, d))
+		result.RulesHash = m.RulesHash
+		result.Compiled = new(view.NewProcedure(m, d))
 	}
-	l.add(f, faults)
+	l.add(result, faults)
 }
 
 func (l *Lint) add(f LintFile, faults source.Faults) {
@@ -88,6 +98,7 @@ func (l *Lint) add(f LintFile, faults source.Faults) {
 	for _, x := range faults {
 		f.Faults = append(f.Faults, Fault{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text(), x.Cause})
 	}
+
 	l.Files = append(l.Files, f)
 	l.Errors += faults.ErrorCount()
 	l.Warnings += len(faults) - faults.ErrorCount()

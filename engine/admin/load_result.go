@@ -4,11 +4,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -83,20 +81,25 @@ type UnattendedCase struct {
 	Message string      `json:"message"` // who is missing and who stands in, in the reader's language
 }
 
-// describeUnattended describes an open case whose officer will be on leave or, if that is nil, whose unit
-// will have nobody for it. due is zero if it has none. blocked is a move that nobody can make during the leave, or nil.
-func describeUnattended(d *presenter.District, id, number string, h casefile.Holder, due time.Time, leave *organisation.Leave, blocked *procedure.Move) UnattendedCase {
-	why := i18n.T("nobody in %s can do this step any more", d.UnitTitle(h.Unit))
-	switch {
-	case leave != nil && leave.Substitute != "" && blocked != nil:
-		why = i18n.T("%s is away, and %s cannot do «%s» in this case: choose another substitute", d.Names.Officer(leave.Officer), d.Names.Officer(leave.Substitute), blocked.Title)
-	case leave != nil && leave.Substitute != "":
-		why = i18n.T("%s stands in for %s", d.Names.Officer(leave.Substitute), d.Names.Officer(leave.Officer))
-	case leave != nil:
-		why = i18n.T("%s is away, and nobody stands in", d.Names.Officer(leave.Officer))
+// describeUnattended describes an open case whose officer will be on leave or, if adj has no leave, whose unit will
+// have nobody for it.
+func describeUnattended(d *presenter.District, adj *scheduler.Adjustment) UnattendedCase {
+	nameOf := d.Names.Officer
+	var why i18n.Text
+	switch leave := adj.Leave; {
+	case leave == nil:
+		why = i18n.T("nobody in %s can do this step any more", d.UnitTitle(adj.To.Unit))
+	case leave.Substitute == "":
+		why = i18n.T("%s is away, and nobody stands in", nameOf(leave.Officer))
+	case adj.Blocked != nil:
+		why = i18n.T("%s is away, and %s cannot do «%s» in this case: choose another substitute",
+			nameOf(leave.Officer), nameOf(leave.Substitute), adj.Blocked.Title)
+	default:
+		why = i18n.T("%s stands in for %s", nameOf(leave.Substitute), nameOf(leave.Officer))
 	}
-	doc := UnattendedCase{Case: id, Number: number, Holder: d.Holder(h)}
-	if !due.IsZero() {
+
+	doc := UnattendedCase{Case: adj.Case, Number: adj.Number, Holder: d.Holder(adj.To)}
+	if due := adj.Due; !due.IsZero() {
 		doc.Due = &due
 		why = i18n.T("%v; still due %s", why, d.FormatDue(due))
 	}

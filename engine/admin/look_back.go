@@ -68,15 +68,18 @@ func (d *LookBack) Headline(lang i18n.Lang) string {
 	if d.Cases == 0 {
 		return p.Say("There is no case to count.")
 	}
+
 	number := func(n int) string { return i18n.Number(strconv.Itoa(n)).In(lang) }
 	cases := p.Say("%[2]s {case|cases}", d.Cases, number(d.Cases))
-	s := p.Say("%s of %s would have been late, against %s in fact", number(d.WouldBeLate), cases, number(d.WereLate))
+	sentence := p.Say("%s of %s would have been late, against %s in fact", number(d.WouldBeLate), cases, number(d.WereLate))
+
 	if len(d.Steps) > 0 && d.WouldBeLate > 0 {
-		if worst := slices.MaxFunc(d.Steps, func(a, b LookBackLimit) int { return cmp.Compare(a.WouldBeLate, b.WouldBeLate) }); worst.WouldBeLate > 0 {
-			s += p.Say("; most often at «%s»", worst.Title)
+		worst := slices.MaxFunc(d.Steps, func(a, b LookBackLimit) int { return cmp.Compare(a.WouldBeLate, b.WouldBeLate) })
+		if worst.WouldBeLate > 0 {
+			sentence += p.Say("; most often at «%s»", worst.Title)
 		}
 	}
-	return s + "."
+	return sentence + "."
 }
 
 // LookBackOptions selects the cases of [Client.LookBack].
@@ -100,7 +103,7 @@ const lookBackDays = 90
 // The caller needs [auth.OpReport] in the client's district. If the client has no district, LookBack covers all in
 // which the caller has that right. The error is [engine.ErrInvalid] if the period ends before it starts, or if the
 // draft has errors, all of which it carries as a [*source.Error].
-func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptions) (LookBack, error) {
+func (c Client) LookBack(ctx context.Context, draft engine.File, opts LookBackOptions) (LookBack, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return LookBack{}, err
@@ -109,36 +112,44 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 	if err != nil {
 		return LookBack{}, err
 	}
-	p, err := call.Node.Machines.Check(ctx, draft, districts.Beside(draft, engine.File{Beside: call.Config.Procedures}))
+
+	children := districts.Beside(draft, engine.File{Beside: call.Config.Procedures})
+	compiled, err := call.Node.Machines.Check(ctx, draft, children)
 	if err != nil {
 		return LookBack{}, errmap.Wrap(err)
 	}
-	if p.Machine == nil {
-		return LookBack{}, errs.Invalid(p.Warnings.Err())
+	if compiled.Machine == nil { // Warnings then has the errors
+		return LookBack{}, errs.Invalid(compiled.Warnings.Err())
 	}
-	if o.To == 0 {
-		if o.To, err = call.latestDate(ctx, ids); err != nil {
+
+	if opts.To == 0 {
+		if opts.To, err = call.latestDate(ctx, ids); err != nil {
 			return LookBack{}, err
 		}
 	}
-	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
+	opts.From = cmp.Or(opts.From, opts.To-lookBackDays+1)
+	if opts.From > opts.To {
 		return LookBack{}, errs.New(errs.ErrInvalid, "the period ends before it starts")
 	}
-	sum := newLookBackCounter(p.Machine, p.Definition, call.Lang)
-	n := 0
+
+	counter := newLookBackCounter(compiled.Machine, compiled.Definition, call.Lang)
+	counted := 0
+	count := func(found *presenter.Case) error {
+		counted++
+		if opts.Progress != nil {
+			opts.Progress(counted)
+		}
+		return counter.add(found)
+	}
 	for _, district := range ids {
-		err := call.eachOpened(ctx, district, p.Name, o.From, o.To, func(d *presenter.Case) error {
-			if n++; o.Progress != nil {
-				o.Progress(n)
-			}
-			return sum.add(d)
-		})
-		if err != nil {
+		if err := call.eachOpened(ctx, district, compiled.Name, opts.From, opts.To, count); err != nil {
 			return LookBack{}, err
 		}
 	}
-	doc := sum.result()
-	doc.From, doc.To = o.From, o.To
+
+	doc := counter.result()
+	doc.From = opts.From
+	doc.To = opts.To
 	doc.Districts = len(ids)
 	doc.Missing = call.MissingDistricts()
 	return doc, nil
@@ -158,22 +169,28 @@ func (c *call) latestDate(ctx context.Context, ids []string) (today calendar.Dat
 
 // eachOpened visits the cases of a procedure that a district opened in a period and did not void, with their entries
 // and labels.
-func (c *call) eachOpened(ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*presenter.Case) error) error {
+func (c *call) eachOpened(
+	ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*presenter.Case) error,
+) error {
 	state, err := c.Districts.Register(ctx, district)
 	if err != nil {
 		return err
 	}
+
 	cal := state.LatestCalendar()
-	query := engine.Query{Own: true, Procedure: procedure, Opened: view.TimeRange{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
-	listErr := c.List.Each(ctx, district, query, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
-		if d.File.Voided {
+	period := view.TimeRange{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}
+	query := engine.Query{Own: true, Procedure: procedure, Opened: period}
+
+	var visitErr error
+	listErr := c.List.Each(ctx, district, query, func(found *presenter.Case, _ *presenter.ExternalCase) bool {
+		if found.File.Voided {
 			return true
 		}
-		if err = c.Read.AddEntries(ctx, d); err != nil {
-			return false
+		visitErr = c.Read.AddEntries(ctx, found)
+		if visitErr == nil {
+			visitErr = visit(found)
 		}
-		err = visit(d)
-		return err == nil
+		return visitErr == nil
 	})
-	return cmp.Or(listErr, errmap.Wrap(err))
+	return cmp.Or(listErr, errmap.Wrap(visitErr))
 }

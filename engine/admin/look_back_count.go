@@ -23,67 +23,89 @@ type lookBackCounter struct {
 }
 
 // newLookBackCounter returns the look back of a draft over no cases.
-func newLookBackCounter(m *procedure.Machine, def *procedure.Definition, lang i18n.Lang) *lookBackCounter {
-	l := &lookBackCounter{draft: m, lang: lang, removed: map[[2]string]*RemovedMove{}, unknown: map[i18n.Text]bool{}, seen: map[*procedure.Machine]bool{}}
-	l.doc = LookBack{Procedure: m.Name, Title: m.Title.In(lang), Clocks: []LookBackLimit{}, Steps: []LookBackLimit{}}
-	for _, k := range m.Clocks {
-		l.doc.Clocks = append(l.doc.Clocks, LookBackLimit{Name: k.Name, Title: k.Title.In(lang)})
+func newLookBackCounter(draft *procedure.Machine, def *procedure.Definition, lang i18n.Lang) *lookBackCounter {
+	doc := LookBack{
+		Procedure: draft.Name,
+		Title:     draft.Title.In(lang),
+		Clocks:    []LookBackLimit{},
+		Steps:     []LookBackLimit{},
 	}
-	for i := range def.States {
-		if s := m.State(def.States[i].Name); s.Works() {
-			l.doc.Steps = append(l.doc.Steps, LookBackLimit{Name: s.Name, Title: s.Title.In(lang)})
+	for _, clock := range draft.Clocks {
+		doc.Clocks = append(doc.Clocks, LookBackLimit{Name: clock.Name, Title: clock.Title.In(lang)})
+	}
+	for i := range def.States { // in the order of the file
+		if state := draft.State(def.States[i].Name); state.Works() {
+			doc.Steps = append(doc.Steps, LookBackLimit{Name: state.Name, Title: state.Title.In(lang)})
 		}
 	}
-	return l
+
+	return &lookBackCounter{
+		draft:   draft,
+		lang:    lang,
+		doc:     doc,
+		removed: map[[2]string]*RemovedMove{},
+		unknown: map[i18n.Text]bool{},
+		seen:    map[*procedure.Machine]bool{},
+	}
 }
 
 // add counts a case. It needs Entries, but no History.
-func (l *lookBackCounter) add(c *presenter.Case) error {
-	runs, err := casefile.Recount(casefile.Premises{Machine: l.draft}, c.Register, c.Entries, c.Now)
+func (l *lookBackCounter) add(found *presenter.Case) error {
+	runs, err := casefile.Recount(casefile.Premises{Machine: l.draft}, found.Register, found.Entries, found.Now)
 	if err != nil {
 		return err
 	}
-	if !c.File.Ended() {
+	l.doc.Cases++
+	if !found.File.Ended() {
 		l.open++
 	}
-	hasClocks := len(c.Machine.Clocks) > 0
-	countRuns(&l.doc.LookBackCount, runs, func(r *casefile.RecountedRun) bool { return hasClocks == (r.Timer != procedure.VisitClock) })
-	l.doc.Cases++
+
+	// A case is judged by the limits of the whole case. Only if it has none do the limits of its steps count.
+	hasClocks := len(found.Machine.Clocks) > 0
+	countRuns(&l.doc.LookBackCount, runs, func(r *casefile.RecountedRun) bool {
+		isOfWholeCase := r.Timer != procedure.VisitClock
+		return isOfWholeCase == hasClocks
+	})
 	for i := range l.doc.Clocks {
 		countLimit(&l.doc.Clocks[i], runs, func(r *casefile.RecountedRun) string { return r.Timer })
 	}
 	for i := range l.doc.Steps {
 		countLimit(&l.doc.Steps[i], runs, func(r *casefile.RecountedRun) string { return r.State })
 	}
+
 	for i := range runs {
 		l.noteUndetermined(&runs[i])
 	}
-	l.addRemovedMoves(c)
-	for _, m := range append([]*procedure.Machine{c.Machine}, c.Former...) {
-		if !l.seen[m] {
-			l.seen[m] = true
-			l.compareClocks(m)
-			l.compareSteps(m)
+	l.addRemovedMoves(found)
+
+	for _, version := range append([]*procedure.Machine{found.Machine}, found.Former...) {
+		if !l.seen[version] {
+			l.seen[version] = true
+			l.compareClocks(version)
+			l.compareSteps(version)
 		}
 	}
 	return nil
 }
 
 // countRuns counts a case as late if one of the chosen runs is. It reports whether any was chosen.
-func countRuns(n *LookBackCount, runs []casefile.RecountedRun, isChosen func(*casefile.RecountedRun) bool) (hasRun bool) {
-	var was, would bool
+func countRuns(
+	count *LookBackCount, runs []casefile.RecountedRun, isChosen func(*casefile.RecountedRun) bool,
+) (hasRun bool) {
+	var wasLate, wouldBeLate bool
 	for i := range runs {
-		if r := &runs[i]; isChosen(r) {
+		if run := &runs[i]; isChosen(run) {
 			hasRun = true
-			was = was || r.WasLate
-			would = would || r.WouldBeLate
+			wasLate = wasLate || run.WasLate
+			wouldBeLate = wouldBeLate || run.WouldBeLate
 		}
 	}
-	if was {
-		n.WereLate++
+
+	if wasLate {
+		count.WereLate++
 	}
-	if would {
-		n.WouldBeLate++
+	if wouldBeLate {
+		count.WouldBeLate++
 	}
 	return hasRun
 }
@@ -94,24 +116,36 @@ func countLimit(l *LookBackLimit, runs []casefile.RecountedRun, nameOf func(*cas
 	}
 }
 
-// addRemovedMoves counts the moves of a case that the draft lacks.
+// addRemovedMoves counts the moves of a case that the draft lacks, each of them once.
 func (l *lookBackCounter) addRemovedMoves(c *presenter.Case) {
-	state, used := "", map[[2]string]bool{}
-	for _, e := range casefile.WithoutTakenBack(c.Entries) {
-		if s := l.draft.State(state); (e.Kind == casefile.Moved || e.Kind == casefile.Stayed || e.Kind == casefile.Suspended) && (s == nil || s.Move(e.Event) == nil) {
-			used[[2]string{state, e.Event}] = true
+	used := map[[2]string]bool{} // by state and event
+	state := ""
+	for _, entry := range casefile.WithoutTakenBack(c.Entries) {
+		isMove := entry.Kind == casefile.Moved || entry.Kind == casefile.Stayed || entry.Kind == casefile.Suspended
+		if isMove && !l.draftHasMove(state, entry.Event) {
+			used[[2]string{state, entry.Event}] = true
 		}
-		state = cmp.Or(e.To, state)
+		state = cmp.Or(entry.To, state)
 	}
-	for k := range used {
-		if l.removed[k] == nil {
-			l.removed[k] = &RemovedMove{
-				State: k[0], StateTitle: cmp.Or(c.Labels.States[k[0]].In(c.Lang), k[0]),
-				Event: k[1], Title: cmp.Or(c.Labels.Events[k[1]].In(c.Lang), k[1]),
+
+	for key := range used {
+		if l.removed[key] == nil {
+			state := key[0]
+			event := key[1]
+			l.removed[key] = &RemovedMove{
+				State:      state,
+				StateTitle: cmp.Or(c.Labels.States[state].In(c.Lang), state),
+				Event:      event,
+				Title:      cmp.Or(c.Labels.Events[event].In(c.Lang), event),
 			}
 		}
-		l.removed[k].Cases++
+		l.removed[key].Cases++
 	}
+}
+
+func (l *lookBackCounter) draftHasMove(state, event string) bool {
+	s := l.draft.State(state)
+	return s != nil && s.Move(event) != nil
 }
 
 func (l *lookBackCounter) cannotKnow(msg i18n.Msg, args ...any) {
@@ -126,6 +160,7 @@ func (l *lookBackCounter) noteUndetermined(r *casefile.RecountedRun) {
 	} else if s := l.draft.State(r.State); s != nil {
 		title = s.Title
 	}
+
 	if r.IsUnknown && !title.IsZero() {
 		l.cannotKnow("The limit of «%s» depends on facts that some cases lack; these keep their recorded result.", title)
 	}
@@ -141,6 +176,7 @@ func (l *lookBackCounter) compareClocks(was *procedure.Machine) {
 			l.cannotKnow("«%s» starts, pauses or stops at other steps than in version %d; here it runs as it was recorded.", k.Title, was.Version)
 		}
 	}
+
 	for _, k := range was.Clocks {
 		if l.draft.Clock(k.Name) == nil {
 			l.cannotKnow("«%s» of version %d is not in the draft; here it keeps its recorded result.", k.Title, was.Version)
@@ -155,11 +191,13 @@ func (l *lookBackCounter) compareSteps(was *procedure.Machine) {
 			l.cannotKnow("How long «%s» would have taken in the cases of version %d, which has no such step.", s.Title, was.Version)
 		}
 	}
+
 	for _, s := range was.States {
 		if !s.Final() && l.draft.State(s.Name) == nil {
 			l.cannotKnow("How much time would be saved without the step «%s» of version %d; here its time still counts.", s.Title, was.Version)
 		}
 	}
+
 	for _, f := range l.draft.Fields {
 		if was.Field(f.Name) == nil && l.draft.Reads(f.Name) {
 			l.cannotKnow("What «%s» would have held in the cases of version %d, which has no such field.", f.Title, was.Version)
@@ -171,18 +209,21 @@ func (l *lookBackCounter) compareSteps(was *procedure.Machine) {
 func (l *lookBackCounter) result() LookBack {
 	doc := l.doc
 	doc.RemovedMoves = []RemovedMove{}
-	for _, m := range l.removed {
-		doc.RemovedMoves = append(doc.RemovedMoves, *m)
+	for _, move := range l.removed {
+		doc.RemovedMoves = append(doc.RemovedMoves, *move)
 	}
 	slices.SortFunc(doc.RemovedMoves, func(a, b RemovedMove) int {
 		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.State, b.State), cmp.Compare(a.Event, b.Event))
 	})
+
 	var particular []string
 	for text := range l.unknown {
 		particular = append(particular, text.In(l.lang))
 	}
 	slices.Sort(particular)
-	doc.Unknown = append([]string{i18n.T("How people would have acted: only the time limits are recalculated, using the recorded times.").In(l.lang)}, particular...)
+
+	general := i18n.T("How people would have acted: only the time limits are recalculated, using the recorded times.")
+	doc.Unknown = append([]string{general.In(l.lang)}, particular...)
 	if l.open > 0 {
 		doc.Unknown = append(doc.Unknown, i18n.T("How the open cases (%d) will end; they are counted until now.", l.open).In(l.lang))
 	}

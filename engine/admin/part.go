@@ -12,72 +12,110 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkParts refuses a version that would leave a district with a procedure that cannot open one of its parts. Such a
-// part is cancelled, and the applicant is refused for it. A withdrawal is only warned of that, because it may be urgent.
+// checkParts refuses a version that would leave a district with a procedure that cannot open one of its parts, which
+// are its child cases. Such a part is cancelled, and the applicant is refused for it. A withdrawal is only warned of
+// that, because it may be urgent.
 func (x *act) checkParts(ctx context.Context) error {
-	rulesHashes, err := x.call.Node.Machines.Mentioning(ctx, "opens")
-	if err != nil || x.Calendar != nil {
+	rulesHashes, err := x.Node.Machines.Mentioning(ctx, "opens")
+	if err != nil {
 		return errmap.Wrap(err)
 	}
-	var parents []string
+	if x.req.Calendar != nil {
+		return nil
+	}
+
+	check := partCheck{act: x, fits: map[[2]string]bool{}}
 	for _, rulesHash := range rulesHashes {
-		m, err := x.call.Node.Machines.Get(ctx, rulesHash)
+		parent, err := x.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		parents = appendNew(parents, m.Name)
+		check.parents = appendNew(check.parents, parent.Name)
 	}
-	check := partCheck{x, map[[2]string]bool{}}
+
 	for _, l := range x.concerned {
-		for _, t := range l.parts {
-			if t.machine.Machine == nil || t.To == t.From {
-				continue
-			}
-			for _, name := range appendNew(slices.Clip(parents), t.Procedure) {
-				misfits, err := check.misfits(ctx, t, name)
-				switch {
-				case err != nil:
-					return err
-				case x.Withdraw:
-					t.warnings = append(t.warnings, misfits...)
-				case misfits != nil:
-					t.status = RolloutRefused
-					t.obstacles.Others = append(t.obstacles.Others, misfits...)
-				}
+		for _, t := range l.targets {
+			if err := check.addMisfits(ctx, t); err != nil {
+				return err
 			}
 		}
 	}
 	return nil
 }
 
+// codePartMismatch is the code of the fault that a procedure does not pass a value which one of its parts needs.
+const codePartMismatch = "C34"
+
+// partCheck is the state of [act.checkParts].
 type partCheck struct {
 	*act
-	fits map[[2]string]bool // by the rules hashes of parent and part
+	parents []string           // the published procedures that may open parts
+	fits    map[[2]string]bool // by the rules hashes of parent and part
 }
 
-// misfits names the parts that a procedure cannot open in the district of t, where t adopts either the procedure or the part.
-func (c partCheck) misfits(ctx context.Context, t *target, name string) (list []i18n.Text, err error) {
-	parent, err := c.runsOn(ctx, t.lineage, name, t.on)
-	if err != nil || parent.Machine == nil {
+// addMisfits adds to t the parts that could not be opened after its change: as obstacles, or as warnings for a
+// withdrawal.
+func (c partCheck) addMisfits(ctx context.Context, t *target) error {
+	if t.machine.Machine == nil || t.To == t.From {
+		return nil
+	}
+
+	// The new version may be a parent itself, and not published yet.
+	for _, name := range appendNew(slices.Clip(c.parents), t.Procedure) {
+		misfits, err := c.misfits(ctx, t, name)
+		if err != nil {
+			return err
+		}
+		switch {
+		case c.req.Withdraw:
+			t.warnings = append(t.warnings, misfits...)
+		case misfits != nil:
+			t.status = RolloutRefused
+			t.obstacles.Others = append(t.obstacles.Others, misfits...)
+		}
+	}
+	return nil
+}
+
+// misfits names the parts that a procedure cannot open in the district of tgt, where tgt adopts either the procedure
+// or the part.
+func (c partCheck) misfits(ctx context.Context, tgt *target, name string) (list []i18n.Text, err error) {
+	parent, err := c.runsOn(ctx, tgt.lineage, name, tgt.on)
+	if err != nil {
 		return nil, err
 	}
-	for _, part := range localParts(t.lineage, parent.Machine) {
-		if t.Procedure != name && t.Procedure != part {
+	if parent.Machine == nil {
+		return nil, nil
+	}
+
+	for _, part := range localParts(tgt.lineage, parent.Machine) {
+		if tgt.Procedure != name && tgt.Procedure != part {
 			continue
 		}
-		child, err := c.runsOn(ctx, t.lineage, part, t.on)
+		child, err := c.runsOn(ctx, tgt.lineage, part, tgt.on)
 		if err != nil {
 			return nil, err
 		}
-		if child.Machine != nil {
-			if !c.canOpen(parent, child) {
-				list = append(list, i18n.T("version %d of «%s» cannot open version %d of «%s»; adopt a fitting version of the part first, or both together", parent.Version, name, child.Version, part))
-			}
-		} else if before, err := c.call.Node.Machines.Find(ctx, name, t.From); err == nil && !slices.Contains(localParts(t.lineage, before.Machine), part) {
+
+		isRun := child.Machine != nil
+		switch {
+		case isRun && !c.canOpen(parent, child):
+			list = append(list, i18n.T("version %d of «%s» cannot open version %d of «%s»; adopt a fitting version of the part first, or both together", parent.Version, name, child.Version, part))
+		case !isRun && c.isNewPart(ctx, tgt, name, part):
 			list = append(list, i18n.T("version %d of «%s» opens «%s»; adopt that procedure first", parent.Version, name, part))
 		}
 	}
 	return list, nil
+}
+
+// isNewPart reports whether version t.From of the parent does not open the part. It is false if that version cannot be
+// read.
+func (c partCheck) isNewPart(ctx context.Context, t *target, parent, part string) bool {
+	before, err := c.Node.Machines.Find(ctx, parent, t.From)
+	if err != nil {
+		return false
+	}
+	return !slices.Contains(localParts(t.lineage, before.Machine), part)
 }
 
 // localParts returns the written procedures that m may open in the district itself.
@@ -96,33 +134,42 @@ func localParts(l *lineage, m *procedure.Machine) (names []string) {
 	return names
 }
 
-// runsOn returns the version of a procedure that a district has after the call, on a date or now for 0. It is zero if there is none.
+// runsOn returns the version of a procedure that a district has after the call, on a date or now for 0. It is zero if
+// there is none.
 func (x *act) runsOn(ctx context.Context, l *lineage, name string, on calendar.Date) (catalogue.Published, error) {
-	if i := slices.IndexFunc(l.parts, func(t *target) bool { return t.Procedure == name && t.on <= on }); i >= 0 && l.parts[i].To != l.parts[i].From {
-		return l.parts[i].machine, nil
+	i := slices.IndexFunc(l.targets, func(t *target) bool { return t.Procedure == name && t.on <= on })
+	if i >= 0 && l.targets[i].To != l.targets[i].From { // this call changes the version by then
+		return l.targets[i].machine, nil
 	}
+
 	version := l.state.Timeline.Latest().Version(name)
-	for _, p := range l.adoptions {
-		if p.Adoption.Procedure == name && p.Date() <= on {
-			version = p.Adoption.To
+	for _, plan := range l.adoptions {
+		if plan.Adoption.Procedure == name && plan.Date() <= on {
+			version = plan.Adoption.To
 		}
 	}
 	if version == 0 {
 		return catalogue.Published{}, nil
 	}
-	return x.call.Districts.Procedure(ctx, name, version)
+	return x.Districts.Procedure(ctx, name, version)
 }
 
+// canOpen reports whether the parent passes all values that this version of the child needs. It finds out by compiling
+// the parent, and remembers the answer for the other districts.
 func (c partCheck) canOpen(parent, child catalogue.Published) bool {
 	key := [2]string{parent.RulesHash, child.RulesHash}
-	if _, isKnown := c.fits[key]; !isKnown {
-		_, faults := procedure.Compile(parent.Definition, func(name string) *procedure.Definition {
-			if name == child.Name {
-				return child.Definition
-			}
-			return nil
-		})
-		c.fits[key] = !slices.ContainsFunc(faults, func(f procedure.Fault) bool { return f.Code == "C34" && slices.Contains(f.Args, child.Name) })
+	if fits, isKnown := c.fits[key]; isKnown {
+		return fits
 	}
+
+	_, faults := procedure.Compile(parent.Definition, func(name string) *procedure.Definition {
+		if name == child.Name {
+			return child.Definition
+		}
+		return nil
+	})
+	c.fits[key] = !slices.ContainsFunc(faults, func(f procedure.Fault) bool {
+		return f.Code == codePartMismatch && slices.Contains(f.Args, child.Name)
+	})
 	return c.fits[key]
 }

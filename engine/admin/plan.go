@@ -27,6 +27,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+
 	plans, err := call.Districts.Plans(ctx, district)
 	if err != nil {
 		return err
@@ -35,37 +36,47 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	if i < 0 {
 		return errs.New(errs.ErrNotFound, "no such change is scheduled")
 	}
-	for _, other := range plans[i].Rights {
+	plan := &plans[i]
+
+	for _, other := range plan.Rights {
 		if err := call.Rights.Check(ctx, auth.OpDistrictLoad, other, ""); err != nil {
 			return err
 		}
 	}
+
 	by, err := call.Rights.AuthorIn(ctx, district)
 	if err != nil {
 		return err
 	}
-	return call.Districts.DropPlan(ctx, &plans[i], by)
+	return call.Districts.DropPlan(ctx, plan, by)
 }
 
 // describePlans describes the plans of a district. An adoption gets no id, because [Client.CancelPlan] does not accept
 // it.
 func (c *call) describePlans(ctx context.Context, d *presenter.District) (docs []view.Plan, err error) {
-	plans, err := c.Districts.Plans(ctx, d.Register.District)
-	for _, p := range plans {
-		doc := view.Plan{ID: p.ID, On: d.Calendar().DateOf(p.At), By: p.By, ByName: d.Names.Officers[p.By].Name, Changes: []string{}}
-		for _, change := range p.Changes {
+	plans, plansErr := c.Districts.Plans(ctx, d.Register.District)
+	for _, plan := range plans {
+		doc := view.Plan{
+			ID:      plan.ID,
+			On:      d.Calendar().DateOf(plan.At),
+			By:      plan.By,
+			ByName:  d.Names.Officers[plan.By].Name,
+			Changes: []string{},
+		}
+		for _, change := range plan.Changes {
 			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
-		if p.Adoption != nil {
+
+		if plan.Adoption != nil {
 			published, err := c.Node.Machines.List(ctx)
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
-			s := c.describeScheduled(p.Adoption, doc.On, published)
+			scheduled := c.describeScheduled(plan.Adoption, doc.On, published)
 			doc.ID = ""
-			doc.Changes = []string{s.Title + ": " + s.What(d.Lang)}
+			doc.Changes = []string{scheduled.Title + ": " + scheduled.What(d.Lang)}
 		}
 		docs = append(docs, doc)
 	}
-	return docs, err
+	return docs, plansErr
 }

@@ -34,10 +34,13 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 	if err != nil {
 		return view.Catalogue{}, err
 	}
+
 	published, err := call.Districts.Publish(ctx, files, faults...)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
+
+	// The response is the catalogue, reduced to what was just published.
 	doc, err := call.Read.Catalogue(ctx)
 	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {
 		return !slices.ContainsFunc(published, func(p catalogue.Published) bool { return p.RulesHash == v.RulesHash })
@@ -48,12 +51,15 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 	return doc, err
 }
 
-// checkPublishing checks the caller's right to publish, and returns the faults that only keep files out of the catalogue.
+// checkPublishing checks the caller's right to publish, and returns the faults that only keep files out of the
+// catalogue.
 func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source.Faults, error) {
 	if err := c.Rights.Check(ctx, auth.OpProcedurePublish, "", ""); err != nil {
 		return nil, err
 	}
-	return missingStatuses(slices.DeleteFunc(slices.Clone(files), func(f engine.File) bool { return c.IsOperator && !f.IsNational })), nil
+
+	isExempt := func(f engine.File) bool { return c.IsOperator && !f.IsNational }
+	return missingStatuses(slices.DeleteFunc(slices.Clone(files), isExempt)), nil
 }
 
 // Lint checks the file of a procedure as [Client.Publish] does, but stores nothing. It looks for children in the store
@@ -68,6 +74,7 @@ func (c Client) Lint(ctx context.Context, f engine.File) (doc Lint, err error) {
 	if err := call.Rights.Check(ctx, auth.OpProcedureLint, "", ""); err != nil {
 		return doc, err
 	}
+
 	found, err := call.Node.Machines.Check(ctx, f, call.Config.Procedures)
 	if err != nil {
 		return doc, errmap.Wrap(err)
@@ -80,27 +87,33 @@ func (c Client) Lint(ctx context.Context, f engine.File) (doc Lint, err error) {
 // shows. That portal is Viet Nam's, so a procedure without Vietnamese text needs no codes.
 func missingStatuses(files []engine.File) source.Faults {
 	var codes []i18n.Text
-	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {
-		codes = append(codes, i18n.T("%d %s", c, c.Text()))
+	for status := procedure.NationalStatus(1); !status.Text().IsZero(); status++ {
+		codes = append(codes, i18n.T("%d %s", status, status.Text()))
 	}
+
 	var faults source.Faults
-	for _, f := range files {
-		d, at, _ := source.Parse(f.Name, f.Text)
+	for _, file := range files {
+		def, positions, _ := source.Parse(file.Name, file.Text)
 		var missing []string
-		for _, s := range d.States {
-			if s.NationalStatus == 0 {
-				missing = append(missing, s.Name)
+		for _, state := range def.States {
+			if state.NationalStatus == 0 {
+				missing = append(missing, state.Name)
 			}
 		}
-		if missing == nil || !d.HasVietnamese() {
+		if missing == nil || !def.HasVietnamese() {
 			continue
 		}
+
 		path := "states." + missing[0]
 		names := "«" + strings.Join(missing, "», «") + "»"
-		pos := at.At(path)
-		faults = append(faults, source.Fault{File: f.Name, Line: pos.Line, Col: pos.Col,
+		pos := positions.At(path)
+		faults = append(faults, source.Fault{
+			File:    file.Name,
+			Line:    pos.Line,
+			Col:     pos.Col,
 			Fault:   procedure.Fault{Code: "C44", Path: path + ".national_status", Args: missing},
-			Message: i18n.T("every state in the catalogue needs a status code for the national portal (national_status); it is missing in %s; the codes are: %s", names, i18n.Join(codes, ", "))})
+			Message: i18n.T("every state in the catalogue needs a status code for the national portal (national_status); it is missing in %s; the codes are: %s", names, i18n.Join(codes, ", ")),
+		})
 	}
 	return faults
 }

@@ -37,33 +37,46 @@ type rollout struct {
 	targets         []*target
 }
 
-// findSubject finds the version of the procedure.
+// findSubject finds the version of the procedure. A cancellation or a withdrawal keeps a Version of 0, which for them
+// means every version.
 func (r *rollout) findSubject(ctx context.Context) (err error) {
 	if parent, child := procedure.SplitOpinion(r.Procedure); child != "" {
 		return errs.New(errs.ErrInvalid, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
 	}
-	if r.Version == 0 && !r.Cancel && !r.Withdraw {
-		versions, err := r.call.Node.Machines.Versions(ctx, r.Procedure)
-		if err != nil {
-			return errmap.Wrap(err)
-		}
-		if r.Version = slices.Max(append(r.withdrawn.Without(r.Procedure, versions), 0)); !r.isCentral {
-			if r.Version, err = r.call.Districts.UsualVersion(ctx, r.Procedure, r.withdrawn); err != nil {
-				return err
-			}
+	if r.req.isUndo() {
+		r.subject, err = r.Districts.Procedure(ctx, r.Procedure, r.Version)
+		return err
+	}
+
+	if r.Version == 0 {
+		if r.Version, err = r.defaultVersion(ctx); err != nil {
+			return err
 		}
 	}
-	r.subject, err = r.call.Districts.Procedure(ctx, r.Procedure, r.Version)
-	if errors.Is(err, errs.ErrNotFound) && !r.Cancel && !r.Withdraw {
+
+	r.subject, err = r.Districts.Procedure(ctx, r.Procedure, r.Version)
+	if errors.Is(err, errs.ErrNotFound) {
 		err = r.publishShipped(ctx, err)
 	}
 	if err != nil {
 		return err
 	}
-	if !r.Cancel && !r.Withdraw {
-		r.Version = r.subject.Version
-	}
+	r.Version = r.subject.Version
 	return nil
+}
+
+// defaultVersion returns the version for an adoption that names none, or 0 if there is none. A central administrator
+// gets the highest that is not withdrawn. Others may only catch up with the version that most districts run.
+func (r *rollout) defaultVersion(ctx context.Context) (int, error) {
+	versions, err := r.Node.Machines.Versions(ctx, r.Procedure)
+	if err != nil {
+		return 0, errmap.Wrap(err)
+	}
+	if !r.isCentral {
+		return r.Districts.UsualVersion(ctx, r.Procedure, r.withdrawn)
+	}
+	available := r.withdrawn.Without(r.Procedure, versions)
+	return slices.Max(append(available, 0)), nil
 }
 
 // publishShipped publishes the version from Config.Procedures, as loading a district file would. This happens before
@@ -71,52 +84,92 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 // missing if the version is not there either.
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	version := cmp.Or(r.Version, districts.DeclaredVersion(r.Procedure, r.Config.Procedures))
-	file, err := r.call.Districts.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
-	if err != nil || file.Text == nil {
+	file, err := r.Districts.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
+	if err != nil {
 		return missing
 	}
-	compiled, publish, err := r.call.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
-	if faulty, ok := errors.AsType[*source.Error](err); ok && slices.ContainsFunc(faulty.Faults, func(f source.Fault) bool { return f.Code == "C34" }) {
+	if file.Text == nil {
+		return missing
+	}
+
+	compiled, publish, err := r.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
+	if isPartMismatch(err) {
 		return &errs.Error{
-			Kind: errs.ErrInvalid, Err: err, Message: i18n.T("version %d of «%s» cannot open the parts that are published here", version, r.Procedure),
-			Hint: i18n.T("adopt the new versions of its parts first"),
+			Kind:    errs.ErrInvalid,
+			Message: i18n.T("version %d of «%s» cannot open the parts that are published here", version, r.Procedure),
+			Hint:    i18n.T("adopt the new versions of its parts first"),
+			Err:     err,
 		}
 	}
 	if err != nil {
 		return errmap.WrapFileError(err)
 	}
-	if !r.DryRun {
+
+	if !r.req.DryRun {
 		if err := publish(ctx); err != nil {
 			return errmap.WrapFileError(err)
 		}
 	}
-	if r.subject = compiled[0]; r.subject.Name != r.Procedure || r.subject.Version != version {
+
+	r.subject = compiled[0]
+	if r.subject.Name != r.Procedure || r.subject.Version != version {
 		return missing
 	}
 	return nil
 }
 
+// isPartMismatch reports whether err says that a procedure does not pass the values which one of its parts needs.
+func isPartMismatch(err error) bool {
+	faulty, ok := errors.AsType[*source.Error](err)
+	return ok && slices.ContainsFunc(faulty.Faults, func(f source.Fault) bool { return f.Code == codePartMismatch })
+}
+
+// listing returns the subject as the catalogue would list it.
+func (r *rollout) listing() catalogue.Listed {
+	return catalogue.Listed{Heading: source.Heading{
+		Name:    r.Procedure,
+		Version: r.Version,
+		Title:   r.subject.Title,
+		Code:    r.subject.Code,
+		Level:   r.subject.Level,
+	}}
+}
+
+// noteRelatedVersions sets r.decisions and r.sameCode from the catalogue.
+func (r *rollout) noteRelatedVersions(published []catalogue.Listed) {
+	own := r.listing()
+	r.decisions = map[int]string{}
+	for _, other := range published {
+		if other.Name == own.Name {
+			r.decisions[other.Version] = other.Decision
+		} else if own.HasCodeOf(other.Heading) {
+			r.sameCode = append(r.sameCode, other)
+		}
+	}
+}
+
 // covers reports whether a version is among those that are meant.
 func (r *rollout) covers(version int) bool {
-	return r.Version == 0 || cmp.Or(r.lowest, r.Version) <= version && version <= r.Version
+	if r.Version == 0 {
+		return true
+	}
+	return cmp.Or(r.lowest, r.Version) <= version && version <= r.Version
 }
 
 // findTargets finds the districts that the procedure or calendar concerns, and checks the caller's right in each.
 func (r *rollout) findTargets(ctx context.Context) error {
-	names := slices.Compact(slices.Sorted(slices.Values(r.Districts)))
-	if own := r.Within; own != "" && len(names) == 0 {
-		names = []string{own}
-	} else if r.IsConfined && !slices.Equal(names, []string{own}) {
-		return errs.New(errs.ErrInvalid, "the list names another district")
+	names, err := r.namedDistricts()
+	if err != nil {
+		return err
 	}
 	isNamed := len(names) > 0
 	r.isForAll = r.isCentral && !isNamed
-	var err error
 	if !isNamed {
 		if names, err = r.districtsToRead(ctx); err != nil {
 			return err
 		}
 	}
+
 	for _, name := range names {
 		t, err := r.readTarget(ctx, name)
 		if err != nil {
@@ -124,19 +177,48 @@ func (r *rollout) findTargets(ctx context.Context) error {
 		}
 		r.targets = append(r.targets, t)
 	}
-	if !isNamed {
+
+	if isNamed {
+		// Check the right in all named districts, before an error can reveal anything about them.
+		if err := r.checkRights(ctx); err != nil {
+			return err
+		}
+	} else {
 		r.keepConcerned()
-	} else if err := r.checkRights(ctx); err != nil { // before an error can reveal anything about them
-		return err
 	}
+
+	r.dropUnaffected()
+	return r.checkRights(ctx)
+}
+
+// namedDistricts returns the sorted ids of the districts that the request names, or else the client's district, if it
+// has one.
+func (x *act) namedDistricts() ([]string, error) {
+	names := slices.Compact(slices.Sorted(slices.Values(x.req.Districts)))
+	own := []string{x.Within}
+	if x.Within != "" && len(names) == 0 {
+		return own, nil
+	}
+	if x.IsConfined && !slices.Equal(names, own) {
+		return nil, errs.New(errs.ErrInvalid, "the list names another district")
+	}
+	return names, nil
+}
+
+// dropUnaffected removes the targets that a list leaves alone, and those that have nothing to cancel or withdraw.
+func (r *rollout) dropUnaffected() {
 	if r.isList() {
 		r.isAmended = slices.ContainsFunc(r.targets, r.hasAmended)
-		r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return r.hasAmended(t) && !r.Cancel && !r.Withdraw || r.isOfOtherLevel(t) })
+		r.targets = slices.DeleteFunc(r.targets, func(t *target) bool {
+			wouldDowngrade := r.hasAmended(t) && !r.req.isUndo()
+			return wouldDowngrade || r.isOfOtherLevel(t)
+		})
 	}
-	if r.Cancel || r.Withdraw && !r.barsUnused() {
+
+	// A withdrawal that only bars a version keeps its targets, which the response lists as barred.
+	if r.req.Cancel || (r.req.Withdraw && !r.barsUnused()) {
 		r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return !r.takesBack(t) })
 	}
-	return r.checkRights(ctx)
 }
 
 // hasAmended reports whether a district runs a higher version.
@@ -147,50 +229,71 @@ func (r *rollout) isOfOtherLevel(t *target) bool {
 	if !r.hasBothLevels || t.From != 0 || len(t.scheduled) > 0 {
 		return false
 	}
+
 	units := t.state.Timeline.Latest().Units()
 	has := func(level string) bool {
 		return slices.ContainsFunc(units, func(u organisation.Unit) bool { return u.Level == level })
 	}
-	return r.isOfProvince() != (has("province") && !has("commune"))
+	isProvincialDistrict := has("province") && !has("commune")
+	return r.isOfProvince() != isProvincialDistrict
 }
 
 // isOfProvince reports whether the procedure has a level above the commune.
 func (r *rollout) isOfProvince() bool {
-	return r.Calendar == nil && cmp.Or(r.subject.Level, "commune") != "commune"
+	return r.req.Calendar == nil && cmp.Or(r.subject.Level, "commune") != "commune"
 }
 
 // districtsToRead returns the candidate districts for a call that names none. Where the caller has no post, it only
 // matters whether the call concerns any such district, because the call is then denied. One district therefore
 // represents all others that run and have scheduled the same.
 func (r *rollout) districtsToRead(ctx context.Context) (names []string, err error) {
-	all, err := r.call.Districts.AllMetadata(ctx)
-	if err != nil || r.isCentral {
-		return districts.DistrictsOf(all), err
+	all, err := r.Districts.AllMetadata(ctx)
+	if err != nil {
+		return nil, err
 	}
+	if r.isCentral {
+		return districts.DistrictsOf(all), nil
+	}
+
 	scope, err := r.Scope(ctx)
 	if err != nil {
 		return nil, err
 	}
-	plans, err := r.call.Districts.UncheckedPlans(ctx, "")
-	awaits := map[string]string{} // by district
-	for _, p := range plans {
-		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {
-			awaits[p.District] += fmt.Sprintln(a.To, r.replaces(a))
+	withPost := districts.NamesOf(scope)
+
+	plans, err := r.Districts.UncheckedPlans(ctx, "")
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	scheduled := map[string]string{} // a fingerprint of the planned adoptions, by district
+	for _, plan := range plans {
+		if a := plan.Adoption; a != nil && a.Procedure == r.Procedure {
+			scheduled[plan.District] += fmt.Sprintln(a.To, r.replaces(a))
 		}
 	}
-	withPost, seen := districts.NamesOf(scope), map[string]bool{}
-	for _, lineage := range all {
-		kind := fmt.Sprintln(lineage.Run(r.Procedure).Version, districts.BaseCalendarName(calendar.Data{Name: lineage.Calendar}), lineage.OnlyOversees, awaits[lineage.District])
-		for _, log := range lineage.Continues {
-			kind += awaits[log]
+
+	isRepresented := map[string]bool{} // by fingerprint
+	for _, meta := range all {
+		if _, hasPost := slices.BinarySearch(withPost, meta.District); hasPost {
+			names = append(names, meta.District)
+			continue
 		}
-		_, hasPost := slices.BinarySearch(withPost, lineage.District)
-		if hasPost || !seen[kind] {
-			names = append(names, lineage.District)
+		if fingerprint := r.fingerprint(meta, scheduled); !isRepresented[fingerprint] {
+			isRepresented[fingerprint] = true
+			names = append(names, meta.District)
 		}
-		seen[kind] = seen[kind] || !hasPost
 	}
-	return names, errmap.Wrap(err)
+	return names, nil
+}
+
+// fingerprint returns a text that is equal for districts which run and have scheduled the same.
+func (r *rollout) fingerprint(meta *register.Metadata, scheduled map[string]string) string {
+	baseCalendar := districts.BaseCalendarName(calendar.Data{Name: meta.Calendar})
+	text := fmt.Sprintln(meta.Run(r.Procedure).Version, baseCalendar, meta.OnlyOversees, scheduled[meta.District])
+	for _, predecessor := range meta.Continues {
+		text += scheduled[predecessor]
+	}
+	return text
 }
 
 // checkRights returns ErrDenied unless the caller may adopt in every target.
@@ -199,46 +302,61 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		if t.isAllowed {
 			continue
 		}
-		err := r.call.Rights.Check(ctx, auth.OpProcedureAdopt, t.district, "")
-		t.isAllowed = err == nil
+
+		err := r.Rights.Check(ctx, auth.OpProcedureAdopt, t.district, "")
 		if errors.Is(err, errs.ErrDenied) {
-			return &errs.Error{
-				Kind: errs.ErrDenied, Message: i18n.T("you do not administer %v", r.call.Districts.DistrictTitle(ctx, t.district)),
-				Hint: i18n.T("name only districts that you administer"),
-			}
+			return errs.New(errs.ErrDenied, "you do not administer %v", r.Districts.DistrictTitle(ctx, t.district)).
+				WithHint("name only districts that you administer")
 		}
 		if err != nil {
 			return err
 		}
+		t.isAllowed = true
 	}
 	return nil
 }
 
 // keepConcerned keeps the targets that a call concerns when it names no district.
 func (r *rollout) keepConcerned() {
-	if r.Cancel || r.Withdraw {
+	if r.req.isUndo() {
 		return
 	}
-	isConcerned := func(t *target) bool { return t.From != 0 }
-	// If a rollout to all districts was interrupted, some districts already have the procedure.
-	wasBrought := func(t *target) bool { return t.From == r.Version && t.last.IsEverywhere }
-	if r.Calendar != nil {
+
+	isConcerned := (*target).runsProcedure
+	switch {
+	case r.req.Calendar != nil:
 		isConcerned = func(t *target) bool {
-			return districts.BaseCalendarName(t.state.LatestCalendar().Data()) == r.Calendar.Name()
+			return districts.BaseCalendarName(t.state.LatestCalendar().Data()) == r.req.Calendar.Name()
 		}
-	} else if !r.isOfProvince() && (!slices.ContainsFunc(r.targets, isConcerned) || slices.ContainsFunc(r.targets, wasBrought)) {
+	case r.goesEverywhere():
 		r.isEverywhere = true
 		isConcerned = func(t *target) bool { return !t.state.Timeline.Latest().OnlyOversees() && !r.skipsDepartment(t) }
 	}
+
+	// joinsStart comes first, because it also updates the target.
 	r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return !r.joinsStart(t) && !isConcerned(t) })
 }
 
-// skipsDepartment reports whether the procedure is one of communes, and is new to a district whose units state only other
-// levels. Only a central caller skips such a district: for any other, it may represent wards; see districtsToRead.
+// goesEverywhere reports whether a call that names no district introduces the procedure in all districts.
+func (r *rollout) goesEverywhere() bool {
+	if r.isOfProvince() {
+		return false
+	}
+
+	isNew := !slices.ContainsFunc(r.targets, (*target).runsProcedure)
+	// If a rollout to all districts was interrupted, some districts already have the procedure.
+	hasBegun := slices.ContainsFunc(r.targets, func(t *target) bool { return t.From == r.Version && t.last.IsEverywhere })
+	return isNew || hasBegun
+}
+
+// skipsDepartment reports whether the procedure is one of communes, and is new to a district whose units state only
+// other levels. Only a central caller skips such a district: for any other, it may represent wards; see
+// districtsToRead.
 func (r *rollout) skipsDepartment(t *target) bool {
 	if !r.isCentral || r.subject.Level != "commune" || t.From != 0 {
 		return false
 	}
+
 	statesLevel := false
 	for _, u := range t.state.Timeline.Latest().Units() {
 		if u.Level == "commune" {
@@ -253,16 +371,19 @@ func (r *rollout) skipsDepartment(t *target) bool {
 // district then starts with this version, but no sooner than it would have with the lower one. joinsStart stores that
 // date, and the plans that it replaces, in t.
 func (r *rollout) joinsStart(t *target) (joins bool) {
-	if t.From != 0 || r.Calendar != nil {
+	if t.From != 0 || r.req.Calendar != nil {
 		return false
 	}
-	for _, p := range t.scheduled {
-		if to := p.Adoption.To; 0 < to && to <= r.Version {
-			joins = true
+
+	for _, plan := range t.scheduled {
+		planned := plan.Adoption.To
+		if planned <= 0 || planned > r.Version {
+			continue
 		}
-		if to := p.Adoption.To; 0 < to && to < r.Version && p.Date() >= max(r.On, r.subject.Legal.From) {
-			t.notBefore = cmp.Or(t.notBefore, p.Date())
-			t.replaced = append(t.replaced, p)
+		joins = true
+		if planned < r.Version && plan.Date() >= max(r.req.On, r.subject.Legal.From) {
+			t.notBefore = cmp.Or(t.notBefore, plan.Date())
+			t.replaced = append(t.replaced, plan)
 		}
 	}
 	return joins
@@ -270,7 +391,7 @@ func (r *rollout) joinsStart(t *target) (joins bool) {
 
 // addsBar reports whether the call withdraws from all districts a version that is not barred yet.
 func (r *rollout) addsBar() bool {
-	return r.Withdraw && r.isForAll && r.Version != 0 && !r.withdrawn.Has(r.Procedure, r.Version)
+	return r.req.Withdraw && r.isForAll && r.Version != 0 && !r.withdrawn.Has(r.Procedure, r.Version)
 }
 
 // barsUnused reports whether the call only bars one version, which no district runs or has scheduled.
@@ -280,7 +401,10 @@ func (r *rollout) barsUnused() bool {
 
 // takesBack reports whether a district has something to cancel or withdraw.
 func (r *rollout) takesBack(t *target) bool {
-	return len(t.replaced) > 0 || r.Withdraw && (r.isInForce(t) || slices.ContainsFunc(t.scheduled, r.bringsBack))
+	if len(t.replaced) > 0 {
+		return true
+	}
+	return r.req.Withdraw && (r.isInForce(t) || slices.ContainsFunc(t.scheduled, r.bringsBack))
 }
 
 // bringsBack reports whether a plan withdraws a higher version, and returns to one that the call names.
@@ -296,31 +420,41 @@ func (r *rollout) isInForce(t *target) bool {
 // withdrawals returns the bars that the call puts on versions, or lifts. Withdrawing a version from all districts
 // bars it. Adopting the version for all districts, or cancelling its withdrawal, lifts the bar.
 func (r *rollout) withdrawals() (changes []register.Withdrawal) {
-	if !r.isForAll || r.Version == 0 || len(r.targets) == 0 && !r.isAmended && !r.Withdraw {
+	if !r.isForAll || r.Version == 0 {
 		return nil
 	}
+	concernsNoDistrict := len(r.targets) == 0 && !r.isAmended
+	if concernsNoDistrict && !r.req.Withdraw {
+		return nil
+	}
+
 	for version := cmp.Or(r.lowest, r.Version); version <= r.Version; version++ {
-		lifts := r.isBarredAnywhere(version) && (r.Cancel || version == r.Version)
-		if r.Withdraw || lifts {
-			changes = append(changes, register.Withdrawal{Procedure: r.Procedure, Version: version, IsLifted: !r.Withdraw})
+		lifts := r.isBarredAnywhere(version) && (r.req.Cancel || version == r.Version)
+		if r.req.Withdraw || lifts {
+			changes = append(changes, register.Withdrawal{Procedure: r.Procedure, Version: version, IsLifted: !r.req.Withdraw})
 		}
 	}
 	return changes
 }
 
-// isBarredAnywhere reports whether a version is barred, or a district still says so because the lifting was interrupted.
+// isBarredAnywhere reports whether a version is barred, or a district still says so because the lifting was
+// interrupted.
 func (r *rollout) isBarredAnywhere(version int) bool {
+	if r.withdrawn.Has(r.Procedure, version) {
+		return true
+	}
+
 	bars := func(w register.Withdrawal) bool {
 		return w.Procedure == r.Procedure && w.Version == version && !w.IsLifted
 	}
-	return r.withdrawn.Has(r.Procedure, version) || slices.ContainsFunc(r.targets, func(t *target) bool {
+	return slices.ContainsFunc(r.targets, func(t *target) bool {
 		return slices.ContainsFunc(t.state.Withdrawals(), bars)
 	})
 }
 
 // version returns a published version of the procedure. The subject counts as published.
 func (r *rollout) version(ctx context.Context, number int) (catalogue.Published, error) {
-	p, err := r.call.Node.Machines.Find(ctx, r.Procedure, number)
+	p, err := r.Node.Machines.Find(ctx, r.Procedure, number)
 	if errors.Is(err, store.ErrNotFound) && number == r.Version {
 		return r.subject, nil
 	}

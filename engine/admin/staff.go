@@ -39,42 +39,59 @@ type Staff struct {
 //
 // The caller needs [auth.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
 // value by its path in a district file, such as units.desk.officers.alice.
-func (c Client) SetStaff(ctx context.Context, s Staff) (doc LoadResult, err error) {
+func (c Client) SetStaff(ctx context.Context, staff Staff) (doc LoadResult, err error) {
 	if _, _, err := c.begin(ctx, core.Change); err != nil {
 		return doc, err
 	}
-	set := func() error {
-		current, err := c.DistrictFile(ctx)
+
+	opts := districts.LoadOptions{
+		KeepsRules: true,
+		Amend:      func(f *source.DistrictFile) { f.AllowsVacancies = true },
+	}
+	load := func() error {
+		file, err := c.fileWithStaff(ctx, staff)
 		if err != nil {
 			return err
 		}
-		f := source.District("", []byte(current.File)).File
-		units := withTitles(s.Units, f)
-		if s.Base == "" {
-			units = withOthers(units, f)
-		}
-		f.Units = units
-		f.Leave = s.Leave
-		f.Base = cmp.Or(s.Base, f.Base)
-		for _, fault := range (&organisation.File{Units: f.Units, Leave: f.Leave}).Check() { // errors that a file could not even express
-			if !fault.Warning {
-				return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("%s: %v", fault.Path, fault.Text)}
-			}
-		}
-		if len(s.Roles) > 0 {
-			f.Roles = s.Roles
-		}
-		doc, err = c.loadDistrict(ctx, engine.File{Name: source.Generated, Text: source.FormatDistrict(f)}, districts.LoadOptions{
-			KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
-		})
+		doc, err = c.loadDistrict(ctx, file, opts)
 		return err
 	}
-	if s.Base == "" {
-		err = districts.RetryConflicts(set)
-	} else { // the conflict is for the caller to resolve
-		err = set()
+
+	if staff.Base == "" {
+		err = districts.RetryConflicts(load)
+	} else { // a conflict with the caller's own base is for the caller to resolve
+		err = load()
 	}
 	return doc, err
+}
+
+// fileWithStaff returns the current file of the client's district, with its units, roles and leave set from staff.
+func (c Client) fileWithStaff(ctx context.Context, staff Staff) (engine.File, error) {
+	current, err := c.DistrictFile(ctx)
+	if err != nil {
+		return engine.File{}, err
+	}
+	file := source.District("", []byte(current.File)).File
+
+	units := withTitles(staff.Units, file)
+	if staff.Base == "" {
+		units = withOthers(units, file)
+	}
+	file.Units = units
+	file.Leave = staff.Leave
+	file.Base = cmp.Or(staff.Base, file.Base)
+	if len(staff.Roles) > 0 {
+		file.Roles = staff.Roles
+	}
+
+	// Check the values before they are formatted, because a file could not even express some errors.
+	given := &organisation.File{Units: file.Units, Leave: file.Leave}
+	for _, fault := range given.Check() {
+		if !fault.Warning {
+			return engine.File{}, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("%s: %v", fault.Path, fault.Text)}
+		}
+	}
+	return engine.File{Name: source.Generated, Text: source.FormatDistrict(file)}, nil
 }
 
 // ForgetOfficer erases the name and login of the officer with the given id. It covers the client's district, its
@@ -93,6 +110,7 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 	if err != nil {
 		return err
 	}
+
 	district, err := call.Rights.OneDistrict(ctx) // an id identifies a person only within a district
 	if err != nil {
 		return err
@@ -100,6 +118,7 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 	if err := call.Rights.Check(ctx, auth.OpDistrictErase, district, officer); err != nil {
 		return err
 	}
+
 	by, err := call.Rights.AuthorIn(ctx, district)
 	if err != nil {
 		return err
@@ -111,10 +130,16 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 // staff, because a program that groups its users by team leaves a team out when its last member has gone.
 func withOthers(units []organisation.Unit, current *organisation.File) []organisation.Unit {
 	for i, other := range current.Units {
-		if !slices.ContainsFunc(units, func(u organisation.Unit) bool { return u.ID == other.ID || slices.Contains(u.Succeeds, other.ID) }) {
-			other.Officers, other.Head = nil, ""
-			units = slices.Insert(units, min(i, len(units)), other)
+		isReplaced := slices.ContainsFunc(units, func(u organisation.Unit) bool {
+			return u.ID == other.ID || slices.Contains(u.Succeeds, other.ID)
+		})
+		if isReplaced {
+			continue
 		}
+
+		other.Officers = nil
+		other.Head = ""
+		units = slices.Insert(units, min(i, len(units)), other)
 	}
 	return units
 }

@@ -38,10 +38,14 @@ type LogProgress struct {
 func Progress(ctx context.Context, e *engine.Engine, districts ...string) (p LogProgress, err error) {
 	logs, err := core.Unwrap(e).Node.Scheduler.Progress(ctx, districts...)
 	p.Positions = make(map[string]int64, len(logs))
-	for _, l := range logs {
-		p.Positions[l.District] = l.End
-		p.Lags = append(p.Lags, Lag{l.District, "deliver", l.Delivered, l.End - l.Delivered}, Lag{l.District, "summary", l.Summarised, l.End - l.Summarised})
+	for _, log := range logs {
+		p.Positions[log.District] = log.End
+		p.Lags = append(p.Lags,
+			Lag{District: log.District, Reader: "deliver", Position: log.Delivered, Behind: log.End - log.Delivered},
+			Lag{District: log.District, Reader: "summary", Position: log.Summarised, Behind: log.End - log.Summarised},
+		)
 	}
+
 	p.Missing, err = directory.Missing(err)
 	return p, errmap.Wrap(err)
 }

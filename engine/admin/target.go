@@ -25,7 +25,7 @@ type lineage struct {
 	state        *register.State
 	adoptions    []districts.Plan       // its planned adoptions
 	files        []districts.Plan       // its scheduled district files, the earliest first
-	parts        []*target              // what the act does here
+	targets      []*target              // what the act does here
 	adjusted     []scheduler.Adjustment // the open cases whose due dates a calendar moved
 	err          error                  // why it was not written
 }
@@ -50,34 +50,36 @@ type target struct {
 
 // readLineage reads the register and the plans of a district.
 func (x *act) readLineage(ctx context.Context, district string) (*lineage, error) {
-	if l := x.lineages[district]; l != nil {
-		return l, nil
+	if known := x.lineages[district]; known != nil {
+		return known, nil
 	}
-	state, err := x.call.Node.Registers.Refresh(ctx, district)
+
+	state, err := x.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, errmap.NotFound(err, errmap.NoDistrict(district))
 	}
 	org := state.Timeline.Latest()
-	if by := org.ContinuedBy(); by != "" {
-		return nil, &errs.Error{
-			Kind: errs.ErrInvalid, Message: i18n.T("«%s» is now part of «%s»", district, by),
-			Hint: i18n.T("name that district"),
-		}
+	if successor := org.ContinuedBy(); successor != "" {
+		return nil, errs.New(errs.ErrInvalid, "«%s» is now part of «%s»", district, successor).
+			WithHint("name that district")
 	}
+
+	// The planned adoptions of the district's predecessors count too, but not their planned files.
 	l := &lineage{district: district, state: state}
 	for _, log := range append([]string{district}, org.Continues()...) {
-		plans, err := x.call.Districts.Plans(ctx, log)
+		plans, err := x.Districts.Plans(ctx, log)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		for _, p := range plans {
-			if p.Adoption != nil {
-				l.adoptions = append(l.adoptions, p)
+		for _, plan := range plans {
+			if plan.Adoption != nil {
+				l.adoptions = append(l.adoptions, plan)
 			} else if log == district {
-				l.files = append(l.files, p)
+				l.files = append(l.files, plan)
 			}
 		}
 	}
+
 	x.lineages[district] = l
 	return l, nil
 }
@@ -88,23 +90,32 @@ func (r *rollout) readTarget(ctx context.Context, district string) (*target, err
 	if err != nil {
 		return nil, err
 	}
-	t := &target{lineage: l, Adoption: districts.Adoption{Procedure: r.Procedure, From: l.state.Timeline.Latest().Version(r.Procedure), To: r.Version}}
+
+	running := l.state.Timeline.Latest().Version(r.Procedure)
+	t := &target{lineage: l, Adoption: districts.Adoption{Procedure: r.Procedure, From: running, To: r.Version}}
 	if last := l.state.Timeline.Adoption(r.Procedure); last != nil {
 		t.last = *last
 	}
-	for _, p := range l.adoptions {
-		if p.Adoption.Procedure == r.Procedure {
-			t.scheduled = append(t.scheduled, p)
+
+	for _, plan := range l.adoptions {
+		if plan.Adoption.Procedure != r.Procedure {
+			continue
+		}
+		t.scheduled = append(t.scheduled, plan)
+		if r.replaces(plan.Adoption) {
+			t.replaced = append(t.replaced, plan)
 		}
 	}
-	t.replaced = slices.DeleteFunc(slices.Clone(t.scheduled), func(p districts.Plan) bool { return !r.replaces(p.Adoption) })
 	return t, nil
 }
 
+// runsProcedure reports whether the district runs any version of the procedure now.
+func (t *target) runsProcedure() bool { return t.From != 0 }
+
 // replaces reports whether the call replaces a scheduled adoption.
 func (r *rollout) replaces(a *districts.Adoption) bool {
-	if r.Calendar != nil {
-		return districts.CalendarEdition(*a.Calendar) == districts.CalendarEdition(r.Calendar.Data())
+	if r.req.Calendar != nil {
+		return districts.CalendarEdition(*a.Calendar) == districts.CalendarEdition(r.req.Calendar.Data())
 	}
 	return r.covers(cmp.Or(a.Withdraws, a.To))
 }
@@ -112,19 +123,25 @@ func (r *rollout) replaces(a *districts.Adoption) bool {
 // checkTargets decides what will happen in each district, and finds the obstacles.
 func (r *rollout) checkTargets(ctx context.Context) (err error) {
 	for _, t := range r.targets {
-		if t.parts == nil {
-			if t.by, err = r.Rights.AuthorIn(ctx, t.district); err != nil {
+		l := t.lineage
+		if l.targets == nil {
+			if l.by, err = r.Rights.AuthorIn(ctx, l.district); err != nil {
 				return err
 			}
 		}
-		t.parts = append(t.parts, t)
-		if r.Cancel || r.Withdraw && !r.isInForce(t) {
-			if t.status, t.To = RolloutCancelled, t.From; !r.takesBack(t) {
-				t.status = RolloutBarred
+		l.targets = append(l.targets, t)
+
+		keepsVersion := r.req.Cancel || (r.req.Withdraw && !r.isInForce(t))
+		if keepsVersion {
+			t.To = t.From
+			t.status = RolloutBarred
+			if r.takesBack(t) {
+				t.status = RolloutCancelled
 			}
 		} else if err := r.checkTarget(ctx, t); err != nil {
 			return err
 		}
+
 		if err := r.checkSchedule(ctx, t); err != nil {
 			return err
 		}
@@ -135,49 +152,77 @@ func (r *rollout) checkTargets(ctx context.Context) (err error) {
 	return nil
 }
 
-// checkSchedule says what becomes of the district's other plans for the procedure. A withdrawal rewrites those that would
-// bring the version back, and those that would take the gap that it leaves for the end of the procedure.
+// checkSchedule says what becomes of the district's other plans for the procedure.
 func (r *rollout) checkSchedule(ctx context.Context, t *target) (err error) {
-	if r.Calendar != nil || r.Cancel {
+	if r.req.Calendar != nil || r.req.Cancel {
 		return nil
 	}
-	for _, p := range t.scheduled {
-		if r.replaces(p.Adoption) {
+
+	for _, plan := range t.scheduled {
+		if r.replaces(plan.Adoption) {
 			continue
 		}
-		a := *p.Adoption
-		wasSkipped := p.Adoption.IsBehind("", t.From)
-		switch {
-		case r.Withdraw && r.bringsBack(p):
-			if a.To, err = r.versionBefore(ctx, t); err != nil {
+		wasSkipped := plan.Adoption.IsBehind("", t.From)
+		if r.req.Withdraw {
+			if plan, err = r.rewriteForWithdrawal(ctx, t, plan); err != nil {
 				return err
 			}
-			r.warnOfReturn(t, a.To)
-		case r.Withdraw && r.isInForce(t) && t.To == 0 && a.Withdraws == 0 && a.To != 0:
-			a.From = 0
 		}
-		if a != *p.Adoption {
-			p.Adoption = &a
-			t.rewritten = append(t.rewritten, p)
-		}
-		what := i18n.T("version %d of «%v»%v", a.To, r.subject.Title, r.decisionOf(a.To))
-		if a.To == 0 || a.Withdraws != 0 {
-			what = i18n.T("the withdrawal of «%v»%v", r.subject.Title, r.decisionOf(a.Withdraws))
-		}
-		isSkipped := wasSkipped
-		if p.Date() >= t.on {
-			isSkipped = a.IsBehind("", t.To) || slices.ContainsFunc(t.replaced, func(o districts.Plan) bool { return o.ID == p.ID })
-		}
-		switch date := t.state.Zone().FormatDate(p.Date()); {
-		case isSkipped && !wasSkipped:
-			t.warnings = append(t.warnings, i18n.T("%v, scheduled for %s, will be skipped, because this change replaces it", what, date))
-		case wasSkipped && !isSkipped:
-			t.warnings = append(t.warnings, i18n.T("%v is scheduled again, for %s", what, date))
-		case !isSkipped:
-			t.warnings = append(t.warnings, i18n.T("%v stays scheduled for %s", what, date))
-		}
+		r.warnOfPlan(t, plan, wasSkipped)
 	}
 	return nil
+}
+
+// rewriteForWithdrawal returns a plan as it must be after the withdrawal. If that differs, it is added to t.rewritten.
+func (r *rollout) rewriteForWithdrawal(ctx context.Context, t *target, plan districts.Plan) (districts.Plan, error) {
+	adoption := *plan.Adoption
+	endsProcedure := r.isInForce(t) && t.To == 0
+	isPlainAdoption := adoption.Withdraws == 0 && adoption.To != 0
+
+	switch {
+	case r.bringsBack(plan):
+		// The plan must not return to the version that is being withdrawn.
+		earlier, err := r.versionBefore(ctx, t)
+		if err != nil {
+			return plan, err
+		}
+		adoption.To = earlier
+		r.warnOfReturn(t, earlier)
+	case endsProcedure && isPlainAdoption:
+		// The plan would be skipped on its date, because the district would seem to have dropped the procedure.
+		adoption.From = 0
+	}
+
+	if adoption != *plan.Adoption {
+		plan.Adoption = &adoption
+		t.rewritten = append(t.rewritten, plan)
+	}
+	return plan, nil
+}
+
+// warnOfPlan tells the caller whether a plan will still take effect. wasSkipped says whether the plan would have been
+// skipped without this call. A plan that is skipped either way gets no warning.
+func (r *rollout) warnOfPlan(t *target, plan districts.Plan, wasSkipped bool) {
+	planned := plan.Adoption
+	what := i18n.T("version %d of «%v»%v", planned.To, r.subject.Title, r.decisionOf(planned.To))
+	if planned.To == 0 || planned.Withdraws != 0 {
+		what = i18n.T("the withdrawal of «%v»%v", r.subject.Title, r.decisionOf(planned.Withdraws))
+	}
+
+	isSkipped := wasSkipped
+	if plan.Date() >= t.on { // an earlier plan is recorded before the change takes effect
+		isReplaced := slices.ContainsFunc(t.replaced, func(other districts.Plan) bool { return other.ID == plan.ID })
+		isSkipped = planned.IsBehind("", t.To) || isReplaced
+	}
+
+	switch date := t.state.Zone().FormatDate(plan.Date()); {
+	case isSkipped && !wasSkipped:
+		t.warnings = append(t.warnings, i18n.T("%v, scheduled for %s, will be skipped, because this change replaces it", what, date))
+	case wasSkipped && !isSkipped:
+		t.warnings = append(t.warnings, i18n.T("%v is scheduled again, for %s", what, date))
+	case !isSkipped:
+		t.warnings = append(t.warnings, i18n.T("%v stays scheduled for %s", what, date))
+	}
 }
 
 // warnOfReturn names the version to which a withdrawal takes a district. All procedures that end share one sentence.
@@ -202,87 +247,133 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 	if r.isCentral {
 		return nil
 	}
+
 	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("ask them to change it")}
-	isCommon := func(p districts.Plan) bool { return p.Adoption.IsCommon }
-	if slices.ContainsFunc(slices.Concat(t.replaced, t.rewritten), isCommon) || t.status != RolloutCancelled && t.UndoesCommon(t.state) {
-		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", r.call.Districts.DistrictTitle(ctx, t.district))
+	if t.overridesCentralDecision() {
+		title := r.Districts.DistrictTitle(ctx, t.district)
+		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", title)
 		return denied
 	}
-	if t.To == 0 {
+	if t.To == 0 { // a calendar, or the district is left without the procedure
 		return nil
 	}
-	if may, err := r.call.Districts.MayAdoptAlone(ctx, r.Procedure, t.From, t.To, r.withdrawn); may || err != nil {
+
+	mayAdopt, err := r.Districts.MayAdoptAlone(ctx, r.Procedure, t.From, t.To, r.withdrawn)
+	if err != nil {
 		return err
 	}
-	denied.Message = i18n.T("a district can only catch up with the version that most districts run; version %d of «%v» must be adopted by an administrator of all districts", t.To, t.machine.Title)
-	return denied
+	if !mayAdopt {
+		denied.Message = i18n.T("a district can only catch up with the version that most districts run; version %d of «%v» must be adopted by an administrator of all districts", t.To, t.machine.Title)
+		return denied
+	}
+	return nil
+}
+
+// overridesCentralDecision reports whether the change would undo what a central administrator has scheduled or adopted.
+func (t *target) overridesCentralDecision() bool {
+	isCentralPlan := func(p districts.Plan) bool { return p.Adoption.IsCommon }
+	if slices.ContainsFunc(slices.Concat(t.replaced, t.rewritten), isCentralPlan) {
+		return true
+	}
+	return t.status != RolloutCancelled && t.UndoesCommon(t.state)
 }
 
 // checkTarget sets the version, date and status of an adoption or withdrawal in one district.
-func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
-	t.IsCommon, t.IsEverywhere = r.isCentral, r.isEverywhere
-	if r.isList() {
-		t.Act = cmp.Or(r.Decision, r.rollouts[0].Procedure)
-	}
-	if r.Calendar != nil {
-		t.Calendar = new(r.Calendar.Data())
-		t.FromEdition = t.state.LatestCalendar().Data().Edition
-	}
-	if r.Withdraw {
-		if t.To, err = r.versionBefore(ctx, t); err != nil {
-			return err
-		}
-		if t.Withdraws = r.Version; r.isList() { // the response has the versions of a single procedure
-			r.warnOfReturn(t, t.To)
-		}
-	}
-	if t.To != 0 {
-		if t.machine, err = r.version(ctx, t.To); err != nil {
-			return err
-		}
-	}
-	if t.on, err = r.dateIn(t); err != nil {
+func (r *rollout) checkTarget(ctx context.Context, t *target) error {
+	if err := r.completeAdoption(ctx, t); err != nil {
 		return err
 	}
-	isSame := t.To == t.From
-	if r.Calendar != nil {
-		isSame, err = r.checkCalendar(t)
-	} else if t.To != 0 && !isSame {
-		t.obstacles = source.CheckAdoption(t.state.Timeline.Latest(), t.machine.Machine, t.machine.Definition)
-		r.checkCode(t)
-		r.warnOfScheduledFiles(t)
-		r.warnIfWithdrawn(t)
+	isSame, err := r.findObstacles(t)
+	if err != nil {
+		return err
 	}
+
 	switch {
 	case hasAny(t.obstacles):
 		t.status = RolloutRefused
 	case isSame:
-		t.status, t.on = RolloutUnchanged, 0
+		t.status = RolloutUnchanged
+		t.on = 0
 	case t.on != 0:
 		t.status = RolloutScheduled
 	default:
 		t.status = RolloutAdopted
 	}
+	return nil
+}
+
+// completeAdoption fills in what the district gets, and on which date.
+func (r *rollout) completeAdoption(ctx context.Context, tgt *target) (err error) {
+	tgt.IsCommon = r.isCentral
+	tgt.IsEverywhere = r.isEverywhere
+	if r.isList() {
+		tgt.Act = cmp.Or(r.req.Decision, r.rollouts[0].Procedure)
+	}
+	if r.req.Calendar != nil {
+		tgt.Calendar = new(r.req.Calendar.Data())
+		tgt.FromEdition = tgt.state.LatestCalendar().Data().Edition
+	}
+
+	if r.req.Withdraw {
+		if tgt.To, err = r.versionBefore(ctx, tgt); err != nil {
+			return err
+		}
+		tgt.Withdraws = r.Version
+		if r.isList() { // for a single procedure, the response has the versions anyway
+			r.warnOfReturn(tgt, tgt.To)
+		}
+	}
+
+	if tgt.To != 0 {
+		if tgt.machine, err = r.version(ctx, tgt.To); err != nil {
+			return err
+		}
+	}
+	tgt.on, err = r.dateIn(tgt)
 	return err
+}
+
+// findObstacles adds its obstacles and warnings to t, and reports whether the district already has what it would get.
+func (r *rollout) findObstacles(t *target) (isSame bool, err error) {
+	if r.req.Calendar != nil {
+		return r.checkCalendar(t)
+	}
+
+	isSame = t.To == t.From
+	if t.To != 0 && !isSame {
+		t.obstacles = source.CheckAdoption(t.state.Timeline.Latest(), t.machine.Machine, t.machine.Definition)
+		r.checkCode(t)
+		r.warnOfScheduledFiles(t)
+		r.warnIfWithdrawn(t)
+	}
+	return isSame, nil
 }
 
 // checkCode refuses a procedure that is new to a district if the district runs or awaits another with the same national
 // code and level, or gets one in this call.
 func (r *rollout) checkCode(t *target) {
-	if r.IsVariant || r.Withdraw || t.From != 0 || len(t.scheduled) > 0 {
+	isNew := t.From == 0 && len(t.scheduled) == 0
+	if !isNew || r.req.IsVariant || r.req.Withdraw {
 		return
 	}
+
 	for _, other := range r.sameCode {
-		isPlanned := slices.ContainsFunc(t.adoptions, func(p districts.Plan) bool {
-			return p.Adoption.Procedure == other.Name && p.Adoption.To == other.Version
-		})
-		isInCall := slices.ContainsFunc(t.parts, func(o *target) bool { return o.Procedure == other.Name && o.To == other.Version })
-		if isPlanned || isInCall || t.state.Timeline.Latest().Version(other.Name) == other.Version {
+		if t.runsOrAwaits(other.Name, other.Version) {
+			why := i18n.T("«%v» has the code %s, like «%v»; make it a new version of that procedure, or confirm that it is a variant", t.machine.Title, t.machine.Code, other.Title)
+			t.obstacles.Others = append(t.obstacles.Others, why)
 			t.isDuplicate = true
-			t.obstacles.Others = append(t.obstacles.Others, i18n.T("«%v» has the code %s, like «%v»; make it a new version of that procedure, or confirm that it is a variant", t.machine.Title, t.machine.Code, other.Title))
 			return
 		}
 	}
+}
+
+// runsOrAwaits reports whether the district runs a version of a procedure, has it scheduled, or gets it in this call.
+func (l *lineage) runsOrAwaits(name string, version int) bool {
+	isPlanned := slices.ContainsFunc(l.adoptions, func(p districts.Plan) bool {
+		return p.Adoption.Procedure == name && p.Adoption.To == version
+	})
+	isInCall := slices.ContainsFunc(l.targets, func(t *target) bool { return t.Procedure == name && t.To == version })
+	return isPlanned || isInCall || l.state.Timeline.Latest().Version(name) == version
 }
 
 func hasAny(o source.Obstacles) bool { return len(o.Unbound)+len(o.Vacant)+len(o.Others) > 0 }
@@ -292,10 +383,11 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 	if len(t.files) == 0 || hasAny(t.obstacles) {
 		return
 	}
+
 	timeline := t.state.Timeline
 	file := timeline.Latest().File(t.district, nil)
-	for _, p := range t.files {
-		next, _, err := p.AppliedTo(file)
+	for _, plan := range t.files {
+		next, _, err := plan.AppliedTo(file)
 		if err != nil { // the change that broke the file has warned of that
 			continue
 		}
@@ -304,8 +396,10 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 			continue
 		}
 		file = next
+
 		if hasAny(source.CheckAdoption(after, t.machine.Machine, t.machine.Definition)) {
-			t.warnings = append(t.warnings, i18n.T("after the file scheduled for %s, the district no longer fits this version, for example because a role is vacant; review that file", t.state.Zone().FormatDate(p.Date())))
+			date := t.state.Zone().FormatDate(plan.Date())
+			t.warnings = append(t.warnings, i18n.T("after the file scheduled for %s, the district no longer fits this version, for example because a role is vacant; review that file", date))
 			return
 		}
 	}
@@ -316,6 +410,7 @@ func (r *rollout) warnIfWithdrawn(t *target) {
 	if !r.withdrawn.Has(r.Procedure, t.To) && !slices.Contains(t.state.Timeline.Withdrawn(r.Procedure), t.To) {
 		return
 	}
+
 	text := i18n.T("version %d was withdrawn earlier; check that it is not faulty", t.To)
 	if r.isList() {
 		text = i18n.T("one or more of these versions were withdrawn earlier; check that they are not faulty")
@@ -329,17 +424,31 @@ func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	if r.Version == 0 {
 		return 0, nil
 	}
-	published, err := r.call.Node.Machines.Versions(ctx, r.Procedure)
-	published = slices.DeleteFunc(published, func(v int) bool {
-		return slices.ContainsFunc(t.scheduled, func(p districts.Plan) bool { return p.Adoption.To == v && p.Adoption.Withdraws == 0 })
-	})
-	withdrawn := t.state.Timeline.Withdrawn(r.Procedure)
-	for _, v := range slices.Backward(r.withdrawn.Without(r.Procedure, append(published, t.state.Timeline.Versions(r.Procedure)...))) {
-		if v != 0 && v < cmp.Or(r.lowest, r.Version) && !slices.Contains(withdrawn, v) {
-			return v, errmap.Wrap(err)
+
+	published, err := r.Node.Machines.Versions(ctx, r.Procedure)
+	if err != nil {
+		return 0, errmap.Wrap(err)
+	}
+	published = slices.DeleteFunc(published, t.awaitsVersion)
+
+	// The search runs backwards, so the versions that the district has run come before the other published ones.
+	candidates := append(published, t.state.Timeline.Versions(r.Procedure)...)
+	candidates = r.withdrawn.Without(r.Procedure, candidates)
+	withdrawnHere := t.state.Timeline.Withdrawn(r.Procedure)
+	for _, version := range slices.Backward(candidates) {
+		isEarlier := version != 0 && version < cmp.Or(r.lowest, r.Version)
+		if isEarlier && !slices.Contains(withdrawnHere, version) {
+			return version, nil
 		}
 	}
-	return 0, errmap.Wrap(err)
+	return 0, nil
+}
+
+// awaitsVersion reports whether the district is scheduled to adopt a version. A return to it does not count.
+func (t *target) awaitsVersion(version int) bool {
+	return slices.ContainsFunc(t.scheduled, func(p districts.Plan) bool {
+		return p.Adoption.To == version && p.Adoption.Withdraws == 0
+	})
 }
 
 // dateIn returns the date on which the adoption takes effect in a district, or 0 for now.
@@ -348,22 +457,23 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 	if t.To != 0 {
 		legal = t.machine.Legal.From
 	}
-	on := cmp.Or(r.On, legal)
+	asked := r.req.On
+	on := cmp.Or(asked, legal)
 	today := t.state.LatestCalendar().DateOf(r.now)
+	format := t.state.Zone().FormatDate
+
 	switch {
-	case r.On != 0 && r.On < today:
-		return 0, &errs.Error{
-			Kind: errs.ErrInvalid, Message: i18n.T("%s is past", t.state.Zone().FormatDate(r.On)),
-			Hint: i18n.T("nothing can be backdated; leave the date out to adopt it now"),
-		}
+	case asked != 0 && asked < today:
+		return 0, errs.New(errs.ErrInvalid, "%s is past", format(asked)).
+			WithHint("nothing can be backdated; leave the date out to adopt it now")
 	case on < legal:
-		return 0, &errs.Error{
-			Kind: errs.ErrInvalid, Hint: i18n.T("choose that date or a later one"),
-			Message: i18n.T("version %d of «%v» applies only from %s", t.To, t.machine.Title, t.state.Zone().FormatDate(legal)),
-		}
+		return 0, errs.New(errs.ErrInvalid, "version %d of «%v» applies only from %s", t.To, t.machine.Title, format(legal)).
+			WithHint("choose that date or a later one")
 	case t.notBefore > today:
 		return t.notBefore, nil
-	case on <= today || r.On == 0 && r.now.IsZero(): // a virtual clock has no date before it starts
+	case on <= today:
+		return 0, nil
+	case asked == 0 && r.now.IsZero(): // a virtual clock has no date before it starts
 		return 0, nil
 	}
 	return on, nil
@@ -372,57 +482,78 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 // checkCalendar adds to t the reasons why a district cannot take the calendar, and reports whether the district already
 // has it.
 func (r *rollout) checkCalendar(t *target) (isSame bool, err error) {
-	old := t.state.LatestCalendar()
-	if on := max(t.on, old.DateOf(r.now)); !r.now.IsZero() && !r.Calendar.Covers(on) {
-		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("%v does not cover %s", r.subjectText(), t.state.Zone().FormatDate(on))}
+	current := t.state.LatestCalendar()
+	adopted := r.req.Calendar
+	if on := max(t.on, current.DateOf(r.now)); !r.now.IsZero() && !adopted.Covers(on) {
+		return false, errs.New(errs.ErrInvalid, "%v does not cover %s", r.subjectText(), t.state.Zone().FormatDate(on))
 	}
-	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
+	if day := max(current.Data().From, adopted.Data().From); !current.Midnight(day).Equal(adopted.Midnight(day)) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
-	cal, _, err := districts.RebasedCalendar(t.state, t.Calendar)
+
+	// The district keeps its own hours and closures on top of the new calendar.
+	rebased, _, err := districts.RebasedCalendar(t.state, t.Calendar)
 	if errors.Is(err, errs.ErrInvalid) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.ErrorText(err))
 		return false, nil
 	}
-	if err != nil || cal.Version() == old.Version() {
-		return err == nil, err
+	if err != nil {
+		return false, err
 	}
-	was, is := old.Data(), r.Calendar.Data()
-	if districts.CalendarEdition(was) == districts.CalendarEdition(is) {
-		t.obstacles.Others = append(t.obstacles.Others, i18n.T("edition «%s» is in force with other contents; give the changed calendar a new «edition»", is.Edition))
+	if rebased.Version() == current.Version() {
+		return true, nil
 	}
-	if is.From > was.From || is.To < was.To {
-		t.warnings = append(t.warnings, i18n.T("the calendar covers only %s to %s, and the one before covered %s to %s; no limit can be counted outside it", t.state.Zone().FormatDate(is.From), t.state.Zone().FormatDate(is.To), t.state.Zone().FormatDate(was.From), t.state.Zone().FormatDate(was.To)))
-	}
+	t.checkEdition(current.Data(), adopted.Data())
 	return false, nil
+}
+
+// checkEdition refuses a changed calendar that keeps the edition in force, and warns if it covers less than before.
+func (t *target) checkEdition(before, after calendar.Data) {
+	if districts.CalendarEdition(before) == districts.CalendarEdition(after) {
+		why := i18n.T("edition «%s» is in force with other contents; give the changed calendar a new «edition»", after.Edition)
+		t.obstacles.Others = append(t.obstacles.Others, why)
+	}
+
+	if after.From > before.From || after.To < before.To {
+		format := t.state.Zone().FormatDate
+		t.warnings = append(t.warnings, i18n.T(
+			"the calendar covers only %s to %s, and the one before covered %s to %s; no limit can be counted outside it",
+			format(after.From), format(after.To), format(before.From), format(before.To),
+		))
+	}
 }
 
 // writeLineage records in one transaction what a district gets now, and then changes its plans in another. Plans that
 // a withdrawal rewrites come first, because a repeated call would no longer find a reason to rewrite them.
-func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
-	var now []*districts.Adoption
+func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
+	var immediate []*districts.Adoption
 	var planned, replaced, rewritten []districts.Plan
-	for _, t := range l.parts {
+	for _, t := range lin.targets {
 		replaced = append(replaced, t.replaced...)
 		rewritten = append(rewritten, t.rewritten...)
 		switch t.status {
 		case RolloutScheduled:
 			planned = append(planned, districts.Plan{
-				District: l.district, ID: t.PlanID(t.on), At: l.state.LatestCalendar().Midnight(t.on), By: l.by, Adoption: &t.Adoption,
+				District: lin.district,
+				ID:       t.PlanID(t.on),
+				At:       lin.state.LatestCalendar().Midnight(t.on),
+				By:       lin.by,
+				Adoption: &t.Adoption,
 			})
 		case RolloutAdopted, RolloutUnchanged:
-			now = append(now, &t.Adoption)
+			immediate = append(immediate, &t.Adoption)
 		}
 	}
+
 	if len(rewritten) > 0 {
-		if err := x.call.Districts.ReplacePlans(ctx, nil, rewritten, l.by); err != nil {
+		if err := x.Districts.ReplacePlans(ctx, nil, rewritten, lin.by); err != nil {
 			return err
 		}
 	}
-	if len(now) > 0 {
-		if l.adjusted, err = x.call.Districts.RecordAdoptions(ctx, l.district, now, l.by); err != nil {
+	if len(immediate) > 0 {
+		if lin.adjusted, err = x.Districts.RecordAdoptions(ctx, lin.district, immediate, lin.by); err != nil {
 			return err
 		}
 	}
-	return x.call.Districts.ReplacePlans(ctx, replaced, planned, l.by)
+	return x.Districts.ReplacePlans(ctx, replaced, planned, lin.by)
 }

@@ -23,8 +23,8 @@ import (
 // Trial returns an engine in which the client's district runs the draft of a procedure, so that the draft can be tried
 // with invented cases before it is published. The engine works in scratch, which must be empty and have a virtual
 // clock. That clock starts at the district's last change. Nothing is written to the client's store, and the trial
-// sends, logs and reports nothing: it is a copy that is never approved, so it calls no handler or worker either. The same
-// commands at the same times give the same ids and numbers.
+// sends, logs and reports nothing: it is a copy that is never approved, so it calls no handler or worker either. The
+// same commands at the same times give the same ids and numbers.
 //
 // The trial has the district's officers, posts and calendar, with these exceptions:
 //
@@ -45,11 +45,13 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 	if err != nil {
 		return nil, err
 	}
+
 	sandbox, err := call.openSandbox(ctx, scratch)
 	if err != nil {
 		return nil, err
 	}
 	trial := trialHost{core.Unwrap(sandbox)}
+
 	name, _ := call.Node.Machines.Declares(draft)
 	others, err := call.copyTrialData(ctx, scratch, district, name)
 	if err != nil {
@@ -60,16 +62,17 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 			return nil, err
 		}
 	}
+
 	trial.Node.Machines.CopyFrom(call.Node.Machines)
 	published, err := trial.Districts.Publish(ctx, []engine.File{draft})
 	if err != nil {
 		return nil, err
 	}
-	p, err := trial.Districts.Procedure(ctx, name, published[0].Version)
+	version, err := trial.Districts.Procedure(ctx, name, published[0].Version)
 	if err != nil {
 		return nil, err
 	}
-	return sandbox, trial.putInForce(ctx, district, p.Machine)
+	return sandbox, trial.putInForce(ctx, district, version.Machine)
 }
 
 // openSandbox opens an engine for invented cases in a scratch store. It decides as the call's engine does, but has no
@@ -90,13 +93,16 @@ func (c *call) openSandbox(ctx context.Context, scratch store.Store) (*engine.En
 	if err != nil {
 		return nil, err
 	}
+
 	core.Unwrap(sandbox).Node.Epochs.MarkAsTrial()
 	return sandbox, nil
 }
 
 // copyTrialData copies what a district's cases depend on into scratch: the registers, the display names, and all
 // published procedures but the one named except. It returns the other districts that it copied.
-func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district, except string) (others []string, err error) {
+func (c *call) copyTrialData(
+	ctx context.Context, scratch store.Store, district, except string,
+) (others []string, err error) {
 	published, err := c.Store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
@@ -105,25 +111,29 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 	if err := scratch.PutDefinitions(ctx, published); err != nil {
 		return nil, err
 	}
+
 	state, err := c.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range append(state.Metadata().Bound, district) {
 		var records []store.RegisterRecord
-		for r, err := range c.Store.Register(ctx, name, 0) {
+		for rec, err := range c.Store.Register(ctx, name, 0) {
 			if err != nil {
 				return nil, err
 			}
-			records = append(records, r)
+			records = append(records, rec)
 		}
+
 		if len(records) == 0 {
 			continue // this district is not loaded yet
 		}
 		if err := scratch.Append(ctx, name, 0, records); err != nil {
 			return nil, err
 		}
-		if name != district {
+
+		if name != district { // the names of another district's officers must not be revealed
 			others = append(others, name)
 			continue
 		}
@@ -156,52 +166,64 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 	if err != nil {
 		return err
 	}
-	org := state.Timeline.Latest()
-	var f organisation.File
-	for _, u := range org.Units() {
+
+	var file organisation.File
+	for _, unit := range state.Timeline.Latest().Units() {
 		var roles []string
-		for _, o := range u.Officers {
-			roles = append(roles, o.Roles...)
+		for _, officer := range unit.Officers {
+			roles = append(roles, officer.Roles...)
 		}
 		slices.Sort(roles)
-		u.Officers = players(u.ID, u.Title, slices.Compact(roles))
-		u.Head = u.Officers[0].ID
-		f.Units = append(f.Units, u)
+
+		unit.Officers = players(unit.ID, unit.Title, slices.Compact(roles))
+		unit.Head = unit.Officers[0].ID
+		file.Units = append(file.Units, unit)
 	}
-	return t.amend(ctx, district, &f)
+	return t.amend(ctx, district, &file)
 }
 
 // putInForce makes a district run a procedure without tightened time limits, and staffs each of its vacant roles.
-func (t trialHost) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
+func (t trialHost) putInForce(ctx context.Context, district string, machine *procedure.Machine) error {
 	state, err := t.Districts.Register(ctx, district)
 	if err != nil {
 		return err
 	}
 	org := state.Timeline.Latest()
-	f := organisation.File{Procedures: []organisation.Procedure{{Name: m.Name, Version: m.Version}}}
-	for _, r := range m.Roles {
-		if !districts.IsStaffed(org, m.Name, r.Name) {
-			id := strings.ReplaceAll(r.Name, "@", "-")
-			u := organisation.Unit{ID: "trial-" + id, Title: r.Title, Officers: players(id, r.Title, []string{r.Name})}
-			f.Units = append(f.Units, u)
-			f.Procedures[0].Roles = append(f.Procedures[0].Roles, organisation.Binding{Role: r.Name, Units: []string{u.ID}})
+
+	var units []organisation.Unit
+	run := organisation.Procedure{Name: machine.Name, Version: machine.Version}
+	for _, role := range machine.Roles {
+		if districts.IsStaffed(org, machine.Name, role.Name) {
+			continue
 		}
+
+		id := strings.ReplaceAll(role.Name, "@", "-")
+		officers := players(id, role.Title, []string{role.Name})
+		unit := organisation.Unit{ID: "trial-" + id, Title: role.Title, Officers: officers}
+		units = append(units, unit)
+		run.Roles = append(run.Roles, organisation.Binding{Role: role.Name, Units: []string{unit.ID}})
 	}
+
 	var removals []organisation.Fact
 	for _, fact := range state.Timeline.Facts() {
-		if fact.Kind == organisation.TighteningFact && strings.HasPrefix(fact.Key, m.Name+"/") {
+		if fact.Kind == organisation.TighteningFact && strings.HasPrefix(fact.Key, machine.Name+"/") {
 			removals = append(removals, organisation.Fact{Kind: fact.Kind, Key: fact.Key})
 		}
 	}
-	return t.amend(ctx, district, &f, removals...)
+
+	file := &organisation.File{Procedures: []organisation.Procedure{run}, Units: units}
+	return t.amend(ctx, district, file, removals...)
 }
 
 // amend adds the facts of a partial file, and further changes, to a district's register.
-func (t trialHost) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
-	_, err := t.Districts.AppendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
+func (t trialHost) amend(
+	ctx context.Context, district string, file *organisation.File, changes ...organisation.Fact,
+) error {
+	records := func(s *register.State, at time.Time) ([]register.Record, error) {
 		current := s.Timeline.Facts()
-		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
+		added := slices.DeleteFunc(file.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
 		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)
-	})
+	}
+	_, err := t.Districts.AppendWithNames(ctx, district, file.People(), register.CommandLine, records)
 	return err
 }
