@@ -46,43 +46,47 @@ func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error
 	if ref != "" {
 		return call.auditCase(ctx, ref)
 	}
+
 	scope, err := call.scope(ctx)
 	if err != nil {
 		return doc, err
 	}
-	s, err := scope.source(ctx, call.Source)
+	source, err := scope.source(ctx, call.Source)
 	if err != nil {
 		return doc, err
 	}
-	doc.Audit, err = replay.Audit(s, nil)
+
+	doc.Audit, err = replay.Audit(source, nil)
 	return doc, errmap.Wrap(err)
 }
 
 // auditCase audits one case, and adds the hashes of its entries to the response.
 func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err error) {
-	k, err := c.Find.OwnCase(ctx, ref, auth.OpAudit)
+	key, err := c.Find.OwnCase(ctx, ref, auth.OpAudit)
 	if err != nil {
 		return doc, err
 	}
-	s, err := newSource(ctx, c.Source, []string{k.District})
+	source, err := newSource(ctx, c.Source, []string{key.District})
 	if err != nil {
 		return doc, err
 	}
-	s.machines = c.Node.Machines
-	row, err := c.Node.Cases.CaseRow(ctx, k)
+	source.machines = c.Node.Machines
+
+	row, err := c.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
 		return doc, errmap.NotFound(err, errmap.NoCase(ref))
 	}
-	if doc.Audit, err = replay.AuditCase(s, s.live[0], &row); err != nil {
+	if doc.Audit, err = replay.AuditCase(source, source.live[0], &row); err != nil {
 		return doc, errmap.Wrap(err)
 	}
-	for rec, err := range c.Store.Journal(ctx, k.District, k.Case, 0) {
+
+	for rec, err := range c.Store.Journal(ctx, key.District, key.Case, 0) {
 		if err != nil {
 			return doc, errmap.Wrap(err)
 		}
 		doc.Hashes = append(doc.Hashes, hex.EncodeToString(rec.Hash[:]))
 	}
-	doc.Case = k.Case.String()
+	doc.Case = key.Case.String()
 	return doc, nil
 }
 
@@ -109,31 +113,56 @@ func Store(ctx context.Context, s store.Store, attachments store.Attachments) (v
 //
 // It returns [engine.ErrInvalid] if the seals cannot be read. Its other errors are those of Store.
 func Sealed(
-	ctx context.Context, s store.Store, attachments store.Attachments, seals seal.Archive, calendars func(name string) (*calendar.Calendar, error),
+	ctx context.Context,
+	db store.Store,
+	attachments store.Attachments,
+	seals seal.Archive,
+	calendars func(name string) (*calendar.Calendar, error),
 ) (view.Audit, error) {
 	if seals != nil {
 		seals = callersArchive{seals}
 	}
-	before, err := readProgress(ctx, s)
-	if err != nil && !errors.Is(err, store.ErrCorrupt) { // the audit reports damage as a discrepancy
+
+	before, err := readProgress(ctx, db)
+	isDamaged := errors.Is(err, store.ErrCorrupt)
+	if isDamaged {
+		err = nil // the audit reports damage as a discrepancy
+	}
+	if err != nil {
 		return view.Audit{}, errmap.Wrap(err)
 	}
-	source := &storeSource{ctx: ctx, store: s, node: node.New(node.Config{Store: s}), attachments: attachments, calendars: calendars}
-	v, auditErr := replay.Audit(source, seals)
-	if err != nil || auditErr != nil || v.OK || v.IsLost() {
-		return v, errmap.Wrap(auditErr)
+
+	source := &storeSource{
+		ctx:         ctx,
+		store:       db,
+		node:        node.New(node.Config{Store: db}),
+		attachments: attachments,
+		calendars:   calendars,
 	}
-	after, err := readProgress(ctx, s)
-	if err != nil || reflect.DeepEqual(before, after) {
-		return v, errmap.Wrap(err)
+	result, err := replay.Audit(source, seals)
+	if err != nil {
+		return result, errmap.Wrap(err)
 	}
-	source.live = after.logs // a concurrent write may have caused the discrepancy
-	if v, err = replay.Audit(source, seals); err != nil {
-		return v, errmap.Wrap(err)
+	if isDamaged || result.OK || result.IsLost() {
+		return result, nil
 	}
-	v.InUse = true
-	v.Verdict = v.Claim()
-	return v, nil
+
+	// A concurrent write may have caused the discrepancy. If there was one, audit again as a store that is in use.
+	after, err := readProgress(ctx, db)
+	if err != nil {
+		return result, errmap.Wrap(err)
+	}
+	if reflect.DeepEqual(before, after) {
+		return result, nil
+	}
+
+	source.live = after.logs
+	if result, err = replay.Audit(source, seals); err != nil {
+		return result, errmap.Wrap(err)
+	}
+	result.InUse = true
+	result.Verdict = result.Claim()
+	return result, nil
 }
 
 // storeProgress holds the positions of a store's logs, registers and cursors. Two readings differ if somebody wrote to

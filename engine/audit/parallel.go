@@ -16,6 +16,7 @@ const maxTasks = 16
 // Run keeps two tasks under way for each core, so that a core has work while the other task waits for the store.
 // It returns only when no task is running.
 func (s *storeSource) Run(tasks iter.Seq[replay.Task]) error {
+	// Each task sends the function that finishes it. Those are called here, in the order of the tasks.
 	var pending []chan func() error
 	defer func() {
 		for _, result := range pending {
@@ -27,17 +28,20 @@ func (s *storeSource) Run(tasks iter.Seq[replay.Task]) error {
 		pending = pending[1:]
 		return finish()
 	}
+
 	limit := min(2*runtime.GOMAXPROCS(0), maxTasks)
 	for task := range tasks {
 		result := make(chan func() error, 1)
 		go func() { result <- runTask(task) }()
-		if pending = append(pending, result); len(pending) < limit {
+		pending = append(pending, result)
+		if len(pending) < limit {
 			continue
 		}
 		if err := finishFirst(); err != nil {
 			return err
 		}
 	}
+
 	for len(pending) > 0 {
 		if err := finishFirst(); err != nil {
 			return err
@@ -46,7 +50,8 @@ func (s *storeSource) Run(tasks iter.Seq[replay.Task]) error {
 	return nil
 }
 
-// runTask runs a task. It leaves a panic to the goroutine of the audit, whose caller may be a server that recovers from it.
+// runTask runs a task. It leaves a panic to the goroutine of the audit, whose caller may be a server that recovers
+// from it.
 func runTask(task replay.Task) (finish func() error) {
 	defer func() {
 		if cause := recover(); cause != nil {

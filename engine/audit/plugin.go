@@ -50,19 +50,27 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 		return false, nil
 	}
 	defer w.busy.Unlock()
+
 	queue, err := kv.All[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore)
 	if err != nil {
 		return false, err
 	}
-	slices.SortStableFunc(queue, func(a, b kv.Decoded[storedJob]) int { return a.Value.RequestedAt.Compare(b.Value.RequestedAt) })
+	slices.SortStableFunc(queue, func(a, b kv.Decoded[storedJob]) int {
+		return a.Value.RequestedAt.Compare(b.Value.RequestedAt)
+	})
+
 	var failures error
 	for _, item := range queue {
-		s := item.Value.Scope
-		isDone, err := w.Node.Leases.Exclusively(ctx, s.District, "audit", func(ctx context.Context) error { return w.run(ctx, s) })
-		if isDone && err == nil {
+		scope := item.Value.Scope
+		run := func(ctx context.Context) error { return w.run(ctx, scope) }
+		isDone, err := w.Node.Leases.Exclusively(ctx, scope.District, "audit", run)
+		if err != nil {
+			failures = errors.Join(failures, err)
+			continue
+		}
+		if isDone {
 			return true, failures
 		}
-		failures = errors.Join(failures, err)
 	}
 	return false, failures
 }
@@ -71,9 +79,13 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 // stays in the queue.
 func (w *worker) run(ctx context.Context, s scope) error {
 	job, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, s.name())
-	if !found { // another engine has finished it meanwhile
+	if err != nil {
 		return err
 	}
+	if !found { // another engine has finished it meanwhile
+		return nil
+	}
+
 	verdict, err := w.replay(ctx, &job)
 	switch {
 	case ctx.Err() != nil:
@@ -86,7 +98,8 @@ func (w *worker) run(ctx context.Context, s scope) error {
 	default:
 		job.State = AuditDone
 		job.Audit = &verdict
-		job.Done, job.Total = verdict.Entries, verdict.Entries
+		job.Done = verdict.Entries
+		job.Total = verdict.Entries
 	}
 	return w.save(ctx, &job, kv.AuditQueue.Deletion(s.name()), kv.AuditResult.JSON(s.name(), job))
 }
@@ -94,8 +107,11 @@ func (w *worker) run(ctx context.Context, s scope) error {
 // save writes items on behalf of a job, unless another request has replaced that job after a restore or a merger.
 func (w *worker) save(ctx context.Context, job *storedJob, items ...store.Item) error {
 	queued, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, job.Scope.name())
-	if !found || !maps.Equal(queued.Epochs, job.Epochs) {
+	if err != nil {
 		return err
+	}
+	if !found || !maps.Equal(queued.Epochs, job.Epochs) {
+		return nil
 	}
 	return kv.Write(ctx, w.Store, kv.WholeStore, items...)
 }
@@ -108,6 +124,7 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
 	}()
+
 	var savedAt time.Time
 	report := func(done, of int64) {
 		if time.Since(savedAt) < progressInterval {
@@ -121,11 +138,12 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 	if err != nil {
 		return view.Audit{}, err
 	}
+
 	job.State = AuditRunning
 	job.Total = 0
 	for _, d := range source.live {
 		job.Total += d.Log
 	}
-	report(0, 1)
+	report(0, 1) // stores the new state
 	return replay.Audit(source, nil)
 }

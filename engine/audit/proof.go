@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -44,50 +43,67 @@ type ProofOptions struct {
 //   - an [*engine.RefusedError] if ref names an external case;
 //   - [engine.ErrInvalid] if a value is not stored, if the seals cannot be read, or if no seal covers the case yet;
 //   - [engine.ErrConflict] if the witness's seal disagrees with the store.
-func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view.CaseProof, err error) {
+func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc view.CaseProof, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
-	k, err := call.Find.OwnCase(ctx, ref, auth.OpAuditExport)
+	key, err := call.Find.OwnCase(ctx, ref, auth.OpAuditExport)
 	if err != nil {
 		return doc, err
 	}
-	found, err := call.LoadCase(ctx, k)
+	found, err := call.LoadCase(ctx, key)
 	if err != nil {
 		return doc, err
 	}
+
 	doc = view.CaseProof{Format: view.ProofFormat, Number: found.Number}
-	if doc.Values, err = call.disclose(ctx, k, found, o.Values); err != nil {
+	if doc.Values, err = call.disclose(ctx, key, found, opts.Values); err != nil {
 		return view.CaseProof{}, err
 	}
-	var entries []casefile.Entry
-	for rec, err := range call.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
-		if err != nil {
-			return view.CaseProof{}, errmap.Wrap(err)
-		}
-		e, err := record.DecodeEntry(rec)
-		if err != nil {
-			return view.CaseProof{}, errmap.Wrap(err)
-		}
-		if err := call.addDefinition(ctx, &doc, &e); err != nil {
-			return view.CaseProof{}, errmap.Wrap(err)
-		}
-		entries = append(entries, e)
-		doc.Entries = append(doc.Entries, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes})
+
+	// Read the journal after the values, so that it has the entries to which they belong.
+	entries, err := call.addJournal(ctx, &doc, key)
+	if err != nil {
+		return view.CaseProof{}, errmap.Wrap(err)
 	}
-	if len(doc.Entries) == 0 {
+	if len(entries) == 0 {
 		return view.CaseProof{}, errmap.NoCase(ref)
 	}
-	if len(doc.Texts) <= len(doc.Migrations) {
-		doc.Texts = nil
-	}
-	trees, s, err := call.sealCovering(ctx, k.District, doc.Entries[len(doc.Entries)-1].Position, o.Seals)
+
+	lastPosition := doc.Entries[len(doc.Entries)-1].Position
+	trees, covering, err := call.sealCovering(ctx, key.District, lastPosition, opts.Seals)
 	if err != nil {
 		return view.CaseProof{}, err
 	}
-	doc.Seal = s.Text
+	doc.Seal = covering.Text
 	return doc, errmap.Wrap(addInclusions(&doc, trees, entries))
+}
+
+// addJournal adds the entries of a case to a proof, with the procedure versions that they pin. It returns the entries
+// decoded.
+func (c *call) addJournal(ctx context.Context, doc *view.CaseProof, key store.Key) ([]casefile.Entry, error) {
+	var entries []casefile.Entry
+	for rec, err := range c.Store.Journal(ctx, key.District, key.Case, 0) {
+		if err != nil {
+			return nil, err
+		}
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			return nil, err
+		}
+		if err := c.addDefinition(ctx, doc, &entry); err != nil {
+			return nil, err
+		}
+		entries = append(entries, entry)
+		doc.Entries = append(doc.Entries, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes})
+	}
+
+	// Texts are matched with the versions by their order, so a proof has those of all versions or none.
+	if versions := 1 + len(doc.Migrations); len(doc.Texts) < versions {
+		doc.Texts = nil
+	}
+	return entries, nil
 }
 
 // VerifyProof checks the JSON encoding of a [view.CaseProof]. It needs no store and no right. If seals is not nil, the
@@ -96,15 +112,19 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 // A proof that fails the check is reported in the response, not as an error. VerifyProof returns [engine.ErrInvalid] if
 // the file is not a proof at all, or if the seals cannot be read.
 func VerifyProof(file []byte, seals seal.Archive) (view.ProofCheck, error) {
-	v, err := replay.Verify(file, seals)
-	if err != nil || !v.OK {
-		return orInvalid(v.ProofCheck, err)
+	verified, err := replay.Verify(file, seals)
+	if err != nil {
+		return verified.ProofCheck, errs.Invalid(err)
 	}
-	v.Case = map[i18n.Lang]view.ProvedCase{}
+	if !verified.OK {
+		return verified.ProofCheck, nil
+	}
+
+	verified.Case = map[i18n.Lang]view.ProvedCase{}
 	for _, lang := range i18n.Languages() {
-		v.Case[lang] = presenter.Proved(&v.Proof, v.Register, v.Journal, lang)
+		verified.Case[lang] = presenter.Proved(&verified.Proof, verified.Register, verified.Journal, lang)
 	}
-	return v.ProofCheck, nil
+	return verified.ProofCheck, nil
 }
 
 // addDefinition adds the procedure version to which an entry pins its case to a proof. Most entries pin none.
@@ -116,12 +136,13 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	if err != nil {
 		return err
 	}
+
 	if e.Opening != nil {
 		doc.Definition = string(m.Canonical())
 	} else {
 		doc.Migrations = append(doc.Migrations, string(m.Canonical()))
 	}
-	if m.TextsHash == e.TextsHash() {
+	if m.TextsHash == e.TextsHash() { // otherwise the texts that the entry names are no longer stored
 		doc.Texts = append(doc.Texts, string(m.Texts()))
 	}
 	return nil
@@ -129,22 +150,31 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 
 // disclose returns the personal values of a case that have one of the names, if the caller may read them. It returns an
 // empty slice, not nil, if there are no names.
-func (c *call) disclose(ctx context.Context, k store.Key, found txn.StoredCase, names []string) ([]view.ProvedValue, error) {
+func (c *call) disclose(
+	ctx context.Context, key store.Key, found txn.StoredCase, names []string,
+) ([]view.ProvedValue, error) {
 	values := []view.ProvedValue{}
 	if len(names) == 0 {
 		return values, nil
 	}
-	if ok, err := c.Rights.MayRead(ctx, found.Machine, found.Case); !ok {
-		return nil, cmp.Or(err, c.Rights.Denied(auth.OpCasePersonal))
+
+	mayRead, err := c.Rights.MayRead(ctx, found.Machine, found.Case)
+	if err != nil {
+		return nil, err
 	}
-	private, err := c.Store.Private(ctx, k.District, k.Case)
+	if !mayRead {
+		return nil, c.Rights.Denied(auth.OpCasePersonal)
+	}
+
+	private, err := c.Store.Private(ctx, key.District, key.Case)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		before := len(values)
 		for _, p := range private {
-			isNamed := p.Name == name || name == engine.Applicant && p.Name == record.ApplicantName
+			isNamed := p.Name == name || (name == engine.Applicant && p.Name == record.ApplicantName)
 			if isNamed && len(p.Salt) > 0 && len(p.Value) > 0 { // search values have no salt
 				values = append(values, view.ProvedValue{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: string(p.Value)})
 			}
@@ -159,30 +189,42 @@ func (c *call) disclose(ctx context.Context, k store.Key, found txn.StoredCase, 
 
 // sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the earliest
 // such seal in seals, or the current seal if seals is nil.
-func (c *call) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*logtree.Trees, seal.Seal, error) {
-	now, isAuditCopy, err := c.Districts.Trees(ctx, district)
+func (c *call) sealCovering(
+	ctx context.Context, district string, position int64, seals seal.Archive,
+) (*logtree.Trees, seal.Seal, error) {
+	current, isAuditCopy, err := c.Districts.Trees(ctx, district)
 	if err != nil {
 		return nil, seal.Seal{}, err
 	}
 	if seals == nil {
-		s, err := now.Seal(ctx, isAuditCopy)
-		return now, s, errmap.Wrap(err)
+		made, err := current.Seal(ctx, isAuditCopy)
+		return current, made, errmap.Wrap(err)
 	}
-	kept, err := callersArchive{seals}.Seals(district)
+
+	all, err := callersArchive{seals}.Seals(district)
 	if err != nil {
 		return nil, seal.Seal{}, err
 	}
-	for _, k := range kept {
-		if k.Log.N < position || k.Log.N > now.Log.N || k.Register.N > now.Register.N {
+	for _, kept := range all {
+		isTooOld := kept.Log.N < position
+		isAheadOfStore := kept.Log.N > current.Log.N || kept.Register.N > current.Register.N
+		if isTooOld || isAheadOfStore {
 			continue
 		}
-		then, err := logtree.ReadTrees(ctx, c.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
-		if err != nil || then.Checkpoint == k.Checkpoint {
-			return then, k.Seal, errmap.Wrap(err)
+
+		sizes := store.District{Name: district, Log: kept.Log.N, Register: kept.Register.N}
+		trees, err := logtree.ReadTrees(ctx, c.Store, sizes)
+		if err != nil {
+			return nil, seal.Seal{}, errmap.Wrap(err)
 		}
-		if k.Epoch == now.Epoch { // in another epoch, a restore may have lost what the seal covers
+		if trees.Checkpoint == kept.Checkpoint {
+			return trees, kept.Seal, nil
+		}
+
+		if kept.Epoch == current.Epoch { // in another epoch, a restore may have lost what the seal covers
 			zone, _ := c.Zone(ctx, district) // UTC will do for a message
-			return nil, seal.Seal{}, (&errs.Error{Kind: errs.ErrConflict, Message: i18n.T("the database disagrees with the seal received at %s", zone.Local(k.Received).Truncate(time.Second))}).
+			received := zone.Local(kept.Received).Truncate(time.Second)
+			return nil, seal.Seal{}, errs.New(errs.ErrConflict, "the database disagrees with the seal received at %s", received).
 				WithHint("audit it against the seals")
 		}
 	}
@@ -190,40 +232,59 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		WithHint("have the witness take a new seal")
 }
 
-// addInclusions adds the inclusion proof of each entry to a proof. It also adds, with their inclusion proofs, the register
-// records of the calendars that the entries name, and of the units that held the case, as they were then.
-// It strikes from the entries what it has found.
+// addInclusions adds the inclusion proof of each entry to a proof. It also adds, with their inclusion proofs, the
+// register records of the calendars that the entries name, and of the units that held the case, as they were then.
+// It overwrites the entries, as strikeReferences describes.
 func addInclusions(doc *view.CaseProof, trees *logtree.Trees, entries []casefile.Entry) (err error) {
 	for i := range doc.Entries {
 		if doc.Entries[i].Proof, err = trees.ProveEntry(doc.Entries[i].Position); err != nil {
 			return err
 		}
 	}
+
+	// Going backwards, the first record that an entry can refer to is the one that was in force for it.
 	for _, rec := range slices.Backward(trees.Records) {
-		r, err := register.Decode(rec.Bytes)
-		if err != nil || r.Body == "" {
+		decoded, err := register.Decode(rec.Bytes)
+		if err != nil {
 			continue
 		}
-		list, isNeeded := &doc.Calendars, false
-		for i := range entries {
-			switch e := &entries[i]; {
-			case r.Position > e.Register:
-			case r.Kind == register.CalendarKind && r.Key == e.Calendar:
-				isNeeded, e.Calendar = true, ""
-			case r.Kind == string(organisation.UnitFact) && r.Key == e.Holder.Unit:
-				list = &doc.Units
-				isNeeded = true
-				e.Holder.Unit = ""
-			}
-		}
-		if !isNeeded {
+		if decoded.Body == "" {
 			continue
 		}
+		if isNeeded := strikeReferences(entries, &decoded); !isNeeded {
+			continue
+		}
+
 		proof, err := trees.ProveRecord(rec.Position)
 		if err != nil {
 			return err
 		}
-		*list = slices.Insert(*list, 0, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes, Proof: proof})
+		leaf := view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes, Proof: proof}
+		if decoded.Kind == register.CalendarKind {
+			doc.Calendars = slices.Insert(doc.Calendars, 0, leaf)
+		} else {
+			doc.Units = slices.Insert(doc.Units, 0, leaf)
+		}
 	}
 	return nil
+}
+
+// strikeReferences reports whether a register record describes the calendar or the holding unit of any entry that was
+// made after it. It clears those references, so that no older record is taken for them too.
+func strikeReferences(entries []casefile.Entry, rec *register.Record) (found bool) {
+	for i := range entries {
+		entry := &entries[i]
+		if rec.Position > entry.Register {
+			continue
+		}
+		switch {
+		case rec.Kind == register.CalendarKind && rec.Key == entry.Calendar:
+			entry.Calendar = ""
+			found = true
+		case rec.Kind == string(organisation.UnitFact) && rec.Key == entry.Holder.Unit:
+			entry.Holder.Unit = ""
+			found = true
+		}
+	}
+	return found
 }

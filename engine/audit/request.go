@@ -49,27 +49,33 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	if err != nil {
 		return AuditJob{}, err
 	}
-	s, err := call.scope(ctx)
+	scope, err := call.scope(ctx)
 	if err != nil {
 		return AuditJob{}, err
 	}
 	if !call.Hooks.RunsAudits() {
 		return AuditJob{}, errs.New(engine.ErrInvalid, "this server runs no audits in the background")
 	}
-	job, found, err := readJob(ctx, call.Districts, kv.AuditQueue, s)
-	if err != nil || found {
-		return job.AuditJob, errmap.Wrap(err)
+
+	queued, found, err := readJob(ctx, call.Districts, kv.AuditQueue, scope)
+	if err != nil {
+		return AuditJob{}, errmap.Wrap(err)
 	}
+	if found {
+		return queued.AuditJob, nil
+	}
+
 	now, err := call.Now(ctx)
 	if err != nil {
 		return AuditJob{}, err
 	}
-	epochs, err := readEpochs(ctx, call.Districts, s.District)
+	epochs, err := readEpochs(ctx, call.Districts, scope.District)
 	if err != nil {
 		return AuditJob{}, errmap.Wrap(err)
 	}
-	job = storedJob{Scope: s, Epochs: epochs, AuditJob: AuditJob{State: AuditQueued, RequestedAt: now}}
-	err = kv.AuditQueue.Put(ctx, call.Store, kv.WholeStore, s.name(), job)
+
+	job := storedJob{Scope: scope, Epochs: epochs, AuditJob: AuditJob{State: AuditQueued, RequestedAt: now}}
+	err = kv.AuditQueue.Put(ctx, call.Store, kv.WholeStore, scope.name(), job)
 	return job.AuditJob, errmap.Wrap(err)
 }
 
@@ -84,14 +90,19 @@ func (c Client) Latest(ctx context.Context) (AuditJob, error) {
 	if err != nil {
 		return AuditJob{}, err
 	}
-	s, err := call.scope(ctx)
+	scope, err := call.scope(ctx)
 	if err != nil {
 		return AuditJob{}, err
 	}
-	for _, table := range []kv.Table{kv.AuditQueue, kv.AuditResult} { // the order in which a job passes through them
-		job, found, err := readJob(ctx, call.Districts, table, s)
-		if err != nil || found {
-			return job.AuditJob, errmap.Wrap(err)
+
+	// Read the tables in the order in which a job passes through them, so that one that ends meanwhile is not missed.
+	for _, table := range []kv.Table{kv.AuditQueue, kv.AuditResult} {
+		job, found, err := readJob(ctx, call.Districts, table, scope)
+		if err != nil {
+			return AuditJob{}, errmap.Wrap(err)
+		}
+		if found {
+			return job.AuditJob, nil
 		}
 	}
 	return AuditJob{}, errs.New(engine.ErrNotFound, "no audit of this district has been requested")
@@ -131,27 +142,35 @@ type storedJob struct {
 
 // readJob returns the job that a table has for a scope. A job from before a restore or a merger concerns another
 // history, and is not found.
-func readJob(ctx context.Context, r *districts.Service, table kv.Table, s scope) (job storedJob, found bool, err error) {
-	job, found, err = kv.Get[storedJob](ctx, r.Store, table, kv.WholeStore, s.name())
-	if !found {
+func readJob(ctx context.Context, svc *districts.Service, table kv.Table, s scope) (storedJob, bool, error) {
+	job, found, err := kv.Get[storedJob](ctx, svc.Store, table, kv.WholeStore, s.name())
+	if err != nil {
 		return storedJob{}, false, err
 	}
-	epochs, err := readEpochs(ctx, r, s.District)
-	if err != nil || !maps.Equal(epochs, job.Epochs) {
+	if !found {
+		return storedJob{}, false, nil
+	}
+
+	epochs, err := readEpochs(ctx, svc, s.District)
+	if err != nil {
 		return storedJob{}, false, err
+	}
+	if !maps.Equal(epochs, job.Epochs) {
+		return storedJob{}, false, nil
 	}
 	return job, true, nil
 }
 
 // readEpochs returns the id of the current epoch of each log in a district's lineage.
-func readEpochs(ctx context.Context, r *districts.Service, district string) (map[string]string, error) {
-	logs, err := r.Logs(ctx, district)
+func readEpochs(ctx context.Context, svc *districts.Service, district string) (map[string]string, error) {
+	logs, err := svc.Logs(ctx, district)
 	if err != nil {
 		return nil, err
 	}
+
 	epochs := map[string]string{}
 	for _, log := range logs {
-		state, err := r.Node.Registers.Recent(ctx, log)
+		state, err := svc.Node.Registers.Recent(ctx, log)
 		if err != nil {
 			return nil, err
 		}

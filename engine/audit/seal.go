@@ -79,6 +79,7 @@ func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (do
 	case <-ctx.Done():
 		return doc, errmap.Wrap(ctx.Err())
 	}
+
 	trees, isAuditCopy, err := s.host.Districts.Trees(ctx, district)
 	if err != nil {
 		return doc, err
@@ -87,10 +88,16 @@ func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (do
 	if err != nil {
 		return doc, errmap.Wrap(err)
 	}
+
 	proof, err := trees.ProveSince(since.Entries, since.Records)
 	return Seal{
-		District: made.District, SealSizes: SealSizes{Entries: made.Log.N, Records: made.Register.N},
-		Root: made.Log.Hash.String(), Epoch: made.Epoch, Key: made.Key, Signed: made.Text,
-		Proof: proof.Log, RegisterProof: proof.Register,
+		District:      made.District,
+		SealSizes:     SealSizes{Entries: made.Log.N, Records: made.Register.N},
+		Root:          made.Log.Hash.String(),
+		Epoch:         made.Epoch,
+		Key:           made.Key,
+		Signed:        made.Text,
+		Proof:         proof.Log,
+		RegisterProof: proof.Register,
 	}, errmap.Wrap(err)
 }

@@ -53,8 +53,18 @@ type storeSource struct {
 // newSource returns a source for the given logs, up to where they end now.
 func newSource(ctx context.Context, from *snapshot.Source, logs []string) (*storeSource, error) {
 	all, err := from.Store.Districts(ctx)
-	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &storeSource{ctx: ctx, store: from.Store, node: from.Node, attachments: from.Config.Attachments, calendars: from.Config.Calendars, live: live}, errmap.Wrap(err)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	return &storeSource{
+		ctx:         ctx,
+		store:       from.Store,
+		node:        from.Node,
+		attachments: from.Config.Attachments,
+		calendars:   from.Config.Calendars,
+		live:        slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) }),
+	}, nil
 }
 
 // source returns a source for the lineage of the scope's district.
@@ -63,6 +73,7 @@ func (s scope) source(ctx context.Context, from *snapshot.Source) (*storeSource,
 	if err != nil {
 		return nil, err
 	}
+
 	source, err := newSource(ctx, from, logs)
 	if err != nil {
 		return nil, err
@@ -71,11 +82,18 @@ func (s scope) source(ctx context.Context, from *snapshot.Source) (*storeSource,
 	return source, nil
 }
 
-// takeUntil ends a sequence before the first element for which isPast returns true.
+// takeUntil ends a sequence before the first element for which isPast returns true. Errors are passed on.
 func takeUntil[T any](all iter.Seq2[T, error], isPast func(T) bool) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for v, err := range all {
-			if err == nil && isPast(v) || !yield(v, err) {
+			if err != nil {
+				if !yield(v, err) {
+					return
+				}
+				continue
+			}
+
+			if isPast(v) || !yield(v, nil) {
 				return
 			}
 		}
@@ -109,7 +127,8 @@ func (s *storeSource) Log(district string, after int64) iter.Seq2[store.Record, 
 
 func (s *storeSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {
 	end := s.end(row.District).Log
-	return takeUntil(s.store.Journal(s.ctx, row.District, row.Case, 0), func(r store.Record) bool { return r.Position > end })
+	journal := s.store.Journal(s.ctx, row.District, row.Case, 0)
+	return takeUntil(journal, func(r store.Record) bool { return r.Position > end })
 }
 
 // Read reads the journals last, so that they show every move that may have changed the rest.
@@ -119,6 +138,7 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	for i := range rows {
 		ids[i] = rows[i].Case
 	}
+
 	dependents, err := s.store.Dependents(s.ctx, district, ids)
 	if err != nil {
 		return nil, err
@@ -127,12 +147,15 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// Cut off the entries that were written after the audit began.
 	end := s.end(district).Log
 	all := make([]replay.StoredCase, len(rows))
 	for i, journal := range journals {
 		all[i] = replay.StoredCase{Row: rows[i], Journal: journal, Dependents: dependents[i]}
 		if n := slices.IndexFunc(journal, func(r store.Record) bool { return r.Position > end }); n >= 0 {
-			all[i].Journal, all[i].HasMovedOn = journal[:n], true
+			all[i].Journal = journal[:n]
+			all[i].HasMovedOn = true
 		}
 	}
 	return all, nil
@@ -154,7 +177,8 @@ func (s *storeSource) Summarised(district string) (c replay.Summarised, err erro
 }
 
 func (s *storeSource) CountSummaries(district string) (n int64, err error) {
-	counts, err := s.store.Count(s.ctx, []string{district}, districts.VirtualEpoch, store.Grouping{Found: true}) // nothing was late by then
+	// Only the total matters, so count as of a time by which nothing was late.
+	counts, err := s.store.Count(s.ctx, []string{district}, districts.VirtualEpoch, store.Grouping{Found: true})
 	for _, c := range counts[district] {
 		n += c.Cases
 	}
@@ -220,16 +244,18 @@ func (s *storeSource) AttachmentDigest(commitment casefile.Commitment) (digest [
 	if s.attachments == nil {
 		return nil, nil
 	}
-	p, err := s.attachments.Open(s.ctx, txn.AttachmentName(commitment))
+
+	file, err := s.attachments.Open(s.ctx, txn.AttachmentName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
+
 	sum := sha256.New()
-	_, err = io.Copy(sum, p)
-	return sum.Sum(nil), errors.Join(err, p.Close())
+	_, err = io.Copy(sum, file)
+	return sum.Sum(nil), errors.Join(err, file.Close())
 }
 
 func (s *storeSource) Copy() (store.Copy, error) { return storecopy.CopyInfo(s.ctx, s.store) }
