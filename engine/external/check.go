@@ -17,38 +17,68 @@ import (
 )
 
 // checkLists reports the effect that storing each incoming list would have, and warns of likely mistakes.
-func (c *call) checkLists(ctx context.Context, d *presenter.District, incoming []districts.List) (checked []CheckedList, err error) {
-	stored, err := c.Districts.Lists(ctx, d.Register.District)
+func (c *call) checkLists(
+	ctx context.Context, district *presenter.District, incoming []districts.List,
+) (checked []CheckedList, err error) {
+	stored, err := c.Districts.Lists(ctx, district.Register.District)
 	if err != nil {
 		return nil, err
 	}
-	after := slices.Concat(incoming, slices.DeleteFunc(slices.Clone(stored), func(old districts.List) bool {
+
+	isReplaced := func(old districts.List) bool {
 		return slices.ContainsFunc(incoming, func(list districts.List) bool { return list.ID() == old.ID() })
-	}))
+	}
+	afterLoad := slices.Concat(incoming, slices.DeleteFunc(slices.Clone(stored), isReplaced))
+
 	for i, list := range incoming {
 		effect, warnings := compareList(&list, listsOf(stored, list.System))
 		if effect != ListUnchanged {
-			earlier := slices.Concat(stored, incoming[:i])
-			warnings = slices.Concat(warnings, checkListDistrict(&list, d.Names.District, earlier), checkListUnits(&list, d.Organisation().Units(), earlier))
-		}
-		if all := listsOf(after, list.System); effect != ListUnchanged && latestDay(all) == list.Day {
-			report, err := districts.ReadLists(all, d, time.Time{})
+			doubts, err := doubtsAboutLatest(district, listsOf(afterLoad, list.System), list.Day)
 			if err != nil {
-				return nil, errs.Invalid(err)
+				return nil, err
 			}
-			for _, doubt := range report.Doubts {
-				if doubt.Kind == externallist.DoubtList {
-					warnings = append(warnings, doubt.Message)
-				}
-			}
+			earlier := slices.Concat(stored, incoming[:i])
+			warnings = slices.Concat(
+				warnings,
+				checkListDistrict(&list, district.Names.District, earlier),
+				checkListUnits(&list, district.Organisation().Units(), earlier),
+				doubts,
+			)
 		}
-		x := CheckedList{File: list.File, Day: list.Day, System: list.System, ExternalCases: len(list.Cases), Effect: effect}
-		for _, w := range warnings {
-			x.Warnings = append(x.Warnings, w.In(d.Lang))
+
+		doc := CheckedList{
+			File:          list.File,
+			Day:           list.Day,
+			System:        list.System,
+			ExternalCases: len(list.Cases),
+			Effect:        effect,
 		}
-		checked = append(checked, x)
+		for _, warning := range warnings {
+			doc.Warnings = append(doc.Warnings, warning.In(district.Lang))
+		}
+		checked = append(checked, doc)
 	}
 	return checked, nil
+}
+
+// doubtsAboutLatest returns the doubts that the daily report of one system's lists has about the list as a whole. It
+// returns none unless day is that of the latest list.
+func doubtsAboutLatest(d *presenter.District, lists []externallist.List, day calendar.Date) ([]i18n.Text, error) {
+	if latestDay(lists) != day {
+		return nil, nil
+	}
+	report, err := districts.ReadLists(lists, d, time.Time{})
+	if err != nil {
+		return nil, errs.Invalid(err)
+	}
+
+	var doubts []i18n.Text
+	for _, doubt := range report.Doubts {
+		if doubt.Kind == externallist.DoubtList {
+			doubts = append(doubts, doubt.Message)
+		}
+	}
+	return doubts, nil
 }
 
 // listsOf returns the lists that belong to one system.
@@ -72,30 +102,37 @@ func latestDay(lists []externallist.List) (day calendar.Date) {
 // compareList compares a list with the stored lists of its system, and returns the effect of storing it.
 func compareList(list *districts.List, stored []externallist.List) (effect ListEffect, warnings []i18n.Text) {
 	warn := func(msg i18n.Msg, args ...any) { warnings = append(warnings, i18n.T(msg, args...)) }
-	latest := latestDay(stored)
-	if effect = ListAdded; list.Day < latest {
+	isOfPastDay := list.Day < latestDay(stored)
+	effect = ListAdded
+	if isOfPastDay {
 		effect = ListEarlier
 	}
+
 	for _, old := range stored {
 		if old.Day != list.Day {
 			continue
 		}
 		same, changed := overlap(list, &old)
-		switch lost := len(old.Cases) - same - changed; {
-		case same == len(list.Cases) && lost == 0:
+		lost := len(old.Cases) - same - changed
+		if same == len(list.Cases) && lost == 0 {
 			return ListUnchanged, nil
-		case old.File != list.File && changed > 0:
-			warn("The file «%s» of the same day has different data for %d case(s). To replace that file, use its name.", old.File, changed)
-		case old.File != list.File:
-		case list.Day < latest:
-			effect = ListReplaces
-			warn("It replaces the list of a past day, so the cases' history changes.")
-		default:
-			if effect = ListReplaces; 2*lost > len(old.Cases) {
-				warn("It lacks %d of the %d cases in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Cases))
+		}
+
+		// A day's list may come in several files, so only a file of the same name is replaced.
+		if old.File != list.File {
+			if changed > 0 {
+				warn("The file «%s» of the same day has different data for %d case(s). To replace that file, use its name.", old.File, changed)
 			}
+			continue
+		}
+		effect = ListReplaces
+		if isOfPastDay {
+			warn("It replaces the list of a past day, so the cases' history changes.")
+		} else if 2*lost > len(old.Cases) {
+			warn("It lacks %d of the %d cases in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Cases))
 		}
 	}
+
 	switch {
 	case len(list.Cases) == 0:
 		warn("The list has no cases.")
@@ -108,22 +145,26 @@ func compareList(list *districts.List, stored []externallist.List) (effect ListE
 
 // overlap counts the cases that two lists share, separately for equal and for changed rows. It ignores applicants.
 func overlap(list *districts.List, other *externallist.List) (same, changed int) {
-	public := func(row externallist.Case) externallist.Case {
-		row.Applicant, row.Phone = "", ""
-		return row
-	}
-	rows := map[string]externallist.Case{}
+	otherRows := map[string]externallist.Case{}
 	for _, row := range other.Cases {
-		rows[row.Code] = public(row)
+		otherRows[row.Code] = withoutApplicant(row)
 	}
+
 	for _, row := range list.Cases {
-		if theirs, ok := rows[row.Code]; theirs == public(row) {
+		if theirs, isShared := otherRows[row.Code]; theirs == withoutApplicant(row) {
 			same++
-		} else if ok {
+		} else if isShared {
 			changed++
 		}
 	}
 	return same, changed
+}
+
+// withoutApplicant returns a row without the name and telephone number of its applicant.
+func withoutApplicant(row externallist.Case) externallist.Case {
+	row.Applicant = ""
+	row.Phone = ""
+	return row
 }
 
 // checkListDistrict warns of a list that seems to belong to another district, judging by its place or by the office in
@@ -131,10 +172,13 @@ func overlap(list *districts.List, other *externallist.List) (same, changed int)
 func checkListDistrict(list *districts.List, district i18n.Text, earlier []districts.List) []i18n.Text {
 	place, isCommune := communeIn(list.Place)
 	own, _ := communeIn(cmp.Or(district.VI, district.EN))
-	if isCommune && place != own && !slices.ContainsFunc(earlier, func(old districts.List) bool { return old.Place == list.Place }) {
+	isKnownPlace := slices.ContainsFunc(earlier, func(old districts.List) bool { return old.Place == list.Place })
+	if isCommune && place != own && !isKnownPlace {
 		return []i18n.Text{i18n.T("The list says «%s», but this is %s.", list.Place, district)}
 	}
-	office, usual := list.Office(), ""
+
+	office := list.Office()
+	usual := "" // the office of the last earlier list that has one
 	for _, old := range slices.Backward(earlier) {
 		other := old.Office()
 		if other == office {
@@ -157,17 +201,19 @@ func checkListUnits(list *districts.List, units []organisation.Unit, earlier []d
 			seen[old.Cases[i].Unit] = true
 		}
 	}
+
 	for i := range list.Cases {
 		title := list.Cases[i].Unit
 		if seen[title] {
 			continue
 		}
 		seen[title] = true
-		at := slices.IndexFunc(units, func(u organisation.Unit) bool {
+
+		similar := slices.IndexFunc(units, func(u organisation.Unit) bool {
 			return organisation.Abbreviates(u.Title.VI, title) || organisation.Abbreviates(title, u.Title.VI)
 		})
-		if at >= 0 && organisation.UnitsTitled(units, title) == nil {
-			warnings = append(warnings, i18n.T("«%s» is counted as a different unit from «%s». If they are the same, give the unit the title that the list uses.", title, units[at].Title))
+		if similar >= 0 && organisation.UnitsTitled(units, title) == nil {
+			warnings = append(warnings, i18n.T("«%s» is counted as a different unit from «%s». If they are the same, give the unit the title that the list uses.", title, units[similar].Title))
 		}
 	}
 	return warnings
@@ -188,23 +234,27 @@ func communeIn(title string) (name string, isCommune bool) {
 
 // unmatchedNames returns the holders of open external cases whose names fit no officer, or several, by name.
 func unmatchedNames(all []presenter.ExternalCase) (names []UnmatchedName) {
-	at := map[string]int{}
+	indexOf := map[string]int{} // into names, by ListedAs
 	for i := range all {
-		for _, h := range all[i].Holders() {
-			found := all[i].Staff.Candidates(h)
-			if len(found) == 1 {
+		for _, holder := range all[i].Holders() {
+			candidates := all[i].Staff.Candidates(holder)
+			if len(candidates) == 1 {
 				continue
 			}
-			n := UnmatchedName{Name: h.Officer, Unit: h.Unit, ListedAs: h.Officer}
-			if len(found) > 1 {
-				n.ListedAs, n.Officers = presenter.NameWithUnit(h), found
+
+			name := UnmatchedName{Name: holder.Officer, Unit: holder.Unit, ListedAs: holder.Officer}
+			if len(candidates) > 1 { // the name alone is ambiguous
+				name.ListedAs = presenter.NameWithUnit(holder)
+				name.Officers = candidates
 			}
-			if _, isKnown := at[n.ListedAs]; !isKnown {
-				at[n.ListedAs], names = len(names), append(names, n)
+			if _, isKnown := indexOf[name.ListedAs]; !isKnown {
+				indexOf[name.ListedAs] = len(names)
+				names = append(names, name)
 			}
-			names[at[n.ListedAs]].Open++
+			names[indexOf[name.ListedAs]].Open++
 		}
 	}
+
 	slices.SortFunc(names, func(a, b UnmatchedName) int { return cmp.Compare(a.ListedAs, b.ListedAs) })
 	return names
 }

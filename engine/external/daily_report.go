@@ -17,7 +17,8 @@ import (
 
 // DailyReport summarises the stored lists of the client's district: which external cases are overdue, due soon, new or
 // stalled. Like every query it is as of the client's time, so a case whose due date has passed since the latest list is
-// overdue. A system that has no list for the day of the latest one is left out, and the report says so. The report names no applicant.
+// overdue. A system that has no list for the day of the latest one is left out, and the report says so. The report
+// names no applicant.
 //
 // The caller needs [auth.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
 func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {
@@ -29,49 +30,60 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	if err != nil {
 		return doc, err
 	}
-	d, err := call.District(ctx, name)
+	district, err := call.District(ctx, name)
 	if err != nil {
 		return doc, err
 	}
+
 	stored, err := call.Districts.Lists(ctx, name)
 	if err != nil {
 		return doc, err
 	}
 	if call.IsRewound() {
-		stored = slices.DeleteFunc(slices.Clone(stored), func(list districts.List) bool { return list.Day > d.Calendar().DateOf(call.At) })
+		isLater := func(list districts.List) bool { return list.Day > district.Calendar().DateOf(call.At) }
+		stored = slices.DeleteFunc(slices.Clone(stored), isLater)
 	}
 	lists, notes := currentLists(stored)
+
+	// The report is never as of a time before the latest list was made.
 	now, err := call.Districts.Now(ctx)
 	if err != nil {
 		return doc, err
 	}
-	report, err := districts.ReadLists(lists, d, calendar.Later(now, externallist.ListTime(d.Calendar(), latestDay(lists))))
+	asOf := calendar.Later(now, externallist.ListTime(district.Calendar(), latestDay(lists)))
+
+	report, err := districts.ReadLists(lists, district, asOf)
 	if err != nil {
 		return doc, errs.New(errs.ErrNotFound, "no list has been loaded")
 	}
-	report.Place, report.Notes = d.Title(), notes
+	report.Place = district.Title()
+	report.Notes = notes
 	return view.NewDailyReport(report), nil
 }
 
 // currentLists returns, without applicants, the lists of those systems that have a list for the latest day. For each
 // other system it returns a note instead, because that system's cases would otherwise seem to have ended.
 func currentLists(stored []districts.List) (lists []externallist.List, notes []i18n.Text) {
-	latest, day := map[string]calendar.Date{}, calendar.Date(0)
+	var latest calendar.Date
+	latestOf := map[string]calendar.Date{} // by system
 	for _, list := range stored {
-		latest[list.System] = max(latest[list.System], list.Day)
-		day = max(day, list.Day)
+		latestOf[list.System] = max(latestOf[list.System], list.Day)
+		latest = max(latest, list.Day)
 	}
-	for _, system := range slices.Sorted(maps.Keys(latest)) {
-		if latest[system] == day {
+
+	for _, system := range slices.Sorted(maps.Keys(latestOf)) {
+		if latestOf[system] == latest {
 			lists = append(lists, listsOf(stored, system)...)
 			continue
 		}
-		notes = append(notes, i18n.T("The cases of %s are left out, because its latest list is dated %s.", system, view.FormatDate(latest[system])))
+		date := view.FormatDate(latestOf[system])
+		notes = append(notes, i18n.T("The cases of %s are left out, because its latest list is dated %s.", system, date))
 	}
+
 	for i := range lists {
-		rows := slices.Clone(lists[i].Cases)
+		rows := slices.Clone(lists[i].Cases) // the rows are shared with stored
 		for j := range rows {
-			rows[j].Applicant, rows[j].Phone = "", ""
+			rows[j] = withoutApplicant(rows[j])
 		}
 		lists[i].Cases = rows
 	}

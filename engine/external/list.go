@@ -52,10 +52,10 @@ func (c Client) Load(ctx context.Context, system string, lists []externallist.Li
 // day. lists may be empty.
 //
 // The caller needs [auth.OpCaseExternal]. CheckLists returns [engine.ErrInvalid] for the same reasons as Load.
-func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (doc ExternalLists, err error) {
+func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (ExternalLists, error) {
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
-		return doc, err
+		return ExternalLists{}, err
 	}
 	return call.load(ctx, system, lists, false)
 }
@@ -74,7 +74,8 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 	if err != nil {
 		return doc, err
 	}
-	logs, err := call.Districts.Logs(ctx, district)
+
+	logs, logsErr := call.Districts.Logs(ctx, district)
 	for _, log := range logs {
 		items, err := kv.List.Items(ctx, call.Store, log)
 		if err != nil {
@@ -84,6 +85,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		if i < 0 || len(digest) < shortDigest {
 			continue
 		}
+
 		list, err := unpackList(items[i])
 		if err != nil {
 			return doc, errmap.Wrap(items[i].Unreadable(err))
@@ -91,8 +93,12 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		list.Cases = append([]externallist.Case{}, list.Cases...) // never nil
 		return StoredList{District: log, System: list.System, Digest: items[i].Name, List: list.List}, nil
 	}
-	return doc, cmp.Or[error](err, errs.New(errs.ErrNotFound, "no list has that digest").
-		WithHint("take the digest from the district's history"))
+
+	if logsErr != nil {
+		return doc, logsErr
+	}
+	return doc, errs.New(errs.ErrNotFound, "no list has that digest").
+		WithHint("take the digest from the district's history")
 }
 
 // unpackList returns the public part of a stored list, after checking that the item's name is the list's digest.
@@ -108,37 +114,30 @@ func unpackList(item store.Item) (districts.List, error) {
 }
 
 // load checks lists, and stores them if stores is set.
-func (c *call) load(ctx context.Context, system string, lists []externallist.List, stores bool) (doc ExternalLists, err error) {
+func (c *call) load(
+	ctx context.Context, system string, lists []externallist.List, stores bool,
+) (doc ExternalLists, err error) {
 	name, err := c.Rights.DistrictFor(ctx, auth.OpCaseExternal)
 	if err != nil {
 		return doc, err
 	}
-	d, err := c.District(ctx, name)
+	district, err := c.District(ctx, name)
 	if err != nil {
 		return doc, err
 	}
-	now, err := c.Districts.Now(ctx)
-	if err != nil {
+
+	if err := c.refuseFutureLists(ctx, district, lists); err != nil {
 		return doc, err
-	}
-	var future []string
-	for _, l := range lists {
-		if !c.IsOperator && l.Day > d.Calendar().DateOf(now) {
-			future = append(future, strings.TrimSuffix("«"+l.Day.String()+"» («"+l.File+"»)", " («»)"))
-		}
-	}
-	if files := strings.Join(future, ", "); files != "" {
-		return doc, errs.New(errs.ErrInvalid, "the list's date is in the future: %s", files).
-			WithHint("leave those files out, or correct the dates in their names")
 	}
 	incoming, err := mergeLists(norm.NFC.String(system), lists)
 	if err != nil {
 		return doc, err
 	}
-	checked, err := c.checkLists(ctx, d, incoming)
+	checked, err := c.checkLists(ctx, district, incoming)
 	if err != nil {
 		return doc, err
 	}
+
 	if stores {
 		by, err := c.Rights.AuthorIn(ctx, name)
 		if err != nil {
@@ -148,53 +147,98 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 			return doc, err
 		}
 	}
+
 	all, err := c.ExternalCasesAt(ctx, name, time.Time{})
 	return ExternalLists{
-		District: name, Title: d.Title(), Systems: presenter.CountSystems(all, ""), Lists: checked, Unmatched: unmatchedNames(all),
+		District:  name,
+		Title:     district.Title(),
+		Systems:   presenter.CountSystems(all, ""),
+		Lists:     checked,
+		Unmatched: unmatchedNames(all),
 	}, err
+}
+
+// refuseFutureLists returns ErrInvalid if a list has a future date, which would make cases look late until then. The
+// operator may store such a list.
+func (c *call) refuseFutureLists(ctx context.Context, d *presenter.District, lists []externallist.List) error {
+	now, err := c.Districts.Now(ctx)
+	if err != nil {
+		return err
+	}
+	if c.IsOperator {
+		return nil
+	}
+
+	var future []string
+	for _, list := range lists {
+		if list.Day <= d.Calendar().DateOf(now) {
+			continue
+		}
+		label := "«" + list.Day.String() + "»"
+		if list.File != "" {
+			label += " («" + list.File + "»)"
+		}
+		future = append(future, label)
+	}
+
+	if len(future) > 0 {
+		return errs.New(errs.ErrInvalid, "the list's date is in the future: %s", strings.Join(future, ", ")).
+			WithHint("leave those files out, or correct the dates in their names")
+	}
+	return nil
 }
 
 // mergeLists assigns each list to its system, joins the lists that have the same system, day and file name, and sorts
 // the result by key.
 func mergeLists(system string, lists []externallist.List) ([]districts.List, error) {
 	merged := map[register.List]districts.List{}
-	for _, l := range lists {
-		if slices.ContainsFunc(l.Cases, func(row externallist.Case) bool { return row.Code == "" }) {
+	for _, given := range lists {
+		if slices.ContainsFunc(given.Cases, func(row externallist.Case) bool { return row.Code == "" }) {
 			return nil, errs.New(errs.ErrInvalid, "a list has a case without a code")
 		}
-		list := districts.List{System: cmp.Or(system, l.Source()), List: l}
-		list.Cases = slices.Concat(merged[list.ID()].Cases, l.Cases)
-		list.Doubts = slices.Concat(merged[list.ID()].Doubts, l.Doubts)
+		list := districts.List{System: cmp.Or(system, given.Source()), List: given}
+		earlier := merged[list.ID()]
+		list.Cases = slices.Concat(earlier.Cases, given.Cases)
+		list.Doubts = slices.Concat(earlier.Doubts, given.Doubts)
 		merged[list.ID()] = list
 	}
-	return slices.SortedFunc(maps.Values(merged), func(a, b districts.List) int { return strings.Compare(a.ID().Key(), b.ID().Key()) }), nil
+
+	byKey := func(a, b districts.List) int { return strings.Compare(a.ID().Key(), b.ID().Key()) }
+	return slices.SortedFunc(maps.Values(merged), byKey), nil
 }
 
 // storeLists stores the result of mergeLists, and records the new and changed lists in the register. A replaced list
 // stays in the store, without its applicants.
 func (c *call) storeLists(ctx context.Context, district, by string, lists []districts.List) error {
-	var replaced []string
+	var hasReplaced bool
 	err := c.Districts.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, err error) {
+		hasReplaced = false // this function is called again after a conflict
 		current, erased := s.Lists()
+
 		var items []store.Item
-		replaced = nil
 		for _, list := range lists {
 			stored, err := list.Encode(erased)
 			if err != nil {
 				return nil, errs.Invalid(err)
 			}
 			id := list.ID()
-			id.Cases, id.Digest = len(list.Cases), stored.Digest()
+			id.Cases = len(list.Cases)
+			id.Digest = stored.Digest()
+
 			items = append(items, kv.List.Item(id.Digest, stored.Pack()))
-			if old := current[id.Key()]; old != id.Digest {
+			if oldDigest := current[id.Key()]; oldDigest != id.Digest {
 				records = append(records, register.Evidence(register.ListKind, id.Key(), id))
-				replaced = append(replaced, old)
+				hasReplaced = hasReplaced || oldDigest != ""
 			}
 		}
 		return records, kv.Write(ctx, c.Store, district, items...)
 	})
-	if err != nil || !slices.ContainsFunc(replaced, func(digest string) bool { return digest != "" }) {
+	if err != nil {
 		return err
+	}
+
+	if !hasReplaced {
+		return nil
 	}
 	return c.Districts.PruneApplicants(ctx, district)
 }

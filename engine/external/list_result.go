@@ -49,7 +49,8 @@ func (l CheckedList) Message() i18n.Text {
 		ListReplaces:  i18n.T("; it replaces that day's file of the same name"),
 		ListUnchanged: i18n.T("; it was loaded before, and has nothing new"),
 	}[l.Effect]
-	return i18n.T("%s: the list of %s, %s%s.", l.File, view.FormatDate(l.Day), i18n.T("%d {case|cases}", l.ExternalCases), effect)
+	cases := i18n.T("%d {case|cases}", l.ExternalCases)
+	return i18n.T("%s: the list of %s, %s%s.", l.File, view.FormatDate(l.Day), cases, effect)
 }
 
 // UnmatchedName is a name in the latest list that matches no officer, or several.
