@@ -34,22 +34,35 @@ type poster struct {
 func (p *poster) scan(ctx context.Context) error {
 	hooks, err := storedWebhooks(ctx, p.Source, "")
 	p.Node.Subscriptions.Change(func(all map[string]*subscription.Subscription) {
-		stored := map[string]bool{}
+		isStored := map[string]bool{}
 		for _, hook := range hooks {
 			name := hook.subscription()
-			if stored[name] = true; all[name] == nil && len(hook.Logs) > 0 {
-				all[name] = &subscription.Subscription{Name: name, Districts: hook.Logs, WantsEpochs: true, Handle: func(ctx context.Context, d subscription.Delivery) error {
-					return p.CallHandler(ctx, name, d, func(ctx context.Context) error { return p.post(ctx, &hook, d) })
-				}}
+			isStored[name] = true
+			if all[name] == nil && len(hook.Logs) > 0 {
+				all[name] = p.newSubscription(&hook)
 			}
 		}
+
 		if err == nil {
 			maps.DeleteFunc(all, func(name string, _ *subscription.Subscription) bool {
-				return strings.HasPrefix(name, subscriptionPrefix) && !stored[name]
+				return strings.HasPrefix(name, subscriptionPrefix) && !isStored[name]
 			})
 		}
 	})
 	return err
+}
+
+// newSubscription returns the subscription that posts to a webhook.
+func (p *poster) newSubscription(hook *storedWebhook) *subscription.Subscription {
+	name := hook.subscription()
+	return &subscription.Subscription{
+		Name:        name,
+		Districts:   hook.Logs,
+		WantsEpochs: true,
+		Handle: func(ctx context.Context, d subscription.Delivery) error {
+			return p.CallHandler(ctx, name, d, func(ctx context.Context) error { return p.post(ctx, hook, d) })
+		},
+	}
 }
 
 // envelope is the body of a post.
@@ -61,47 +74,75 @@ type envelope struct {
 
 // post sends an entry or an epoch to a webhook. It skips what the webhook does not get, and everything once the webhook
 // has been removed.
-func (p *poster) post(ctx context.Context, hook *storedWebhook, d subscription.Delivery) error {
-	event, err := p.EventOf(ctx, d, false)
+func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscription.Delivery) error {
+	event, err := p.EventOf(ctx, delivery, false)
 	if err != nil {
 		return err
 	}
-	message := envelope{"case." + string(event.Entry.Kind), event.Entry.At, event}
+
+	message := envelope{Type: "case." + string(event.Entry.Kind), Timestamp: event.Entry.At, Data: event}
 	isWanted := hook.gets(event.Procedure, event.IsConfidential)
-	if e := event.NewEpoch; e != nil {
-		message, isWanted = envelope{"district.epoch", e.At, e}, e.At.After(hook.Added)
+	if epoch := event.NewEpoch; epoch != nil {
+		message = envelope{Type: "district.epoch", Timestamp: epoch.At, Data: epoch}
+		isWanted = epoch.At.After(hook.Added)
 	}
 	if !isWanted {
 		return nil
 	}
+
 	body, err := json.Marshal(message)
 	if err != nil {
 		return err
 	}
-	// Another engine may have changed or removed the webhook since the last scan, or does so while Send waits.
-	if isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id); !isStored {
+
+	// Another engine may have removed the webhook since the last scan.
+	isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id)
+	if err != nil {
 		return errmap.Wrap(err)
 	}
-	return p.Districts.Send(ctx, hook.subscription(), func() error {
-		switch isSuspended, err := isSuspended(ctx, p.Source, hook); {
-		case err != nil:
-			return err
-		case isSuspended:
-			return &errs.UnreachableError{Err: errSuspended}
-		}
-		// The address is read last, because the change that ends a suspension may replace it.
-		current, isStored, err := kv.Get[storedWebhook](ctx, p.Store, kv.Webhook, hook.district, hook.id)
-		if !isStored {
-			return errmap.Wrap(err)
-		}
-		failure := p.sender.Send(ctx, current.URL, current.Secret, event.ID, body)
-		if failure != nil {
-			if isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id); !isStored && err == nil {
-				return nil // what was stored about the failure now would never be cleaned up
-			}
-		}
-		return districts.InsistOnEpoch(d, failure)
-	})
+	if !isStored {
+		return nil
+	}
+	return p.Districts.Send(ctx, hook.subscription(), func() error { return p.send(ctx, hook, delivery, event.ID, body) })
+}
+
+// send posts a body to the address that a webhook has now, unless the webhook is suspended or removed. Another engine
+// may have changed or removed it since the last scan, or while the post was waiting to be sent.
+func (p *poster) send(ctx context.Context, hook *storedWebhook, d subscription.Delivery, id string, body []byte) error {
+	suspended, err := isSuspended(ctx, p.Source, hook)
+	if err != nil {
+		return err
+	}
+	if suspended {
+		return &errs.UnreachableError{Err: errSuspended} // pauses the webhook, and keeps its events
+	}
+
+	// The address is read last, because the change that ends a suspension may replace it.
+	current, isStored, err := kv.Get[storedWebhook](ctx, p.Store, kv.Webhook, hook.district, hook.id)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	if !isStored {
+		return nil
+	}
+
+	failure := p.sender.Send(ctx, current.URL, current.Secret, id, body)
+	if failure == nil {
+		return nil
+	}
+	if p.isKnownRemoved(ctx, hook) {
+		return nil // what was stored about the failure now would never be cleaned up
+	}
+	return districts.InsistOnEpoch(d, failure)
+}
+
+// isKnownRemoved reports whether a webhook has been removed. It is false if the store does not answer.
+func (p *poster) isKnownRemoved(ctx context.Context, hook *storedWebhook) bool {
+	isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id)
+	if err != nil {
+		return false
+	}
+	return !isStored
 }
 
 // gets reports whether the webhook gets the cases of a procedure.
@@ -115,28 +156,19 @@ var errSuspended = i18n.NewError("the webhook is suspended, because the person w
 // longer change it. The operator's webhooks are never suspended.
 func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook) (bool, error) {
 	ctx = directory.WithRegisterCache(ctx)
-	logs, err := from.Districts.LineageLogs(ctx, hook.district)
+	author, since, err := lastAuthor(ctx, from, hook)
 	if err != nil {
 		return false, err
-	}
-	var author engine.Identity
-	var since time.Time
-	for _, log := range logs { // a change is recorded in the district that led the lineage at the time
-		state, err := from.Districts.Register(ctx, log)
-		if err != nil {
-			return false, err
-		}
-		if by, at := state.WebhookAuthor(hook.id); at.After(since) {
-			author = engine.Identity{District: log, Officer: by}
-			since = at
-		}
 	}
 	if author.Officer == register.CommandLine || since.IsZero() {
 		return false, nil
 	}
+
+	// An officer of another district is recorded as "district:officer".
 	if district, officer, isDelegate := strings.Cut(author.Officer, ":"); isDelegate {
 		author = engine.Identity{District: district, Officer: officer}
 	}
+
 	home, err := from.Districts.Register(ctx, author.District)
 	if err != nil {
 		return asSuspension(err)
@@ -144,6 +176,7 @@ func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook
 	if !home.Timeline.HasServedSince(author.Officer, since) {
 		return true, nil
 	}
+
 	ctx, call, err := core.Begin(ctx, from.As(author), core.Present)
 	if err != nil {
 		return asSuspension(err)
@@ -151,7 +184,31 @@ func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook
 	return asSuspension(call.Rights.Check(ctx, auth.OpWebhookChange, hook.district, ""))
 }
 
-// asSuspension reports whether err means that a webhook's author is gone or has lost the right. It returns any other error.
+// lastAuthor returns who last added or changed a webhook, and when. The time is zero if no register records that.
+func lastAuthor(
+	ctx context.Context, from *snapshot.Source, hook *storedWebhook,
+) (author engine.Identity, when time.Time, err error) {
+	logs, err := from.Districts.LineageLogs(ctx, hook.district)
+	if err != nil {
+		return author, when, err
+	}
+
+	// A change is recorded in the district that led the lineage at the time.
+	for _, log := range logs {
+		state, err := from.Districts.Register(ctx, log)
+		if err != nil {
+			return author, when, err
+		}
+		if by, at := state.WebhookAuthor(hook.id); at.After(when) {
+			author = engine.Identity{District: log, Officer: by}
+			when = at
+		}
+	}
+	return author, when, nil
+}
+
+// asSuspension reports whether err means that a webhook's author is gone or has lost the right. It returns any other
+// error.
 func asSuspension(err error) (bool, error) {
 	if errors.Is(err, errs.ErrDenied) || errors.Is(err, errs.ErrUnauthenticated) || errors.Is(err, errs.ErrNotFound) {
 		return true, nil

@@ -30,14 +30,15 @@ func (w *storedWebhook) subscription() string { return subscriptionPrefix + w.id
 // storedWebhooks returns the webhooks that a district has added, or those of all districts for "". Like
 // [districts.Service.Items], it may return some webhooks together with an error.
 func storedWebhooks(ctx context.Context, from *snapshot.Source, district string) (all []storedWebhook, err error) {
-	items, err := from.Districts.Items(ctx, kv.Webhook, district)
+	items, itemsErr := from.Districts.Items(ctx, kv.Webhook, district)
 	for _, item := range items {
 		hook, err := kv.Decode[storedWebhook](item)
 		if err != nil {
 			return nil, err
 		}
-		hook.id, hook.district = item.Name, item.District
+		hook.id = item.Name
+		hook.district = item.District
 		all = append(all, hook)
 	}
-	return all, err
+	return all, itemsErr
 }

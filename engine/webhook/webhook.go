@@ -97,6 +97,8 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 	if err != nil {
 		return doc, err
 	}
+
+	// The webhook gets only later entries, so its cursors must be at the ends of the logs before any engine finds it.
 	ends, err := call.Store.Districts(ctx, hook.Logs...)
 	if err != nil {
 		return doc, errmap.Wrap(err)
@@ -104,6 +106,8 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 	if err := call.Node.Subscriptions.SkipTo(ctx, hook.subscription(), ends); err != nil {
 		return doc, errmap.Wrap(err)
 	}
+
+	// The record comes first, because no post may go to an address that is not recorded.
 	if err := call.recordWebhook(ctx, hook, register.Webhook{}); err != nil {
 		return doc, errmap.Wrap(err)
 	}
@@ -111,6 +115,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 		return doc, errmap.Wrap(err)
 	}
 	_ = call.AnnounceSubscriptions(ctx) // a failure must not lose the secret; the next scan finds the webhook
+
 	doc, err = call.describeWebhook(ctx, hook)
 	doc.Secret = hook.Secret
 	return doc, err
@@ -131,31 +136,46 @@ func (c Client) List(ctx context.Context) (Webhooks, error) {
 	if err != nil {
 		return doc, err
 	}
+
 	for _, hook := range hooks {
-		w, err := call.describeWebhook(ctx, hook)
+		described, err := call.describeWebhook(ctx, hook)
 		if err != nil {
 			return doc, err
 		}
-		parked, letters, err := call.undelivered(ctx, hook)
-		if err != nil {
+		if err := call.addDeliveryStatus(ctx, &described, hook); err != nil {
 			return doc, err
 		}
-		if w.Rejected = len(letters); len(letters) > 0 {
-			w.Rejection = new(districts.DescribeDeadLetter(slices.MinFunc(letters, func(a, b subscription.DeadLetter) int { return a.Since.Compare(b.Since) }), call.Lang))
-		}
-		if w.IsSuspended, err = isSuspended(ctx, call.Source, &hook); err != nil {
-			return doc, err
-		}
-		parked = slices.DeleteFunc(parked, func(p subscription.Parked) bool { return !p.HasFailed() })
-		if w.Behind, err = call.entriesBehind(ctx, hook); err != nil {
-			return doc, err
-		}
-		if w.Parked = len(parked); len(parked) > 0 {
-			w.Failure = new(districts.DescribeParked(slices.MinFunc(parked, func(a, b subscription.Parked) int { return a.Since.Compare(b.Since) }), call.Lang))
-		}
-		doc.Webhooks = append(doc.Webhooks, w)
+		doc.Webhooks = append(doc.Webhooks, described)
 	}
 	return doc, nil
+}
+
+// addDeliveryStatus adds to the description of a webhook what it has not accepted yet, and why.
+func (c *call) addDeliveryStatus(ctx context.Context, doc *Webhook, hook storedWebhook) error {
+	parked, letters, err := c.undelivered(ctx, hook)
+	if err != nil {
+		return err
+	}
+	if doc.IsSuspended, err = isSuspended(ctx, c.Source, &hook); err != nil {
+		return err
+	}
+	if doc.Behind, err = c.entriesBehind(ctx, hook); err != nil {
+		return err
+	}
+
+	doc.Rejected = len(letters)
+	if len(letters) > 0 {
+		oldest := slices.MinFunc(letters, func(a, b subscription.DeadLetter) int { return a.Since.Compare(b.Since) })
+		doc.Rejection = new(districts.DescribeDeadLetter(oldest, c.Lang))
+	}
+
+	failed := slices.DeleteFunc(parked, func(p subscription.Parked) bool { return !p.HasFailed() })
+	doc.Parked = len(failed)
+	if len(failed) > 0 {
+		oldest := slices.MinFunc(failed, func(a, b subscription.Parked) int { return a.Since.Compare(b.Since) })
+		doc.Failure = new(districts.DescribeParked(oldest, c.Lang))
+	}
+	return nil
 }
 
 // Change says what [Client.Change] does to a webhook.
@@ -176,15 +196,19 @@ type Change struct {
 // Its right and its errors are those of [Client.Remove]. It returns [engine.ErrInvalid] for an address that
 // [Client.Add] would refuse.
 func (c Client) Change(ctx context.Context, id string, change Change) (doc Webhook, err error) {
-	ctx, call, hook, err := c.beginChange(ctx, id)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return doc, err
 	}
+	hook, err := call.webhookToChange(ctx, id)
+	if err != nil {
+		return doc, err
+	}
+
 	if change.URL != "" {
-		hook.URL, err = call.checkAddress(change.URL)
-	}
-	if err != nil {
-		return doc, err
+		if hook.URL, err = call.checkAddress(change.URL); err != nil {
+			return doc, err
+		}
 	}
 	if doc, err = call.describeWebhook(ctx, hook); err != nil {
 		return doc, err
@@ -193,27 +217,34 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc Webho
 		hook.Secret = newSecret()
 		doc.Secret = hook.Secret
 	}
-	// No post may go to an address that is not recorded. But the record ends a suspension, and the old address must be
-	// gone by then.
-	wasSuspended, err := isSuspended(ctx, call.Source, &hook)
-	if err != nil {
+
+	if err := call.saveChange(ctx, hook); err != nil {
 		return Webhook{}, errmap.Wrap(err)
-	}
-	if wasSuspended {
-		if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
-			return Webhook{}, errmap.Wrap(err)
-		}
-	}
-	if err := call.recordWebhook(ctx, hook, register.Webhook{IsChanged: true}); err != nil {
-		return Webhook{}, errmap.Wrap(err)
-	}
-	if !wasSuspended {
-		if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
-			return Webhook{}, errmap.Wrap(err)
-		}
 	}
 	_ = call.retry(ctx, hook) // a failure must not lose the secret; what has not been posted stays listed
 	return doc, nil
+}
+
+// saveChange stores a changed webhook, and records the change in the register.
+func (c *call) saveChange(ctx context.Context, hook storedWebhook) error {
+	wasSuspended, err := isSuspended(ctx, c.Source, &hook)
+	if err != nil {
+		return err
+	}
+
+	// The record ends a suspension, and the old address must be gone by then.
+	if wasSuspended {
+		if err := kv.Webhook.Put(ctx, c.Store, hook.district, hook.id, hook); err != nil {
+			return err
+		}
+		return c.recordWebhook(ctx, hook, register.Webhook{IsChanged: true})
+	}
+
+	// Otherwise the record comes first, because no post may go to an address that is not recorded.
+	if err := c.recordWebhook(ctx, hook, register.Webhook{IsChanged: true}); err != nil {
+		return err
+	}
+	return kv.Webhook.Put(ctx, c.Store, hook.district, hook.id, hook)
 }
 
 // Remove removes a webhook with its secret, and returns how many events it drops because the webhook had not accepted
@@ -224,19 +255,26 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc Webho
 // It needs the right [auth.OpWebhookChange]. It returns [engine.ErrNotFound] if id is not among the webhooks that
 // [Client.List] returns.
 func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) {
-	ctx, call, hook, err := c.beginChange(ctx, id)
+	ctx, call, err := c.begin(ctx, core.Change)
+	if err != nil {
+		return 0, err
+	}
+	hook, err := call.webhookToChange(ctx, id)
 	if err != nil {
 		return 0, err
 	}
 	if dropped, err = call.countUndelivered(ctx, hook); err != nil {
 		return 0, errmap.Wrap(err)
 	}
+
 	if err := call.recordWebhook(ctx, hook, register.Webhook{IsRemoved: true}); err != nil {
 		return 0, err
 	}
 	if err := kv.Webhook.Delete(ctx, call.Store, hook.district, id); err != nil {
 		return 0, errmap.Wrap(err)
 	}
+
+	// Clean up what its subscription has stored.
 	for _, log := range hook.Logs {
 		if err := call.Node.Subscriptions.Purge(ctx, log, hook.subscription()); err != nil {
 			return 0, errmap.Wrap(err)
@@ -254,20 +292,42 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 //
 // Its right and its errors are those of [Client.Remove]. It returns [engine.ErrConflict] if the webhook is suspended.
 func (c Client) Retry(ctx context.Context, id string) error {
-	ctx, call, hook, err := c.beginChange(ctx, id)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return err
 	}
-	switch isSuspended, err := isSuspended(ctx, call.Source, &hook); {
-	case err != nil:
+	hook, err := call.webhookToChange(ctx, id)
+	if err != nil {
 		return err
-	case isSuspended:
+	}
+
+	suspended, err := isSuspended(ctx, call.Source, &hook)
+	if err != nil {
+		return err
+	}
+	if suspended {
 		return &errs.Error{
-			Kind: errs.ErrConflict, Message: i18n.ErrorText(errSuspended),
-			Hint: i18n.T("change it to take it over, and make a new secret"),
+			Kind:    errs.ErrConflict,
+			Message: i18n.ErrorText(errSuspended),
+			Hint:    i18n.T("change it to take it over, and make a new secret"),
 		}
 	}
 	return call.retry(ctx, hook)
+}
+
+// webhookToChange returns the webhook with an id, from among those that the caller has the right to change.
+func (c *call) webhookToChange(ctx context.Context, id string) (storedWebhook, error) {
+	hooks, err := c.webhooksFor(ctx, auth.OpWebhookChange)
+	if err != nil {
+		return storedWebhook{}, err
+	}
+
+	i := slices.IndexFunc(hooks, func(h storedWebhook) bool { return h.id == id })
+	if i < 0 {
+		return storedWebhook{}, errs.New(errs.ErrNotFound, "no webhook «%s»", id).
+			WithHint("take the id from the list of webhooks")
+	}
+	return hooks[i], nil
 }
 
 func (c *call) retry(ctx context.Context, hook storedWebhook) error {
@@ -277,34 +337,29 @@ func (c *call) retry(ctx context.Context, hook storedWebhook) error {
 	return c.AnnounceSubscriptions(ctx)
 }
 
-// beginChange starts a call that changes a webhook. It checks the right, and finds the webhook.
-func (c Client) beginChange(ctx context.Context, id string) (_ context.Context, _ *call, hook storedWebhook, err error) {
-	ctx, call, err := c.begin(ctx, core.Change)
-	if err != nil {
-		return ctx, nil, hook, err
-	}
-	hooks, err := call.webhooksFor(ctx, auth.OpWebhookChange)
-	if err != nil {
-		return ctx, nil, hook, err
-	}
-	if i := slices.IndexFunc(hooks, func(h storedWebhook) bool { return h.id == id }); i >= 0 {
-		return ctx, call, hooks[i], nil
-	}
-	return ctx, nil, hook, errs.New(errs.ErrNotFound, "no webhook «%s»", id).
-		WithHint("take the id from the list of webhooks")
-}
-
 // checkAddress returns an address in its usual form, or ErrInvalid if no webhook can have it.
 func (c *call) checkAddress(address string) (string, error) {
-	u, err := url.Parse(address)
-	if err != nil || len(address) > maxURL || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil || u.Fragment != "" {
+	parsed, isUsable := parseAddress(address)
+	if !isUsable {
 		return "", errs.New(errs.ErrInvalid, "the address of the webhook cannot be used").
 			WithHint("write it like https://portal.example/motcua, without a user or a password")
 	}
 	if err := c.Hooks.CheckWebhook(address); err != nil {
 		return "", errs.Invalid(err)
 	}
-	return u.String(), nil
+	return parsed.String(), nil
+}
+
+// parseAddress parses an address, and reports whether it has the form that [Endpoint] requires.
+func parseAddress(address string) (parsed *url.URL, isUsable bool) {
+	parsed, err := url.Parse(address)
+	if err != nil {
+		return nil, false
+	}
+
+	isHTTP := parsed.Scheme == "https" || parsed.Scheme == "http"
+	hasUserOrFragment := parsed.User != nil || parsed.Fragment != ""
+	return parsed, isHTTP && parsed.Hostname() != "" && !hasUserOrFragment && len(address) <= maxURL
 }
 
 // randomBytes does not use the engine's Config.Random, which may be guessable.
@@ -325,6 +380,7 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	if hook.district, _, err = c.Districts.LineageOf(ctx, district); err != nil {
 		return hook, err
 	}
+
 	for _, typed := range endpoint.Procedures {
 		name, err := c.client.Resolve(ctx, errs.NounProcedure, engine.Scope{}, typed)
 		if err != nil {
@@ -335,21 +391,21 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	if hook.Logs, err = c.Districts.Logs(ctx, hook.district); err != nil {
 		return hook, err
 	}
+
 	others, err := storedWebhooks(ctx, c.Source, hook.district)
 	if err != nil {
 		return hook, errmap.Wrap(err)
 	}
 	if len(others) >= maxWebhooks {
-		return hook, &errs.Error{
-			Kind: errs.ErrQuota, Message: i18n.T("a district can have only %d webhooks", maxWebhooks),
-			Hint: i18n.T("remove one"),
-		}
+		return hook, errs.New(errs.ErrQuota, "a district can have only %d webhooks", maxWebhooks).WithHint("remove one")
 	}
+
 	hook.Added, err = c.Districts.Now(ctx)
 	return hook, err
 }
 
-// recordWebhook records in the district's register that a webhook is added, changed or removed. It adds the host to body.
+// recordWebhook records in the district's register that a webhook is added, changed or removed. It adds the host to
+// body.
 func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body register.Webhook) error {
 	district, _, err := c.Districts.LineageOf(ctx, hook.district)
 	if err != nil {
@@ -359,8 +415,9 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body regis
 	if err != nil {
 		return err
 	}
-	if u, err := url.Parse(hook.URL); err == nil {
-		body.Host = u.Host
+
+	if address, err := url.Parse(hook.URL); err == nil {
+		body.Host = address.Host
 	}
 	return c.Districts.AppendEvidence(ctx, district, by, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(register.WebhookKind, hook.id, body)}, nil
@@ -387,18 +444,25 @@ func (c *call) entriesBehind(ctx context.Context, hook storedWebhook) (n int64, 
 
 // describeWebhook returns a webhook without its secret, and without the query of its address, which may hold one.
 func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (Webhook, error) {
-	d, err := c.District(ctx, hook.district)
+	district, err := c.District(ctx, hook.district)
 	if err != nil {
 		return Webhook{}, err
 	}
-	logs, err := c.Districts.LineageLogs(ctx, hook.district)
 	address, _, hasQuery := strings.Cut(hook.URL, "?")
 	if hasQuery {
 		address += "?…"
 	}
+
+	logs, err := c.Districts.LineageLogs(ctx, hook.district)
 	return Webhook{
-		ID: hook.id, District: hook.district, DistrictTitle: d.Title(), URL: address, Procedures: append([]string{}, hook.Procedures...),
-		Added: hook.Added, IsPartial: len(logs) > len(hook.Logs), Zone: d.Calendar().Zone(),
+		ID:            hook.id,
+		District:      hook.district,
+		DistrictTitle: district.Title(),
+		URL:           address,
+		Procedures:    append([]string{}, hook.Procedures...),
+		Added:         hook.Added,
+		IsPartial:     len(logs) > len(hook.Logs),
+		Zone:          district.Calendar().Zone(),
 	}, err
 }
 
@@ -409,6 +473,7 @@ func (c *call) webhooksFor(ctx context.Context, op auth.Operation) (all []stored
 	if err != nil {
 		return nil, err
 	}
+
 	for _, district := range districts {
 		logs, err := c.Districts.LineageLogs(ctx, district)
 		if err != nil {
@@ -427,57 +492,80 @@ func (c *call) webhooksFor(ctx context.Context, op auth.Operation) (all []stored
 }
 
 // undelivered returns the parked cases and the dead letters of a webhook.
-func (c *call) undelivered(ctx context.Context, hook storedWebhook) (parked []subscription.Parked, letters []subscription.DeadLetter, err error) {
+func (c *call) undelivered(
+	ctx context.Context, hook storedWebhook,
+) (parked []subscription.Parked, letters []subscription.DeadLetter, err error) {
 	for _, log := range hook.Logs {
-		p, parkedErr := c.Districts.Parked(ctx, log)
-		l, lettersErr := c.Districts.DeadLetters(ctx, log)
+		allParked, parkedErr := c.Districts.Parked(ctx, log)
+		allLetters, lettersErr := c.Districts.DeadLetters(ctx, log)
 		if err := cmp.Or(parkedErr, lettersErr); err != nil {
 			return nil, nil, errmap.Wrap(err)
 		}
-		parked = append(parked, slices.DeleteFunc(p, func(p subscription.Parked) bool { return p.Subscription != hook.subscription() })...)
-		letters = append(letters, slices.DeleteFunc(l, func(l subscription.DeadLetter) bool { return l.Subscription != hook.subscription() })...)
+		parked = append(parked, allParked...)
+		letters = append(letters, allLetters...)
 	}
+
+	name := hook.subscription()
+	parked = slices.DeleteFunc(parked, func(p subscription.Parked) bool { return p.Subscription != name })
+	letters = slices.DeleteFunc(letters, func(l subscription.DeadLetter) bool { return l.Subscription != name })
 	return parked, letters, nil
 }
 
 // countUndelivered counts the entries that a webhook would still get if it were retried.
-func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (n int, err error) {
-	parked, letters, err := c.undelivered(ctx, hook)
+func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (count int, err error) {
+	first, err := c.firstUndelivered(ctx, hook)
 	if err != nil {
 		return 0, err
 	}
-	first := map[store.Key]int64{} // the earliest such entry of each case
-	note := func(log string, id uuid.UUID, seq int64) {
-		if k := (store.Key{District: log, Case: id}); id != uuid.Nil && (first[k] == 0 || seq < first[k]) {
-			first[k] = seq
+
+	// The entries of a case are posted in order, so all from the first undelivered one are still to come.
+	for key, seq := range first {
+		loaded, err := c.LoadCase(ctx, key)
+		if err != nil {
+			return 0, err
 		}
+		if hook.gets(loaded.Machine.Name, loaded.Machine.Confidential) {
+			count += int(loaded.Seq - seq + 1)
+		}
+	}
+	return count, nil
+}
+
+// firstUndelivered returns, by case, the sequence number of the earliest entry that is parked, is a dead letter, or
+// has not been handled by the webhook's subscription yet.
+func (c *call) firstUndelivered(ctx context.Context, hook storedWebhook) (map[store.Key]int64, error) {
+	first := map[store.Key]int64{}
+	note := func(log string, id uuid.UUID, seq int64) {
+		if id == uuid.Nil { // an epoch, which belongs to no case
+			return
+		}
+		if key := (store.Key{District: log, Case: id}); first[key] == 0 || seq < first[key] {
+			first[key] = seq
+		}
+	}
+
+	parked, letters, err := c.undelivered(ctx, hook)
+	if err != nil {
+		return nil, err
 	}
 	for _, p := range parked {
 		note(p.District, p.Case, p.Seq)
 	}
-	for _, l := range letters {
-		note(l.District, l.Case, l.Seq)
+	for _, letter := range letters {
+		note(letter.District, letter.Case, letter.Seq)
 	}
+
 	for _, log := range hook.Logs {
 		handled, err := c.Node.Subscriptions.Handled(ctx, hook.subscription(), log)
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
 		for rec, err := range c.Store.Log(ctx, log, handled) {
 			if err != nil {
-				return 0, err
+				return nil, err
 			}
 			note(log, rec.Case, rec.Seq)
 		}
 	}
-	for k, seq := range first {
-		l, err := c.LoadCase(ctx, k)
-		if err != nil {
-			return 0, err
-		}
-		if hook.gets(l.Machine.Name, l.Machine.Confidential) {
-			n += int(l.Seq - seq + 1)
-		}
-	}
-	return n, nil
+	return first, nil
 }
