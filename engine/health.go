@@ -45,37 +45,37 @@ type Health struct {
 
 // Health returns the state of the store. It fails only if the whole store is unavailable, not if
 // some districts are.
-func (e *Engine) Health(ctx context.Context) (h Health, err error) {
+func (e *Engine) Health(ctx context.Context) (health Health, err error) {
 	status := e.core.Node.Health.Status()
-	h = Health{IsVirtual: e.core.Districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}
-	h.Commits, h.CommitTime = e.core.Node.Cases.Commits()
+	health = Health{IsVirtual: e.core.Districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}
+	health.Commits, health.CommitTime = e.core.Node.Cases.Commits()
 
-	h.Now, err = e.Now(ctx)
+	health.Now, err = e.Now(ctx)
 	if err != nil {
-		return h, err
+		return health, err
 	}
-	h.UntrustedClock, err = e.core.Districts.UntrustedClock(ctx)
+	health.UntrustedClock, err = e.core.Districts.UntrustedClock(ctx)
 	if err != nil {
-		return h, err
-	}
-
-	h.Backup, err = storecopy.CopyInfo(ctx, e.core.Store)
-	if err != nil {
-		return h, errmap.Wrap(err)
-	}
-	h.Parked, h.DeadLetters, err = e.undelivered(ctx)
-	if err != nil {
-		return h, err
+		return health, err
 	}
 
-	if h.IsVirtual {
-		h.Planned, err = e.core.Districts.PlannedDates(ctx, "")
-		return h, err
+	health.Backup, err = storecopy.CopyInfo(ctx, e.core.Store)
+	if err != nil {
+		return health, errmap.Wrap(err)
+	}
+	health.Parked, health.DeadLetters, err = e.undelivered(ctx)
+	if err != nil {
+		return health, err
+	}
+
+	if health.IsVirtual {
+		health.Planned, err = e.core.Districts.PlannedDates(ctx, "")
+		return health, err
 	}
 
 	// Check that the store answers now. Engine.Now does not prove it, because the clock may have been read a while ago.
 	_, err = e.core.Node.Directory.Names(ctx)
-	return h, errmap.Wrap(err)
+	return health, errmap.Wrap(err)
 }
 
 // undelivered describes the failed cases and the dead letters of this engine's subscriptions, in the districts that

@@ -51,8 +51,8 @@ func (x executor) replay(ctx context.Context, req *request, first store.Record) 
 	return result, nil
 }
 
-// checkIsRetry returns an ErrConflict unless a request repeats the command that was accepted under its id. That
-// command made the entry first in the case caseID, and stored the values private.
+// checkIsRetry returns an ErrConflict unless a request repeats the command that was accepted under its id. caseID,
+// first and private are the case, the entry and the private values of that command.
 func (x executor) checkIsRetry(
 	ctx context.Context, req *request, caseID uuid.UUID, first *casefile.Entry, private []store.PrivateValue,
 ) error {

@@ -49,14 +49,14 @@ type Migration struct {
 // Step, holder, values and counts are unchanged. A running limit is counted again from its start; one
 // that has run out does not change. A case that does not fit the new version keeps its version, and
 // the response says why; package casefile has the rules. The response names the cases that the caller
-// may see. It counts all cases, except confidential ones that the caller or m.By may not read.
+// may see. It counts all cases, except confidential ones that the caller or migration.By may not read.
 //
 // An unknown version is ErrNotFound. Equal versions, a blank reason and States that do not fit the versions are
 // ErrInvalid.
-func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
+func (c *Client) Migrate(ctx context.Context, migration Migration) (view.Migration, error) {
 	// A dry run cannot answer for another time either. The mode Change rejects such a client.
 	mode := core.Present
-	if m.Apply || c.request().IsRewound() {
+	if migration.Apply || c.request().IsRewound() {
 		mode = core.Change
 	}
 	ctx, exec, err := c.beginCommand(ctx, mode)
@@ -68,7 +68,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 		return view.Migration{}, err
 	}
 
-	run := &migrator{executor: exec, Migration: m}
+	run := &migrator{executor: exec, Migration: migration}
 	if err := run.prepare(ctx); err != nil {
 		return view.Migration{}, err
 	}
@@ -85,7 +85,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	}
 
 	presenter.SortMigration(&run.doc)
-	run.doc.DryRun = !m.Apply
+	run.doc.DryRun = !migration.Apply
 	run.doc.Missing = exec.MissingDistricts()
 	return run.doc, nil
 }

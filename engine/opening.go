@@ -259,8 +259,8 @@ func (x executor) openAsReplacement(ctx context.Context, req *request, voided *c
 	return nil
 }
 
-// hasOpenedReplacement reports whether an opening repeats the one that made found the replacement of a voided case.
-// If the opening names the voided case by its key, the key now leads to found itself.
+// hasOpenedReplacement reports whether an opening is the retry of one that replaced a voided case. found is the case
+// that Opening.Follows leads to. For a retry that gives a key, that is the replacement and not the voided case.
 func (x executor) hasOpenedReplacement(ctx context.Context, req *request, found *casefile.Case) (bool, error) {
 	if found.Voided || found.Key != norm.NFC.String(req.opening.Follows) {
 		return false, nil

@@ -171,7 +171,7 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 		if isUnknownEvent {
 			return nil, x.refusalError(ctx, req, subject.Machine, option.Refusal)
 		}
-		if !mayAct && !option.IsSpent { // an option that nobody has any more keeps its own reason
+		if !mayAct && !option.IsSpent { // an option that is used up keeps its own reason
 			option.Refusal = &casefile.Refusal{Code: casefile.CodeNotYours, Event: option.Event, Reason: noPartInCases}
 		}
 		if option.Refusal != nil {
@@ -226,13 +226,13 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	event := req.cmd.Event
 
 	// The errors of these lookups would tell an outsider about the case.
-	isForOfficer := subject.File.Started() && !x.Who.IsOutsider()
-	if isForOfficer && event == Erase && req.cmd.Field != "" {
+	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
+	if mayLookUp && event == Erase && req.cmd.Field != "" {
 		if _, err := x.selectErased(ctx, req, subject); err != nil {
 			return nil, err
 		}
 	}
-	if isForOfficer && event == Void {
+	if mayLookUp && event == Void {
 		if err := x.findOriginal(ctx, req); err != nil {
 			return nil, err
 		}
@@ -247,7 +247,7 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	}
 
 	wantsAnswerOption := event == "" || event == AnswerFinding
-	if isForOfficer && wantsAnswerOption && !slices.Contains(req.disabled, AnswerFinding) {
+	if mayLookUp && wantsAnswerOption && !slices.Contains(req.disabled, AnswerFinding) {
 		options, err = req.addAnswerOption(subject, options)
 		if err != nil {
 			return nil, errmap.Wrap(err)

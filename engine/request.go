@@ -284,7 +284,7 @@ func (r *request) conceal(name string, value []byte) (casefile.Commitment, error
 }
 
 // prepare builds the command for casefile.Decide, which needs the case's procedure and calendar. It adds the personal
-// values and documents to r.private. Maps are read in sorted order, so that a command always gives the same entry.
+// values and documents to r.private. It sorts the keys of maps, so that the entry has a fixed order.
 func (r *request) prepare(
 	file *casefile.Case, machine *procedure.Machine, cal *calendar.Calendar,
 ) (*casefile.Command, error) {

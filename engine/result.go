@@ -16,17 +16,17 @@ import (
 // Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
 // It reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
-func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
+func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, err error) {
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
-	if r.isExternal {
-		return call.describeExternal(ctx, &r)
+	if result.isExternal {
+		return call.describeExternal(ctx, &result)
 	}
 
-	call.Rights.ActAs(r.Entry.Actor)
-	after, err := call.caseAfter(ctx, &r)
+	call.Rights.ActAs(result.Entry.Actor)
+	after, err := call.caseAfter(ctx, &result)
 	if err != nil {
 		return doc, err
 	}
@@ -39,18 +39,18 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 		return doc, err
 	}
 
-	doc = view.Answer{Case: described.Summary(), Command: r.Command, Replayed: r.Replayed}
+	doc = view.Answer{Case: described.Summary(), Command: result.Command, Replayed: result.Replayed}
 	if call.Who.IsApplicant() {
-		doc.Entry = described.ApplicantEntry(&r.Entry)
+		doc.Entry = described.ApplicantEntry(&result.Entry)
 		call.addChangesSince(ctx, described, &doc)
 		doc.Case = presenter.WithoutOfficers(doc.Case)
 		return doc, nil
 	}
 
-	doc.Entry = described.Entry(&r.Entry)
-	doc.Warning = described.Notice(&r.Entry)
-	if r.opening != nil {
-		doc.Warning = call.applicants().duplicateNotice(ctx, described, r.opening, doc.Warning)
+	doc.Entry = described.Entry(&result.Entry)
+	doc.Warning = described.Notice(&result.Entry)
+	if result.opening != nil {
+		doc.Warning = call.applicants().duplicateNotice(ctx, described, result.opening, doc.Warning)
 	}
 	doc.Warning = described.WithCalendarNotice(doc.Warning)
 	call.addChangesSince(ctx, described, &doc)

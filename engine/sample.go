@@ -248,7 +248,11 @@ func (c call) sampleBounds(ctx context.Context, district string, upTo map[string
 		return nil, err
 	}
 
-	written, readErr := c.Store.Districts(ctx, logs...) // as far as this call has read them
+	written, err := c.Store.Districts(ctx, logs...) // as far as this call has read them
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
 	bounds := map[string]int64{}
 	for _, log := range written {
 		if !slices.Contains(logs, log.Name) {
@@ -265,9 +269,6 @@ func (c call) sampleBounds(ctx context.Context, district string, upTo map[string
 		case isNamed:
 			bounds[log.Name] = position
 		}
-	}
-	if readErr != nil {
-		return nil, errmap.Wrap(readErr)
 	}
 
 	if len(bounds) == 0 && len(upTo) > 0 {
