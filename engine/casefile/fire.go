@@ -108,7 +108,8 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 		return d.skipMove(trigger, Vacant)
 	}
 
-	d.plan.isAutomatic = true // no person makes the move that a parent's end calls for, either
+	// chooseBranch does not count the move that a parent's end calls for as automatic, but no person makes it.
+	d.plan.isAutomatic = true
 	if d.plan.to != nil {
 		d.planDeparture(Engine, "", nil)
 		if err := d.assignHolder(""); err != nil {

@@ -84,7 +84,7 @@ func (e *Entry) isMove() bool {
 }
 
 // isBinding reports whether an entry is final at once, because others rely on it or its procedure says so. A move that
-// states when the applicant came is final too, or taking it back would clear the lateness that it reveals.
+// states when the applicant came is final too, or taking it back would undo the due dates that count from then.
 func (e *Entry) isBinding() bool {
 	issuesDocument := len(e.Issued) > 0 || len(e.IssuedFiles) > 0
 	othersRelyOnIt := issuesDocument || len(e.ChildRequests) > 0 || e.Outcome != ""
