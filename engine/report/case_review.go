@@ -36,27 +36,37 @@ type caseReview struct {
 // reviewCase examines the case for the period between from and to, both inclusive. It needs History.
 func reviewCase(c *presenter.Case, from, to time.Time) (caseReview, error) {
 	row := finding.RowOf(c.History, c.Replacement, from, to)
-	r := caseReview{isSettledLate: row.Result.IsLate, register: c.Register, machine: c.Machine}
-	isCurrent := !c.Now.Before(from) && !c.Now.After(to)
+	review := caseReview{isSettledLate: row.Result.IsLate, register: c.Register, machine: c.Machine}
+	isCurrentPeriod := !c.Now.Before(from) && !c.Now.After(to)
+
 	unit, lost := finding.LossOf(c.History)
 	if row.IsOverdue {
-		r.blamed = append(r.blamed, unit)
+		review.blamed = append(review.blamed, unit)
 	}
-	isLate := row.IsLate || isCurrent && row.IsOverdue
+
+	// The time of a child case is counted by its parent, unless the parent is outside the lineage.
+	isLate := row.IsLate || (isCurrentPeriod && row.IsOverdue)
 	if isLate && (!row.IsChild || isAskedByOtherDistrict(c)) {
-		r.unit, r.lost = unit, lost
+		review.unit = unit
+		review.lost = lost
 	}
+
 	found, err := foundUntil(c, to)
+	if err != nil {
+		return caseReview{}, err
+	}
+
+	keepsEarlierFindings := isCurrentPeriod && row.IsRemaining
 	for _, f := range found {
-		isNew := !f.At.Before(from)
-		if isNew || isCurrent && row.IsRemaining {
-			r.found = append(r.found, f)
+		aroseInPeriod := !f.At.Before(from)
+		if aroseInPeriod || keepsEarlierFindings {
+			review.found = append(review.found, f)
 		}
-		if isNew {
-			r.blamed = append(r.blamed, buckPassers(&f)...)
+		if aroseInPeriod {
+			review.blamed = append(review.blamed, buckPassers(&f)...)
 		}
 	}
-	return r, err
+	return review, nil
 }
 
 // isAskedByOtherDistrict reports whether the parent of a child case was outside its lineage when the child was opened.
@@ -73,11 +83,17 @@ func foundUntil(c *presenter.Case, end time.Time) ([]finding.Finding, error) {
 	if c.File.Opened.After(end) {
 		return nil, nil
 	}
+
 	found, err := finding.Of(c.Register, c.Machine, c.Entries, end, c.Former...)
+	if err != nil {
+		return nil, err
+	}
+
 	// What has been refuted since, as by a corrected calendar, no longer counts.
-	return slices.DeleteFunc(found, func(then finding.Finding) bool {
+	isRefuted := func(then finding.Finding) bool {
 		return !slices.ContainsFunc(c.Found(), func(now finding.Finding) bool { return now.Family == then.Family })
-	}), err
+	}
+	return slices.DeleteFunc(found, isRefuted), nil
 }
 
 // buckPassers returns the units that must answer a finding, if it is about passing the buck.
@@ -91,21 +107,24 @@ func buckPassers(f *finding.Finding) []string {
 // addToFamily adds the reviewed cases of the district that have a finding of a family. Every late result counts as a
 // delay, even if its finding is that of a loop.
 func addToFamily(d *presenter.District, family *FamilyCount, reviews []caseReview) {
-	for _, r := range reviews {
-		isMember := family.Family == finding.Delay && r.isSettledLate
-		for _, f := range r.found {
+	for _, review := range reviews {
+		isMember := family.Family == finding.Delay && review.isSettledLate
+		for _, f := range review.found {
 			if f.Family != family.Family {
 				continue
 			}
 			isMember = true
-			doc := d.Finding(&f, r.register.FrameworkVersion(f.Framework).Indicator(f.Indicator), r.machine)
-			family.Findings[r.key.ID] = append(family.Findings[r.key.ID], doc)
+
+			indicator := review.register.FrameworkVersion(f.Framework).Indicator(f.Indicator)
+			doc := d.Finding(&f, indicator, review.machine)
+			family.Findings[review.key.ID] = append(family.Findings[review.key.ID], doc)
 			if !slices.Contains(family.Indicators, doc.Title) {
 				family.Indicators = append(family.Indicators, doc.Title)
 			}
 		}
+
 		if isMember {
-			family.Cases = append(family.Cases, r.key)
+			family.Cases = append(family.Cases, review.key)
 		}
 	}
 }
@@ -113,20 +132,24 @@ func addToFamily(d *presenter.District, family *FamilyCount, reviews []caseRevie
 // sumTimeLost adds up the time lost in a period that ends on a given day, by unit or for the whole district.
 func sumTimeLost(d *presenter.District, reviews []caseReview, last calendar.Date, byUnit bool) []TimeLost {
 	var all []TimeLost
-	for _, r := range reviews {
-		if r.unit == "" || r.lost < time.Minute {
+	for _, review := range reviews {
+		if review.unit == "" || review.lost < time.Minute {
 			continue
 		}
-		id, title := d.Register.District, d.Title()
+
+		id := d.Register.District
+		title := d.Title()
 		if byUnit {
-			id, title = r.unit, unitTitleOn(d, r.unit, last)
+			id = review.unit
+			title = unitTitleOn(d, review.unit, last)
 		}
-		i := indexOrLen(all, func(x TimeLost) bool { return x.ID == id })
+
+		i := indexOrLen(all, func(lost TimeLost) bool { return lost.ID == id })
 		if i == len(all) {
 			all = append(all, TimeLost{ID: id, Title: title, Workday: view.WorkdayFrom(d.Calendar(), last)})
 		}
-		all[i].Time += r.lost
-		all[i].Cases = append(all[i].Cases, r.key)
+		all[i].Time += review.lost
+		all[i].Cases = append(all[i].Cases, review.key)
 	}
 	return all
 }

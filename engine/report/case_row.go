@@ -13,8 +13,8 @@ import (
 )
 
 // CaseRow is a case as the periodic report counts it. An application is either carried over or new, and is either
-// settled, dropped or remaining. A child case, or a case of another period, is none of these and has a row only if it is
-// overdue.
+// settled, dropped or remaining. A child case, or a case of another period, is none of these and has a row only if it
+// is overdue.
 type CaseRow struct {
 	Number, Procedure, Status string
 	// Field is the sector of the procedure, or its field of work according to the lists, or "".
@@ -32,70 +32,99 @@ type CaseRow struct {
 }
 
 // ownRow returns the case's row in the periodic report from one day to another, both included. It needs History.
-func ownRow(c *presenter.Case, first, last calendar.Date) CaseRow {
-	doc, cal := c.Summary(), c.Calendar()
+func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
+	summary := own.Summary()
+	cal := own.Calendar()
 	date := func(t time.Time) calendar.Date {
 		if t.IsZero() {
 			return 0
 		}
 		return cal.DateOf(t)
 	}
+
 	row := CaseRow{
-		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: unitTitleOn(c.District, deref(doc.Holder).Unit, last), IsOverdue: doc.Overdue,
-		Field: c.Machine.Sector.In(c.Lang), Received: date(c.File.CountsFrom()), Decided: date(c.History.Decided()), HandedOver: date(c.History.HandedOver()),
-		IsStepLate: doc.IsStepLate(),
+		Number:     summary.Number,
+		Procedure:  summary.Title,
+		Status:     summary.StateTitle,
+		Field:      own.Machine.Sector.In(own.Lang),
+		Unit:       unitTitleOn(own.District, deref(summary.Holder).Unit, last),
+		Received:   date(own.File.CountsFrom()),
+		Decided:    date(own.History.Decided()),
+		HandedOver: date(own.History.HandedOver()),
+		IsOverdue:  summary.Overdue,
+		IsStepLate: summary.IsStepLate(),
 	}
-	if !c.History.Settled.IsZero() && row.Decided != 0 && deref(doc.WaitsFor) == string(procedure.WaitsForApplicant) { // the step's title would read as done
-		if row.Status = i18n.T("Result awaiting collection").In(c.Lang); c.Ending().IsRefusal {
-			row.Status = i18n.T("Refusal awaiting collection").In(c.Lang)
-		}
-	}
-	if due, _ := presenter.PromisedDue(c.File.Clocks); !due.IsZero() {
+	if due, _ := presenter.PromisedDue(own.File.Clocks); !due.IsZero() {
 		row.Due = cal.DueDate(due)
 	}
-	from, to := boundsOf(c.District, first, last)
-	counted := finding.RowOf(c.History, c.Replacement, from, to)
+
+	// While a decision awaits collection, the title of the step would read as if the case were done.
+	isDecided := !own.History.Settled.IsZero() && row.Decided != 0
+	waitsForApplicant := deref(summary.WaitsFor) == string(procedure.WaitsForApplicant)
+	if isDecided && waitsForApplicant {
+		row.Status = i18n.T("Result awaiting collection").In(own.Lang)
+		if own.Ending().IsRefusal {
+			row.Status = i18n.T("Refusal awaiting collection").In(own.Lang)
+		}
+	}
+
+	from, to := boundsOf(own.District, first, last)
+	counted := finding.RowOf(own.History, own.Replacement, from, to)
 	if !counted.IsChild {
 		row.Flow = counted.Flow
 	}
 	if row.IsSettled {
-		row.Unit = unitTitleOn(c.District, counted.Result.Unit, last)
+		row.Unit = unitTitleOn(own.District, counted.Result.Unit, last)
 	}
 	return row
 }
 
 // externalRow returns the case's row in the periodic report from one day to another, both included.
-func externalRow(d *presenter.ExternalCase, first, last calendar.Date) CaseRow {
-	doc, listed := d.Summary(), d.Last()
-	result, hasEnded := externallist.ResultOf(d.Seen)
+func externalRow(external *presenter.ExternalCase, first, last calendar.Date) CaseRow {
+	summary := external.Summary()
+	cal := external.Calendar()
+	listed := external.Last()
+	result, hasEnded := externallist.ResultOf(external.Seen)
+
 	row := CaseRow{
-		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: unitTitleOn(d.District, deref(doc.Holder).Unit, last), IsOverdue: doc.Overdue,
-		Field: listed.Field, System: d.System,
-		Received: d.Calendar().DateOf(doc.Opened), Due: cmp.Or(result.Due, listed.Due).Date, Decided: result.At.Date,
+		Number:    summary.Number,
+		Procedure: summary.Title,
+		Status:    summary.StateTitle,
+		Field:     listed.Field,
+		System:    external.System,
+		Unit:      unitTitleOn(external.District, deref(summary.Holder).Unit, last),
+		Received:  cal.DateOf(summary.Opened),
+		Due:       cmp.Or(result.Due, listed.Due).Date,
+		Decided:   result.At.Date,
+		IsOverdue: summary.Overdue,
 	}
-	var ended calendar.Date
+
+	var endedOn calendar.Date
 	switch {
 	case hasEnded:
-		ended = cmp.Or(row.Decided, d.Seen[0].Day)
-		if why := d.WhyUncounted(); why != "" {
+		endedOn = cmp.Or(row.Decided, external.Seen[0].Day)
+		if why := external.WhyUncounted(); why != "" {
 			row.Status += "; " + why
 		}
-	case doc.Outcome != nil:
-		ended = listed.Day
-		row.Status = i18n.T("No longer on the list").In(d.Lang)
+	case summary.Outcome != nil:
+		endedOn = listed.Day
+		row.Status = i18n.T("No longer on the list").In(external.Lang)
 	}
-	if cmp.Or(listed.Received, listed.Filed).IsZero() && ended != 0 { // the first list may come after the end
-		row.Received = min(row.Received, ended)
-	}
+
 	var endedAt time.Time
-	if ended != 0 {
-		endedAt = d.Calendar().Midnight(ended)
+	if endedOn != 0 {
+		endedAt = cal.Midnight(endedOn)
+		if cmp.Or(listed.Received, listed.Filed).IsZero() {
+			// The lists give no date of receipt, and the first of them may come after the end.
+			row.Received = min(row.Received, endedOn)
+		}
 	}
-	from, to := boundsOf(d.District, first, last)
-	settlement := d.Settlement()
-	row.Flow = finding.FlowOf(d.Calendar().Midnight(row.Received), endedAt, settlement, from, to)
+
+	from, to := boundsOf(external.District, first, last)
+	settlement := external.Settlement()
+	row.Flow = finding.FlowOf(cal.Midnight(row.Received), endedAt, settlement, from, to)
 	if row.IsSettled {
-		row.Unit = unitTitleOn(d.District, settlement.Unit, last)
+		row.Unit = unitTitleOn(external.District, settlement.Unit, last)
 	}
 	return row
 }

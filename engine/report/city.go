@@ -41,7 +41,8 @@ type City struct {
 	FollowUp []string `json:"follow_up"`
 	// Praised are the ids of at most five other districts or, for a single district, of its units, the best first. Each
 	// had at least ten results on time. A district had a smaller share of late cases than all together, or none. A unit
-	// had no late result, neither holds nor has delayed a late case, and was not found to pass the buck or to have a habit.
+	// had no late result, neither holds nor has delayed a late case, and was not found to pass the buck or to have a
+	// habit.
 	Praised []string `json:"praised"`
 	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
 	// and forth between two units.
@@ -72,7 +73,8 @@ type City struct {
 
 // DistrictCount counts the cases of a district. Settled and OnTime are of the period, and the other figures of all
 // time. Overdue, Settled and OnTime include external cases; the others do not. Child cases are only in Children,
-// Overdue and Circulating, and a voided case counts only if it stays late. The census of a demo counts every stored case.
+// Overdue and Circulating, and a voided case counts only if it stays late. The census of a demo counts every stored
+// case.
 type DistrictCount struct {
 	District    string `json:"district"`    // the id of the district
 	Title       string `json:"title"`       // its name, in the reader's language
@@ -108,7 +110,10 @@ type SourceCount struct {
 
 // Own returns the part of Overdue, Settled and OnTime that is not External.
 func (d DistrictCount) Own() SourceCount {
-	return SourceCount{d.Overdue - d.External.Overdue, Punctuality{d.Settled - d.External.Settled, d.OnTime - d.External.OnTime}}
+	return SourceCount{
+		Overdue:     d.Overdue - d.External.Overdue,
+		Punctuality: Punctuality{Settled: d.Settled - d.External.Settled, OnTime: d.OnTime - d.External.OnTime},
+	}
 }
 
 // Punctuality counts results, as reports do.
@@ -157,28 +162,34 @@ type StateCount struct {
 
 // Total adds up Districts. It has no id and no title.
 func (v City) Total() (sum DistrictCount) {
-	add := func(total **int, n *int) {
+	// A figure that needs a census stays nil unless some district has it.
+	addOptional := func(total **int, n *int) {
 		if n != nil {
 			*total = new(deref(*total) + *n)
 		}
 	}
+
 	for _, d := range v.Districts {
 		sum.Cases += d.Cases
 		sum.Children += d.Children
 		sum.Open += d.Open
-		add(&sum.Working, d.Working)
-		add(&sum.Waiting, d.Waiting)
-		add(&sum.Suspended, d.Suspended)
+		addOptional(&sum.Working, d.Working)
+		addOptional(&sum.Waiting, d.Waiting)
+		addOptional(&sum.Suspended, d.Suspended)
+
 		sum.Overdue += d.Overdue
 		sum.ResultOverdue += d.ResultOverdue
 		sum.StepLate += d.StepLate
 		sum.Circulating += d.Circulating
+
 		sum.Done += d.Done
 		sum.Refused += d.Refused
 		sum.Withdrawn += d.Withdrawn
 		sum.Other += d.Other
 		sum.Punctuality = sum.Plus(d.Punctuality)
-		sum.External = SourceCount{sum.External.Overdue + d.External.Overdue, sum.External.Plus(d.External.Punctuality)}
+
+		sum.External.Overdue += d.External.Overdue
+		sum.External.Punctuality = sum.External.Plus(d.External.Punctuality)
 	}
 	return sum
 }
@@ -203,6 +214,7 @@ func (v City) ListsTitle() i18n.Text {
 	if len(v.Systems) == 0 {
 		return title
 	}
+
 	latest := mapSlice(v.Systems, func(s view.SystemCount) i18n.Text {
 		return i18n.T("name_and_date::%s, %s", s.System, view.ShortDate(s.Listed))
 	})
@@ -235,18 +247,21 @@ func (v City) Unit(id string) UnitCount {
 func countDistrict(d *presenter.District, counts []store.Count) DistrictCount {
 	doc := DistrictCount{District: d.Register.District, Title: d.Title()}
 	for i := range counts {
-		n, cases := &counts[i], int(counts[i].Cases)
-		doc.Overdue += int(n.Late)
-		if presenter.IsCirculating(n.Group) {
+		group := &counts[i]
+		cases := int(group.Cases)
+
+		doc.Overdue += int(group.Late)
+		if presenter.IsCirculating(group.Group) {
 			doc.Circulating += cases
 		}
-		if n.IsChild() {
+		if group.IsChild() {
 			doc.Children += cases
 			continue
 		}
+
 		doc.Cases += cases
-		doc.Punctuality = doc.Plus(punctuality(n))
-		switch procedure.Outcome(n.Outcome) {
+		doc.Punctuality = doc.Plus(punctuality(group))
+		switch procedure.Outcome(group.Outcome) {
 		case "":
 			doc.Open += cases
 		case procedure.Done:

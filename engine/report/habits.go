@@ -22,23 +22,29 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 		family.IsOmitted = true
 		return nil
 	}
-	s, err := o.newSurvey(ctx, o.described[district], &finding.Survey{})
+
+	surveyed, err := o.newSurvey(ctx, o.described[district], &finding.Survey{})
 	if err != nil {
 		return err
 	}
 	from, to := o.bounds(district)
-	s.From, s.To = from, calendar.Sooner(to, o.At)
-	found, err := readOrReuse(o, district, true, func() ([]finding.OfficeFinding, int, error) {
-		return o.findHabits(ctx, s)
+	surveyed.From = from
+	surveyed.To = calendar.Sooner(to, o.At)
+
+	const mayLag = true
+	found, err := readOrReuse(o, district, mayLag, func() ([]finding.OfficeFinding, int, error) {
+		return o.findHabits(ctx, surveyed)
 	})
 	if errors.Is(err, store.ErrCorrupt) {
+		// One damaged journal must not make the whole overview fail.
 		family.IsOmitted = true
 		return nil
 	}
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	for _, unit := range s.habits(found) {
+
+	for _, unit := range surveyed.habits(found) {
 		family.Units = append(family.Units, unit)
 		o.blamed[unit.Unit] = true
 		for _, f := range unit.Findings {
@@ -50,21 +56,25 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 	return nil
 }
 
-// findHabits returns the habits that a report on the survey's period finds, and the number of entries that it has read.
+// findHabits returns the habits that a report on the survey's period finds, and the number of entries that it has
+// read.
 func (c *call) findHabits(ctx context.Context, s *survey) (found []finding.OfficeFinding, entries int, err error) {
-	for _, state := range append([]*register.State{s.District.Register}, s.Continued...) {
+	addEntry := func(id uuid.UUID, entry *casefile.Entry) error {
+		entries++
+		return s.Add(id.String(), entry)
+	}
+
+	lineage := append([]*register.State{s.District.Register}, s.Continued...)
+	for _, state := range lineage {
 		s.Survey.Register = surveyedRegister{State: state, survey: s}
-		err := c.readLog(ctx, logQueryOf(s, state.District), func(id uuid.UUID, e *casefile.Entry) error {
-			entries++
-			return s.Add(id.String(), e)
-		})
-		if err != nil {
+		if err := c.readLog(ctx, logQueryOf(s, state.District), addEntry); err != nil {
 			return nil, 0, err
 		}
 		if err := s.Finish(); err != nil {
 			return nil, 0, err
 		}
 	}
+
 	for _, f := range s.Offices {
 		if isHabit(f) {
 			found = append(found, f)

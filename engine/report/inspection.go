@@ -74,34 +74,38 @@ func (d Inspection) Heading() i18n.Text {
 func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspection, err error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
-		return doc, err
+		return Inspection{}, err
 	}
 	district, err := call.Rights.DistrictFor(ctx, auth.OpReport)
 	if err != nil {
-		return doc, err
+		return Inspection{}, err
 	}
-	d, err := call.District(ctx, district)
+
+	described, err := call.District(ctx, district)
 	if err != nil {
-		return doc, err
+		return Inspection{}, err
 	}
-	if err := call.resolveInspection(ctx, d, &query); err != nil {
-		return doc, err
+	if err := call.resolveInspection(ctx, described, &query); err != nil {
+		return Inspection{}, err
 	}
+
 	rounds := &roundFinder{between: query.Between, designed: query.Designed}
 	period := ReportQuery{From: query.From, To: query.To, Designed: query.Designed, MinCases: 1}
-	s, err := call.survey(ctx, d, &period, &finding.Survey{Each: rounds.add})
+	surveyed, err := call.survey(ctx, described, &period, &finding.Survey{Each: rounds.add})
 	if err != nil {
-		return doc, err
+		return Inspection{}, err
 	}
+
 	var keys []store.Key
-	for _, r := range rounds.found {
-		keys = append(keys, record.CaseKey(r.district, r.caseID))
+	for _, round := range rounds.found {
+		keys = append(keys, record.CaseKey(round.district, round.caseID))
 	}
 	numbers, err := call.Numbers(ctx, keys)
 	if err != nil {
-		return doc, err
+		return Inspection{}, err
 	}
-	doc = s.inspection(&query, rounds.found, numbers)
+
+	doc = surveyed.inspection(&query, rounds.found, numbers)
 	doc.AsOf, err = call.Read.AsOf(ctx, district)
 	return doc, err
 }
@@ -109,66 +113,90 @@ func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspect
 // resolveInspection replaces the names in a query with ids, and checks that the query asks for either one indicator or
 // two units.
 func (c *call) resolveInspection(ctx context.Context, d *presenter.District, query *InspectionQuery) (err error) {
-	switch one, other := &query.Between[0], &query.Between[1]; {
-	case query.Finding != "" && *one+*other == "":
+	units := &query.Between
+	switch {
+	case query.Finding != "" && units[0] == "" && units[1] == "":
 		var known match.Candidates
-		for _, x := range d.CaseIndicators() {
-			known.Add(x.ID, false, x.Title)
+		for _, indicator := range d.CaseIndicators() {
+			known.Add(indicator.ID, false, indicator.Title)
 		}
 		query.Finding, err = known.Find(errs.NounFinding, query.Finding)
 		return errmap.AsInvalid(err)
-	case query.Finding == "" && *one != "" && *other != "":
-		for i := range query.Between {
-			if err := c.Find.ResolveFilters(ctx, d.Register.District, new(""), new(""), &query.Between[i], new("")); err != nil {
+
+	case query.Finding == "" && units[0] != "" && units[1] != "":
+		for i := range units {
+			if err := c.Find.ResolveFilters(ctx, d.Register.District, new(""), new(""), &units[i], new("")); err != nil {
 				return err
 			}
 		}
-		if *one != *other {
+		// Compare only now, because two different names may mean the same unit.
+		if units[0] != units[1] {
 			return nil
 		}
 	}
 	return errs.New(errs.ErrInvalid, "name either a finding or two different units")
 }
 
-// inspection returns the rounds that were found in a survey, whose cases have these numbers, and its
-// findings of the kind that a query asks for.
-func (s *survey) inspection(q *InspectionQuery, rounds []caseRound, numbers map[string]string) Inspection {
+// inspection returns the survey's findings of the kind that a query asks for, and the round trips that were found
+// during the survey. numbers has the case numbers of those round trips, by id.
+func (s *survey) inspection(query *InspectionQuery, rounds []caseRound, numbers map[string]string) Inspection {
 	report, _ := s.report()
-	doc := Inspection{District: report.District, From: report.From, To: report.To, Offset: report.Offset, Zone: report.Zone, Cases: []InspectedCase{}}
-	for _, x := range s.CaseIndicators() {
-		if x.ID == q.Finding {
-			doc.Title = x.Title.In(s.Lang)
-		}
+	doc := Inspection{
+		District: report.District,
+		Title:    s.inspectionTitle(query),
+		From:     report.From,
+		To:       report.To,
+		Cases:    []InspectedCase{},
+		Offset:   report.Offset,
+		Zone:     report.Zone,
 	}
-	districts := map[string]*presenter.District{} // by case
+
+	// Units and officers are named as in the district of the case, which may be a predecessor.
+	districtOf := map[string]*presenter.District{}
 	for i := range s.Cases {
-		districts[s.Cases[i].Case] = s.member(s.Cases[i].District)
+		districtOf[s.Cases[i].Case] = s.member(s.Cases[i].District)
 	}
 	for _, f := range report.Findings {
-		if f.Indicator != q.Finding {
+		if f.Indicator != query.Finding {
 			continue
 		}
-		row := InspectedCase{CaseRef: f.CaseRef, From: f.From, To: f.To, Count: f.Count, Entries: f.Entries, Message: f.Message}
+		row := InspectedCase{
+			CaseRef: f.CaseRef,
+			From:    f.From,
+			To:      f.To,
+			Count:   f.Count,
+			Entries: f.Entries,
+			Message: f.Message,
+		}
 		if len(f.Parties) > 0 {
-			row.Unit = districts[f.Case].UnitTitleAt(f.Parties[0].Unit, f.Since)
-			row.Officer = districts[f.Case].OfficerAt(f.Parties[0].Officer, f.Since)
+			row.Unit = districtOf[f.Case].UnitTitleAt(f.Parties[0].Unit, f.Since)
+			row.Officer = districtOf[f.Case].OfficerAt(f.Parties[0].Officer, f.Since)
 		}
 		doc.Cases = append(doc.Cases, row)
 	}
-	one := s.unitTitleAtEnd(q.Between[0])
-	other := s.unitTitleAtEnd(q.Between[1])
-	if q.Finding == "" {
-		doc.Title = i18n.T("In a loop between %s and %s", one, other).In(s.Lang)
+
+	for _, round := range rounds {
+		doc.Cases = append(doc.Cases, round.describe(numbers[round.caseID], s.Lang))
 	}
-	for _, r := range rounds {
-		doc.Cases = append(doc.Cases, InspectedCase{
-			CaseRef: CaseRef{Case: r.caseID, CaseNumber: numbers[r.caseID], Procedure: r.machine.Name, ProcedureTitle: r.machine.Title.In(s.Lang)},
-			From:    r.from, To: r.to, Count: r.returns, Entries: r.entries,
-			Message: i18n.T("Handovers between the two units: %d; returns in the period: %d", len(r.entries), r.returns).In(s.Lang),
-		})
-	}
+
 	slices.SortStableFunc(doc.Cases, func(a, b InspectedCase) int { return cmp.Compare(a.CaseNumber, b.CaseNumber) })
 	return doc
+}
+
+// inspectionTitle says what a query looks for.
+func (s *survey) inspectionTitle(query *InspectionQuery) (title string) {
+	if query.Finding == "" {
+		one := s.unitTitleAtEnd(query.Between[0])
+		other := s.unitTitleAtEnd(query.Between[1])
+		return i18n.T("In a loop between %s and %s", one, other).In(s.Lang)
+	}
+
+	for _, indicator := range s.CaseIndicators() {
+		if indicator.ID == query.Finding {
+			title = indicator.Title.In(s.Lang)
+		}
+	}
+	return title
 }
 
 // roundFinder collects the cases that went round between two units: one of them handed the case to the other,
@@ -183,24 +211,31 @@ type roundFinder struct {
 // add looks at the history of a case up to the end of a period that began at from.
 func (r *roundFinder) add(h *history.History, from time.Time) {
 	round := caseRound{district: h.Case.District, caseID: h.Case.ID, machine: h.Machine}
+	hasSent := map[string]bool{} // by unit
+	hasDetour := false
+
 	periods := h.HoldingPeriods[history.Units]
-	hasSent := map[string]bool{}
-	isDetour := false
 	for i := 1; i < len(periods); i++ {
-		sender, period := periods[i-1].Holder, &periods[i]
-		if r.between != [2]string{sender, period.Holder} && r.between != [2]string{period.Holder, sender} {
+		period := &periods[i]
+		sender := periods[i-1].Holder
+		receiver := period.Holder
+		isBetweenUnits := r.between == [2]string{sender, receiver} || r.between == [2]string{receiver, sender}
+		if !isBetweenUnits {
 			continue
 		}
-		if hasSent[period.Holder] && !period.At.Before(from) {
+
+		if hasSent[receiver] && !period.At.Before(from) {
 			round.returns++
 		}
 		hasSent[sender] = true
-		isDetour = isDetour || period.Route.IsDetour()
+		hasDetour = hasDetour || period.Route.IsDetour()
+
 		round.entries = append(round.entries, period.Seq)
 		round.from = cmp.Or(round.from, period.At)
 		round.to = period.At
 	}
-	if round.returns > 0 && (isDetour || r.designed) {
+
+	if round.returns > 0 && (hasDetour || r.designed) {
 		r.found = append(r.found, round)
 	}
 }
@@ -214,4 +249,22 @@ type caseRound struct {
 	entries  []int64
 	from, to time.Time
 	returns  int
+}
+
+// describe returns the row of an inspection for the case, which has the given case number.
+func (r *caseRound) describe(number string, lang i18n.Lang) InspectedCase {
+	message := i18n.T("Handovers between the two units: %d; returns in the period: %d", len(r.entries), r.returns)
+	return InspectedCase{
+		CaseRef: CaseRef{
+			Case:           r.caseID,
+			CaseNumber:     number,
+			Procedure:      r.machine.Name,
+			ProcedureTitle: r.machine.Title.In(lang),
+		},
+		From:    r.from,
+		To:      r.to,
+		Count:   r.returns,
+		Entries: r.entries,
+		Message: message.In(lang),
+	}
 }

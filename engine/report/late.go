@@ -23,26 +23,40 @@ type lateKeys struct{ overdue, stepLate []CaseKey }
 func (o *overview) addLate(ctx context.Context) error {
 	o.doc.Overdue = []view.OverdueCase{}
 	for i, district := range o.districts {
-		n := &o.doc.Districts[i]
-		if n.Overdue == 0 && len(o.districts) > 1 {
+		figures := &o.doc.Districts[i]
+		if figures.Overdue == 0 && len(o.districts) > 1 {
 			continue
 		}
+
 		keys, err := readOrReuse(o, district, o.isOfManyDistricts(), func() (lateKeys, int, error) {
-			cases, err := o.lateCases(ctx, district)
-			if err == nil && len(o.districts) == 1 {
-				err = o.addMostUrgent(ctx, cases)
-			}
-			return divideLate(district, cases), len(cases), err
+			return o.readLate(ctx, district)
 		})
 		if err != nil {
 			return err
 		}
-		n.ResultOverdue = len(keys.overdue)
-		n.StepLate = len(keys.stepLate)
+
+		figures.ResultOverdue = len(keys.overdue)
+		figures.StepLate = len(keys.stepLate)
 		o.doc.ResultOverdue = append(o.doc.ResultOverdue, keys.overdue...)
 		o.doc.StepLate = append(o.doc.StepLate, keys.stepLate...)
 	}
 	return nil
+}
+
+// readLate returns the late cases of a district, and their number. In the overview of a single district, which is
+// never served from the cache, it also lists the most urgent ones.
+func (o *overview) readLate(ctx context.Context, district string) (keys lateKeys, rows int, err error) {
+	cases, err := o.lateCases(ctx, district)
+	if err != nil {
+		return lateKeys{}, 0, err
+	}
+
+	if len(o.districts) == 1 {
+		if err := o.addMostUrgent(ctx, cases); err != nil {
+			return lateKeys{}, 0, err
+		}
+	}
+	return divideLate(district, cases), len(cases), nil
 }
 
 // lateCases returns the late cases of a district, the most urgent first. It reads no journal.
@@ -57,8 +71,12 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase,
 		}
 		return true
 	})
+	if err != nil {
+		return nil, err
+	}
+
 	slices.SortStableFunc(cases, func(a, b *lateCase) int { return view.CompareUrgency(&a.Case, &b.Case, o.At) })
-	return cases, err
+	return cases, nil
 }
 
 func divideLate(district string, cases []*lateCase) (keys lateKeys) {
@@ -73,17 +91,19 @@ func divideLate(district string, cases []*lateCase) (keys lateKeys) {
 	return keys
 }
 
-// addMostUrgent lists the first late cases of a single district, and notes the holders of all.
+// addMostUrgent lists the first late cases of a single district, and excludes the holders of all from praise.
 func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 	for _, c := range cases {
 		if c.Holder != nil {
 			o.blamed[c.Holder.Unit] = true
 		}
 	}
+
 	limit := maxOverdue
 	if o.query.Urgent {
 		limit = maxUrgentOverdue
 	}
+
 	for _, c := range cases[:min(len(cases), limit)] {
 		if c.external != nil {
 			o.doc.Overdue = append(o.doc.Overdue, c.external.Overdue(o.At))

@@ -30,27 +30,31 @@ type logQuery struct {
 	withConfidential bool
 }
 
-// readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. Every figure
-// that is computed from a log reads it here, so this is where confidential cases are left out.
-func (c *call) readLog(ctx context.Context, q logQuery, visit func(uuid.UUID, *casefile.Entry) error) error {
-	if err := c.ProjectDistrict(ctx, q.district); err != nil {
+// readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. Every
+// figure that is computed from a log reads it here, so this is where confidential cases are left out.
+func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID, *casefile.Entry) error) error {
+	if err := c.ProjectDistrict(ctx, query.district); err != nil {
 		return err
 	}
+
 	omitted := map[uuid.UUID]bool{}
-	return c.readRecords(ctx, q, func(rec store.Record) error {
+	return c.readRecords(ctx, query, func(rec store.Record) error {
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return err
 		}
-		if entry.Opening != nil && !q.withConfidential { // no migration changes whether a case is confidential
-			m, err := c.Node.Machines.Get(ctx, entry.Opening.RulesHash)
+
+		// The opening decides, because no migration changes whether a case is confidential.
+		if entry.Opening != nil && !query.withConfidential {
+			machine, err := c.Node.Machines.Get(ctx, entry.Opening.RulesHash)
 			if err != nil {
 				return err
 			}
-			if m.Confidential {
+			if machine.Confidential {
 				omitted[rec.Case] = true
 			}
 		}
+
 		if omitted[rec.Case] {
 			return nil
 		}
@@ -59,37 +63,46 @@ func (c *call) readLog(ctx context.Context, q logQuery, visit func(uuid.UUID, *c
 }
 
 // readRecords visits the records of the selected cases, or the whole log if there are no summaries to select them by.
-func (c *call) readRecords(ctx context.Context, q logQuery, visit func(store.Record) error) error {
-	r := periodReader{logQuery: q, store: c.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
-	hasSummaries, err := c.hasSummaries(ctx, q.district)
+func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store.Record) error) error {
+	reader := periodReader{logQuery: query, store: c.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
+	hasSummaries, err := c.hasSummaries(ctx, query.district)
 	if err != nil {
 		return err
 	}
-	if q.from.IsZero() || !hasSummaries {
-		return r.stream(ctx, 1, endOfLog, visit)
+	if query.from.IsZero() || !hasSummaries {
+		return reader.stream(ctx, 1, endOfLog, visit)
 	}
-	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, q.district)
+
+	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, query.district)
 	if err != nil {
 		return err
 	}
-	later, err := r.selectBySummaries(ctx)
+	later, err := reader.selectBySummaries(ctx)
 	if err != nil {
 		return err
 	}
-	if err := r.selectByRows(ctx, append(unsummarised, later...)); err != nil {
+	if err := reader.selectByRows(ctx, append(unsummarised, later...)); err != nil {
 		return err
 	}
-	return r.read(ctx)
+
+	return reader.read(ctx)
 }
 
 // hasSummaries reports whether a log has usable summaries. It has none as of a past time, or while they are rebuilt.
 func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) {
 	logs, err := c.Node.Scheduler.Progress(ctx, district)
-	if err != nil || len(logs) == 0 || logs[0].Summarised == 0 {
+	if err != nil {
 		return false, err
 	}
+	if len(logs) == 0 || logs[0].Summarised == 0 {
+		return false, nil
+	}
+
 	isObsolete, err := c.Node.Summaries.HasObsolete(ctx, logs[0])
-	return !isObsolete, err
+	if err != nil {
+		return false, err
+	}
+	return !isObsolete, nil
 }
 
 // endOfLog is a position beyond every record.
@@ -117,24 +130,28 @@ type selectedCase struct {
 // that were opened after the period instead of selecting them, because a summary lacks the time of receipt.
 func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID, err error) {
 	// The second query includes open cases, so that it finds any that changes while the first is read.
-	for _, query := range []store.SummaryQuery{
+	queries := []store.SummaryQuery{
 		{Status: store.Open, Order: store.ByDue},
 		{Changed: store.TimeRange{From: r.from}, Order: store.ByChange},
-	} {
+	}
+	for _, query := range queries {
 		query.District = r.district
 		if !r.withLater {
 			query.Opened.Until = r.to.Add(calendar.Tick)
 		}
-		for s, err := range store.AllSummaries(ctx, r.store, query) {
+
+		for summary, err := range store.AllSummaries(ctx, r.store, query) {
 			if err != nil {
 				return nil, err
 			}
-			if s.Outcome != "" && s.Opened.After(r.to) {
-				later = append(later, s.Case)
+			hasEnded := summary.Outcome != ""
+			if hasEnded && summary.Opened.After(r.to) {
+				later = append(later, summary.Case)
 				continue
 			}
-			isFiled := !s.Group().IsChild() && !s.Group().IsConfidential()
-			r.cases[s.Case] = &selectedCase{opened: s.Opened, isFiled: isFiled, length: s.Seq}
+
+			isFiled := !summary.Group().IsChild() && !summary.Group().IsConfidential()
+			r.cases[summary.Case] = &selectedCase{opened: summary.Opened, isFiled: isFiled, length: summary.Seq}
 		}
 	}
 	return later, nil
@@ -151,6 +168,7 @@ func (r *periodReader) selectByRows(ctx context.Context, ids []uuid.UUID) error 
 		if err != nil {
 			return err
 		}
+
 		for i, id := range page {
 			c, _, err := record.DecodeCase(&rows[i])
 			switch {
@@ -174,11 +192,13 @@ func (q *logQuery) selects(c *casefile.Case) bool {
 
 // read visits the records of the selected cases.
 func (r *periodReader) read(ctx context.Context) error {
-	id, first := r.firstFiled()
+	firstID, first := r.firstFiled()
 	if first == nil {
+		// No opening marks where the period begins in the log, so every case is read from its journal.
 		return r.readJournals(ctx, endOfLog, func(*selectedCase) bool { return true })
 	}
-	start, err := r.openingPosition(ctx, id)
+
+	start, err := r.openingPosition(ctx, firstID)
 	if err != nil {
 		return err
 	}
@@ -186,14 +206,20 @@ func (r *periodReader) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	// The log is in the order of time only to within LogSkew, so a case that was opened
+	// a little after the first one may still come before it.
 	mayStartEarlier := func(c *selectedCase) bool { return c.opened.Before(first.opened.Add(history.LogSkew)) }
 	if err := r.readJournals(ctx, start, mayStartEarlier); err != nil {
 		return err
 	}
+
 	if err := r.stream(ctx, start, end, r.visitIfNext); err != nil {
 		return err
 	}
-	return r.readJournals(ctx, endOfLog, func(c *selectedCase) bool { return c.visited < c.length })
+
+	hasUnvisitedRecords := func(c *selectedCase) bool { return c.visited < c.length }
+	return r.readJournals(ctx, endOfLog, hasUnvisitedRecords)
 }
 
 // firstFiled returns the first selected case that was filed since the period began, or nil.
@@ -202,8 +228,10 @@ func (r *periodReader) firstFiled() (firstID uuid.UUID, first *selectedCase) {
 		if !c.isFiled || c.opened.Before(r.from) {
 			continue
 		}
+		// Ids break ties, so that the result does not depend on the order of the map.
 		if first == nil || cmp.Or(c.opened.Compare(first.opened), slices.Compare(id[:], firstID[:])) < 0 {
-			firstID, first = id, c
+			firstID = id
+			first = c
 		}
 	}
 	return firstID, first
@@ -213,8 +241,11 @@ func (r *periodReader) firstFiled() (firstID uuid.UUID, first *selectedCase) {
 func (r *periodReader) endPosition(ctx context.Context) (int64, error) {
 	after := store.TimeRange{From: r.to.Add(history.LogSkew)}
 	next, err := r.store.Summaries(ctx, store.SummaryQuery{District: r.district, Opened: after, Limit: 1})
-	if err != nil || len(next) == 0 {
+	if err != nil {
 		return endOfLog, err
+	}
+	if len(next) == 0 {
+		return endOfLog, nil
 	}
 	return r.openingPosition(ctx, next[0].Case)
 }
@@ -230,8 +261,11 @@ func (r *periodReader) openingPosition(ctx context.Context, id uuid.UUID) (int64
 // stream visits the records at the positions in [start, end).
 func (r *periodReader) stream(ctx context.Context, start, end int64, visit func(store.Record) error) error {
 	for rec, err := range r.store.Log(ctx, r.district, start-1) {
-		if err != nil || rec.Position >= end {
+		if err != nil {
 			return err
+		}
+		if rec.Position >= end {
+			return nil
 		}
 		if err := visit(rec); err != nil {
 			return err
@@ -257,6 +291,7 @@ func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted fun
 		if !isWanted(c) {
 			continue
 		}
+
 		var position int64
 		for rec, err := range r.store.Journal(ctx, r.district, id, c.visited) {
 			if err != nil {
@@ -267,11 +302,13 @@ func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted fun
 			if position >= end {
 				break
 			}
+
 			rec.Position = position
 			records = append(records, rec)
 			c.visited = rec.Seq
 		}
 	}
+
 	slices.SortStableFunc(records, func(a, b store.Record) int { return cmp.Compare(a.Position, b.Position) })
 	for _, rec := range records {
 		if err := r.visit(rec); err != nil {

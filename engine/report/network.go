@@ -66,10 +66,11 @@ type NetworkPair struct {
 	Reciprocity int    `json:"reciprocity_percent"` // the smaller of There and Back as a percentage of the larger
 }
 
-func newNetwork(t *finding.Traffic, minCases int) *Network {
+func newNetwork(traffic *finding.Traffic, minCases int) *Network {
 	return &Network{
-		Units: newNetworkLevel(&t.Units, minCases), Divisions: newNetworkLevel(&t.Divisions, minCases),
-		Officers: unranked(newNetworkLevel(&t.Officers, minCases)),
+		Units:     newNetworkLevel(&traffic.Units, minCases),
+		Divisions: newNetworkLevel(&traffic.Divisions, minCases),
+		Officers:  unranked(newNetworkLevel(&traffic.Officers, minCases)),
 	}
 }
 
@@ -77,13 +78,17 @@ func newNetwork(t *finding.Traffic, minCases int) *Network {
 func unranked(doc NetworkLevel) NetworkLevel {
 	slices.SortFunc(doc.Members, func(a, b NetworkMember) int { return cmp.Compare(a.ID, b.ID) })
 	slices.SortFunc(doc.Pairs, func(a, b NetworkPair) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })
+
 	for i := range doc.Members {
-		doc.Members[i].Rank, doc.Members[i].Peers = 0, 0
+		doc.Members[i].Rank = 0
+		doc.Members[i].Peers = 0
 	}
 	return doc
 }
 
-func newNetworkLevel(g *finding.LevelTraffic, minCases int) NetworkLevel {
+// newNetworkLevel describes the traffic of one level. Members with fewer than minCases cases come last, and get no
+// percentages and no entropy.
+func newNetworkLevel(traffic *finding.LevelTraffic, minCases int) NetworkLevel {
 	doc := NetworkLevel{Members: []NetworkMember{}, Pairs: []NetworkPair{}, Cycles: [][]string{}}
 	percent := func(part, whole, cases int) *float64 {
 		if whole == 0 || cases < minCases {
@@ -91,48 +96,66 @@ func newNetworkLevel(g *finding.LevelTraffic, minCases int) NetworkLevel {
 		}
 		return new(math.Round(1000*float64(part)/float64(whole)) / 10)
 	}
-	at := map[finding.UnitIndex]int{}
-	for _, d := range g.Stats() {
-		at[d.Unit] = len(doc.Members)
+
+	memberIndex := map[finding.UnitIndex]int{}
+	for _, stats := range traffic.Stats() {
+		memberIndex[stats.Unit] = len(doc.Members)
 		doc.Members = append(doc.Members, NetworkMember{
-			ID: g.Name(d.Unit), Role: g.Role(d.Unit), Cases: d.Cases, Bounced: d.PingPongCases,
-			Returned: d.Returned, GotBack: d.GotBack, Handed: d.Handovers, Idle: d.Idle,
-			BouncedPercent: percent(d.PingPongCases, d.Cases, d.Cases), IdlePercent: percent(d.Idle, d.Handovers, d.Cases),
+			ID:             traffic.Name(stats.Unit),
+			Role:           traffic.Role(stats.Unit),
+			Cases:          stats.Cases,
+			Bounced:        stats.PingPongCases,
+			Returned:       stats.Returned,
+			GotBack:        stats.GotBack,
+			Handed:         stats.Handovers,
+			Idle:           stats.Idle,
+			BouncedPercent: percent(stats.PingPongCases, stats.Cases, stats.Cases),
+			IdlePercent:    percent(stats.Idle, stats.Handovers, stats.Cases),
 		})
 	}
-	for _, s := range g.Network.FanOuts() {
-		if m := &doc.Members[at[s.Unit]]; m.Cases >= minCases {
-			m.Entropy = new(float64(s.Entropy) / 1000)
+
+	for _, fanOut := range traffic.Network.FanOuts() {
+		if member := &doc.Members[memberIndex[fanOut.Unit]]; member.Cases >= minCases {
+			member.Entropy = new(float64(fanOut.Entropy) / 1000)
 		}
 	}
-	for _, b := range g.Network.Centralities(1, g.Role) {
-		m := &doc.Members[at[b.Unit]]
-		m.Betweenness = float64(b.Betweenness) / 1e6
-		m.Rank = b.Rank
-		m.Peers = b.Peers
+	for _, centrality := range traffic.Network.Centralities(1, traffic.Role) {
+		member := &doc.Members[memberIndex[centrality.Unit]]
+		member.Betweenness = float64(centrality.Betweenness) / 1e6
+		member.Rank = centrality.Rank
+		member.Peers = centrality.Peers
 	}
-	addPairs(&doc, g)
-	for _, group := range g.Deflected.Components(minCyclePasses) {
-		doc.Cycles = append(doc.Cycles, mapSlice(group, g.Name))
+
+	addPairs(&doc, traffic)
+	for _, group := range traffic.Deflected.Components(minCyclePasses) {
+		doc.Cycles = append(doc.Cycles, mapSlice(group, traffic.Name))
 	}
+
 	slices.SortStableFunc(doc.Members, func(a, b NetworkMember) int {
-		return cmp.Or(cmp.Compare(min(b.Cases/minCases, 1), min(a.Cases/minCases, 1)),
-			cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases), cmp.Compare(b.Cases, a.Cases))
+		byBouncedShare := cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases)
+		return cmp.Or(compareEnoughCases(a.Cases, b.Cases, minCases), byBouncedShare, cmp.Compare(b.Cases, a.Cases))
 	})
 	return doc
 }
 
-func addPairs(doc *NetworkLevel, g *finding.LevelTraffic) {
+// addPairs adds the members that exchange cases, in the order of [NetworkLevel.Pairs].
+func addPairs(doc *NetworkLevel, traffic *finding.LevelTraffic) {
 	passed := map[finding.Pair]int{}
-	for _, e := range g.Deflected.Edges() {
-		passed[e.Pair] = e.Count
+	for _, edge := range traffic.Deflected.Edges() {
+		passed[edge.Pair] = edge.Count
 	}
-	for _, t := range g.Network.Dyads() {
+
+	for _, dyad := range traffic.Network.Dyads() {
 		doc.Pairs = append(doc.Pairs, NetworkPair{
-			A: g.Name(t.A), B: g.Name(t.B), There: t.There, Back: t.Back, Reciprocity: t.Reciprocity(),
-			Passed: passed[finding.Pair{From: t.A, To: t.B}] + passed[finding.Pair{From: t.B, To: t.A}],
+			A:           traffic.Name(dyad.A),
+			B:           traffic.Name(dyad.B),
+			There:       dyad.There,
+			Back:        dyad.Back,
+			Passed:      passed[finding.Pair{From: dyad.A, To: dyad.B}] + passed[finding.Pair{From: dyad.B, To: dyad.A}],
+			Reciprocity: dyad.Reciprocity(),
 		})
 	}
+
 	slices.SortStableFunc(doc.Pairs, func(a, b NetworkPair) int {
 		return cmp.Or(cmp.Compare(b.Passed, a.Passed), cmp.Compare(b.There+b.Back, a.There+a.Back))
 	})

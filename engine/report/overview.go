@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -59,8 +60,8 @@ type OverviewQuery struct {
 //     fired yet then makes its case overdue, but does not move it.
 //   - In an overview of more than four districts, a result that is recorded for an earlier month may count for the
 //     current month until its district is counted again.
-//   - Office habits in a busy district may be a quarter of an hour old. In an overview of more than four districts, so may
-//     the other findings, and the division of the late cases into overdue and step late.
+//   - Office habits in a busy district may be a quarter of an hour old. In an overview of more than four districts, so
+//     may the other findings, and the division of the late cases into overdue and step late.
 //
 // It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
 func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error) {
@@ -68,20 +69,34 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 	if err != nil {
 		return City{}, err
 	}
-	o := overview{
-		call: call, query: query, recounted: map[string][]store.Count{}, external: map[string][]unitResult{},
-		described: map[string]*presenter.District{}, settled: map[string]Punctuality{},
-		lateExternal: map[string][]lateResult{}, blamed: map[string]bool{},
-	}
-	if o.districts, err = call.Rights.DistrictsToReport(ctx); err != nil {
+	districts, err := call.Rights.DistrictsToReport(ctx)
+	if err != nil {
 		return City{}, err
 	}
-	o.doc = City{Until: call.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
-	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addLate, o.addFindings, o.addDueSoon, o.addRows, o.addReadings} {
+
+	o := overview{
+		call:         call,
+		query:        query,
+		doc:          City{Until: call.At, Period: query.Period, OmitsExternal: len(districts) > maxDistrictsWithExternal},
+		districts:    districts,
+		recounted:    map[string][]store.Count{},
+		described:    map[string]*presenter.District{},
+		settled:      map[string]Punctuality{},
+		external:     map[string][]unitResult{},
+		lateExternal: map[string][]lateResult{},
+		blamed:       map[string]bool{},
+	}
+
+	// The order matters: a step reads what the earlier ones have left in o.
+	steps := []func(context.Context) error{
+		o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addLate, o.addFindings, o.addDueSoon, o.addRows, o.addReadings,
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return City{}, err
 		}
 	}
+
 	o.doc.Missing = call.MissingDistricts()
 	return o.doc, nil
 }
@@ -108,41 +123,55 @@ type lateResult struct {
 }
 
 // catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
-// other logs it records how far their summaries are behind. A log with obsolete summaries is recounted too, or left out.
+// other logs it records how far their summaries are behind. A log with obsolete summaries is recounted too, or left
+// out.
 func (o *overview) catchUp(ctx context.Context) error {
 	logs, err := o.Districts.LogsOfEach(ctx, o.districts)
-	if err != nil || len(logs) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(logs) == 0 {
+		return nil
 	}
 	progress, err := o.Node.Scheduler.Progress(ctx, slices.Concat(logs...)...)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
+
 	budget := int64(maxRecounted)
 	for _, log := range progress {
-		isShort := log.End <= budget || o.Districts.Present != nil
-		isRecounted := false
+		shouldRecount := log.End <= budget || o.isOfPast()
 		isObsolete := false
-		if !isShort {
+		if !shouldRecount {
 			if isObsolete, err = o.Node.Summaries.HasObsolete(ctx, log); err != nil {
 				return errmap.Wrap(err)
 			}
+			shouldRecount = isObsolete && log.End <= budget+maxRecountedAfterUpgrade
 		}
-		if log.End > 0 && (isShort || isObsolete && log.End <= budget+maxRecountedAfterUpgrade) {
+
+		if shouldRecount && log.End > 0 {
 			budget -= log.End
-			if isRecounted, err = o.recount(ctx, log.District); err != nil {
+			isRecounted, err := o.recount(ctx, log.District)
+			if err != nil {
 				return err
 			}
+			if isRecounted {
+				continue
+			}
 		}
-		if isObsolete && !isRecounted {
-			o.recounted[log.District], log.Summarised = nil, 0
+
+		// No audit can check obsolete summaries, so they must not be shown. The whole log then counts as behind.
+		if isObsolete {
+			o.recounted[log.District] = nil
+			log.Summarised = 0
 		}
-		if !isRecounted {
-			o.doc.Behind += int(max(0, log.End-log.Summarised)) // the cursor was read later than the end
-		}
+		o.doc.Behind += int(max(0, log.End-log.Summarised)) // the cursor was read later than the end
 	}
 	return nil
 }
+
+// isOfPast reports whether the overview is as of a past time, which the stored summaries and the caches do not show.
+func (o *overview) isOfPast() bool { return o.Districts.Present != nil }
 
 // recount counts the cases of a log from their journals. It returns false, and counts nothing, if the stored summaries
 // are current.
@@ -150,25 +179,36 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
 	}
-	if o.Districts.Present == nil {
-		if changed, err := o.Node.Summaries.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
+	if !o.isOfPast() {
+		changed, err := o.Node.Summaries.Unsummarised(ctx, log)
+		if err != nil {
 			return false, errmap.Wrap(err)
 		}
+		if len(changed) == 0 {
+			return false, nil
+		}
 	}
+
 	reg, err := o.Districts.Register(ctx, log)
 	if err != nil {
 		return false, err
 	}
 	summaries, err := o.Node.Summaries.Fresh(ctx, reg, o.At)
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+
 	counts := make([]store.Count, len(summaries))
 	for i := range summaries {
-		s := &summaries[i]
-		if counts[i] = s.Count(); !s.Late.IsZero() && s.Late.Before(o.At) {
-			counts[i].Late, counts[i].LateSince = 1, s.Late
+		summary := &summaries[i]
+		counts[i] = summary.Count()
+		if !summary.Late.IsZero() && summary.Late.Before(o.At) {
+			counts[i].Late = 1
+			counts[i].LateSince = summary.Late
 		}
 	}
 	o.recounted[log] = counts
-	return true, errmap.Wrap(err)
+	return true, nil
 }
 
 // countCases returns the counts of each district, its predecessors included. It reads summaries, so its cost does not
@@ -176,17 +216,23 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 // counts of some logs, and may be nil.
 //
 // Findings that arise only from the passing of time may be a quarter of an hour old. Count.Late is exact.
-func (c *call) countCases(ctx context.Context, districts []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
+func (c *call) countCases(
+	ctx context.Context, districts []string, by store.Grouping, recounted map[string][]store.Count,
+) (map[string][]store.Count, error) {
 	logs, err := c.Districts.LogsOfEach(ctx, districts)
 	if err != nil {
 		return nil, err
 	}
 	counts, err := c.List.CountLogs(ctx, logs, by, recounted)
+	if err != nil {
+		return nil, err
+	}
+
 	byDistrict := map[string][]store.Count{}
 	for i, district := range districts {
 		byDistrict[district] = counts[i]
 	}
-	return byDistrict, err
+	return byDistrict, nil
 }
 
 // addFigures counts the cases of each district.
@@ -195,21 +241,27 @@ func (o *overview) addFigures(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	o.doc.Districts = make([]DistrictCount, len(o.districts))
 	for i, district := range o.districts {
-		d, err := o.District(ctx, district)
+		described, err := o.District(ctx, district)
 		if err != nil {
 			return err
 		}
-		n := &o.doc.Districts[i]
-		*n = countDistrict(d, counts[district])
-		if o.described[district], o.settled[district] = d, n.Punctuality; i == 0 {
-			o.doc.Zone = d.Calendar().Zone()
+		o.described[district] = described
+		if i == 0 {
+			o.doc.Zone = described.Calendar().Zone()
 		}
-		if o.doc.Cases += n.Cases; o.doc.OmitsExternal {
+
+		figures := &o.doc.Districts[i]
+		*figures = countDistrict(described, counts[district])
+		o.settled[district] = figures.Punctuality
+		o.doc.Cases += figures.Cases
+
+		if o.doc.OmitsExternal {
 			continue
 		}
-		if err := o.addExternal(ctx, n); err != nil {
+		if err := o.addExternal(ctx, figures); err != nil {
 			return err
 		}
 	}
@@ -217,29 +269,35 @@ func (o *overview) addFigures(ctx context.Context) error {
 }
 
 // addExternal counts the overdue external cases of a district, and keeps the results of the others for addResults.
-func (o *overview) addExternal(ctx context.Context, n *DistrictCount) error {
+func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) error {
+	district := figures.District
+
 	var all []presenter.ExternalCase
-	err := o.List.Each(ctx, n.District, engine.Query{External: true}, func(_ *presenter.Case, d *presenter.ExternalCase) bool {
-		x := d.Settlement()
-		if !x.At.IsZero() {
-			o.external[n.District] = append(o.external[n.District], resultOf(x))
+	collect := func(_ *presenter.Case, external *presenter.ExternalCase) bool {
+		settlement := external.Settlement()
+		if !settlement.At.IsZero() {
+			o.external[district] = append(o.external[district], resultOf(settlement))
 		}
-		if x.IsLate {
-			key := CaseKey{District: n.District, ID: d.Code(), IsExternal: true}
-			o.lateExternal[n.District] = append(o.lateExternal[n.District], lateResult{key, view.Period(x.Month)})
+		if settlement.IsLate {
+			key := CaseKey{District: district, ID: external.Code(), IsExternal: true}
+			o.lateExternal[district] = append(o.lateExternal[district], lateResult{key, view.Period(settlement.Month)})
 		}
-		all = append(all, *d)
+		all = append(all, *external)
 		return true
-	})
+	}
+	if err := o.List.Each(ctx, district, engine.Query{External: true}, collect); err != nil {
+		return err
+	}
+
 	systems := presenter.CountSystems(all, "")
-	for _, s := range systems {
-		n.Overdue += s.Overdue
-		n.External.Overdue += s.Overdue
+	for _, system := range systems {
+		figures.Overdue += system.Overdue
+		figures.External.Overdue += system.Overdue
 	}
 	if len(o.districts) == 1 && len(systems) > 0 {
 		o.doc.Systems = systems
 	}
-	return err
+	return nil
 }
 
 // addDueSoon adds the cases whose last working day before their due date is today or the next.
@@ -247,70 +305,104 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 	if !o.query.Urgent || len(o.districts) != 1 {
 		return nil
 	}
-	cal := o.described[o.districts[0]].Calendar()
-	after := func(day calendar.Date) calendar.Date {
-		for day++; cal.Covers(day) && len(cal.Hours(day)) == 0; day++ {
-		}
-		return day
-	}
+
+	district := o.districts[0]
+	cal := o.described[district].Calendar()
 	today := cal.DateOf(o.At)
-	o.doc.NextWorkingDay = after(today)
-	query := engine.Query{Open: true, Order: view.ByDue, Due: view.TimeRange{From: o.At, Until: cal.Midnight(after(o.doc.NextWorkingDay) + 1)}}
-	return o.List.Each(ctx, o.districts[0], query, func(own *presenter.Case, externalCase *presenter.ExternalCase) bool {
-		var c view.Case
+	nextDay := workingDayAfter(cal, today)
+	o.doc.NextWorkingDay = nextDay
+
+	// Look one working day further: a case that is due before the office opens then must be finished on nextDay.
+	until := cal.Midnight(workingDayAfter(cal, nextDay) + 1)
+	query := engine.Query{Open: true, Order: view.ByDue, Due: view.TimeRange{From: o.At, Until: until}}
+	return o.List.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
+		var summary view.Case
 		if own != nil {
-			c = own.Summary()
+			summary = own.Summary()
 		} else {
-			c = externalCase.Summary()
+			summary = external.Summary()
 		}
-		endsOn := func(day calendar.Date) bool {
-			end := cal.Midnight(day + 1)
-			return !c.Due.After(end) || cal.Covers(cal.DateOf(*c.Due)) && cal.Between(end, *c.Due) == 0
+		if summary.Overdue || summary.WaitsFor != nil {
+			return true
 		}
+
 		switch {
-		case c.Overdue || c.WaitsFor != nil:
-		case endsOn(today):
-			o.doc.DueToday = append(o.doc.DueToday, c)
-		case endsOn(o.doc.NextWorkingDay):
-			o.doc.DueNext = append(o.doc.DueNext, c)
+		case mustFinishBy(cal, today, *summary.Due):
+			o.doc.DueToday = append(o.doc.DueToday, summary)
+		case mustFinishBy(cal, nextDay, *summary.Due):
+			o.doc.DueNext = append(o.doc.DueNext, summary)
 		}
 		return true
 	})
 }
 
+// workingDayAfter returns the first later day that has working hours, or that the calendar does not cover.
+func workingDayAfter(cal *calendar.Calendar, day calendar.Date) calendar.Date {
+	day++
+	for cal.Covers(day) && len(cal.Hours(day)) == 0 {
+		day++
+	}
+	return day
+}
+
+// mustFinishBy reports whether no working time is left between the end of a day and a due time.
+func mustFinishBy(cal *calendar.Calendar, day calendar.Date, due time.Time) bool {
+	endOfDay := cal.Midnight(day + 1)
+	if !due.After(endOfDay) {
+		return true
+	}
+	return cal.Covers(cal.DateOf(due)) && cal.Between(endOfDay, due) == 0
+}
+
 // addRows adds a row for each case that the periodic report counts.
-func (o *overview) addRows(ctx context.Context) (err error) {
+func (o *overview) addRows(ctx context.Context) error {
 	if !o.query.Rows || len(o.districts) != 1 {
 		return nil
 	}
+
+	district := o.districts[0]
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
 	o.doc.Rows = []CaseRow{}
-	fields := map[string]string{} // by the folded title of a procedure
-	add := func(own *presenter.Case, externalCase *presenter.ExternalCase) bool {
+
+	fieldByProcedure := map[string]string{} // by the folded title
+	var journalErr error
+	addRow := func(own *presenter.Case, external *presenter.ExternalCase) bool {
 		var row CaseRow
-		if externalCase != nil {
-			row = externalRow(externalCase, first, last)
-		} else if err = o.Read.AddJournal(ctx, own); err == nil {
+		if external != nil {
+			row = externalRow(external, first, last)
+		} else {
+			journalErr = o.Read.AddJournal(ctx, own)
+			if journalErr != nil {
+				return false
+			}
 			row = ownRow(own, first, last)
 		}
+
 		if row.Field != "" {
-			fields[i18n.Fold(row.Procedure)] = row.Field
+			fieldByProcedure[i18n.Fold(row.Procedure)] = row.Field
 		}
 		if row.IsCounted() || row.IsOverdue {
 			o.doc.Rows = append(o.doc.Rows, row)
 		}
-		return err == nil
+		return true
 	}
-	since := view.TimeRange{From: o.described[o.districts[0]].Calendar().Midnight(first)}
+
+	since := view.TimeRange{From: o.described[district].Calendar().Midnight(first)}
 	for _, query := range []engine.Query{{Open: true}, {Ended: true, Changed: since}} {
-		if listErr := o.List.Each(ctx, o.districts[0], query, add); listErr != nil || err != nil {
-			return cmp.Or(listErr, err)
+		if err := o.List.Each(ctx, district, query, addRow); err != nil {
+			return err
+		}
+		if journalErr != nil {
+			return journalErr
 		}
 	}
-	for i := range o.doc.Rows { // so that a procedure has one line, whichever system has its cases
+
+	// Give all rows of a procedure the same field, so that it has one line, whichever system has its cases.
+	for i := range o.doc.Rows {
 		row := &o.doc.Rows[i]
-		row.Field = cmp.Or(fields[i18n.Fold(row.Procedure)], row.Field)
+		row.Field = cmp.Or(fieldByProcedure[i18n.Fold(row.Procedure)], row.Field)
 	}
+
 	slices.SortFunc(o.doc.Rows, func(a, b CaseRow) int {
 		return cmp.Or(cmp.Compare(a.Received, b.Received), cmp.Compare(a.Number, b.Number))
 	})
@@ -322,13 +414,15 @@ func (o *overview) addReadings(ctx context.Context) error {
 	if o.doc.Rows == nil {
 		return nil
 	}
+
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
 	query := ReportQuery{From: first.String(), To: last.String()}
-	s, err := o.survey(ctx, o.described[o.districts[0]], &query, &finding.Survey{})
+	surveyed, err := o.survey(ctx, o.described[o.districts[0]], &query, &finding.Survey{})
 	if err != nil {
 		return err
 	}
-	o.doc.Readings = s.allReadings()
+
+	o.doc.Readings = surveyed.allReadings()
 	return nil
 }
 
@@ -337,14 +431,22 @@ func (o *overview) addLoop(ctx context.Context) error {
 	if o.doc.Total().Circulating == 0 {
 		return nil
 	}
-	district := slices.MaxFunc(o.doc.Districts, func(a, b DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
+	worst := slices.MaxFunc(o.doc.Districts, func(a, b DistrictCount) int {
+		return cmp.Compare(a.Circulating, b.Circulating)
+	})
+
 	var loops []view.Loop
-	err := o.List.Each(ctx, district, engine.Query{Own: true, Circulating: true}, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
-		if l := own.Loop(); l.Cases > 0 {
-			loops = presenter.AddLoop(loops, l)
+	query := engine.Query{Own: true, Circulating: true}
+	err := o.List.Each(ctx, worst.District, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+		if loop := own.Loop(); loop.Cases > 0 {
+			loops = presenter.AddLoop(loops, loop)
 		}
 		return true
 	})
-	o.doc.Loop = o.described[district].WorstLoop(loops)
-	return err
+	if err != nil {
+		return err
+	}
+
+	o.doc.Loop = o.described[worst.District].WorstLoop(loops)
+	return nil
 }

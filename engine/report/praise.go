@@ -18,21 +18,25 @@ func singleOut(doc *City, blamed map[string]bool) {
 	doc.FollowUp = []string{}
 	candidates := faultlessUnits(doc.Units, blamed)
 	total := doc.Total()
-	all := total.Punctuality
+	average := total.Punctuality
+
 	if len(doc.Districts) > 1 {
-		all.Settled += total.Overdue // a district does not look better for leaving its late cases open
 		worst := worstDistricts(doc.Districts)
 		doc.FollowUp = followUp(doc.Districts, worst)
-		for _, w := range doc.Districts {
-			if !slices.Contains(worst, w.District) && !slices.Contains(doc.FollowUp, w.District) {
-				candidates[w.District] = w.Plus(Punctuality{Settled: w.Overdue})
+
+		// Overdue cases count as late results, so that a district does not look better for leaving them open.
+		average.Settled += total.Overdue
+		for _, d := range doc.Districts {
+			if !slices.Contains(worst, d.District) && !slices.Contains(doc.FollowUp, d.District) {
+				candidates[d.District] = d.Plus(Punctuality{Settled: d.Overdue})
 			}
 		}
 	}
+
 	for _, lost := range doc.MostLost() {
 		delete(candidates, lost.ID)
 	}
-	doc.Praised = praised(candidates, all)
+	doc.Praised = praised(candidates, average)
 }
 
 // compareLateness puts the district with more late results and late open cases first.
@@ -42,11 +46,14 @@ func compareLateness(a, b DistrictCount) int {
 
 // worstDistricts returns the ids of the districts that were late most often: at most half of those that have cases.
 func worstDistricts(all []DistrictCount) (ids []string) {
-	active := slices.DeleteFunc(slices.Clone(all), func(w DistrictCount) bool { return w.Cases+w.Children+w.Settled+w.Overdue == 0 })
+	hasNoCases := func(d DistrictCount) bool { return d.Cases+d.Children+d.Settled+d.Overdue == 0 }
+	active := slices.DeleteFunc(slices.Clone(all), hasNoCases)
 	slices.SortStableFunc(active, compareLateness)
-	for i, w := range active {
-		if w.Late()+w.Overdue > 0 && i < min(maxSingledOut, max(1, len(active)/2)) {
-			ids = append(ids, w.District)
+
+	limit := min(maxSingledOut, max(1, len(active)/2))
+	for i, d := range active {
+		if i < limit && d.Late()+d.Overdue > 0 {
+			ids = append(ids, d.District)
 		}
 	}
 	return ids
@@ -54,13 +61,15 @@ func worstDistricts(all []DistrictCount) (ids []string) {
 
 // followUp returns the ids of the districts that have overdue cases now, the most first, and then the other worst ones.
 func followUp(all []DistrictCount, worst []string) []string {
-	late := slices.DeleteFunc(slices.Clone(all), func(w DistrictCount) bool {
-		return w.ResultOverdue == 0 && !slices.Contains(worst, w.District)
+	late := slices.DeleteFunc(slices.Clone(all), func(d DistrictCount) bool {
+		return d.ResultOverdue == 0 && !slices.Contains(worst, d.District)
 	})
 	slices.SortStableFunc(late, func(a, b DistrictCount) int {
 		return cmp.Or(cmp.Compare(b.ResultOverdue, a.ResultOverdue), compareLateness(a, b))
 	})
-	return nonNil(mapSlice(late[:min(len(late), maxSingledOut)], func(w DistrictCount) string { return w.District }))
+
+	late = late[:min(len(late), maxSingledOut)]
+	return mapSlice(late, func(d DistrictCount) string { return d.District })
 }
 
 // faultlessUnits returns the results of the units that have no late result and are not excluded, by id.
@@ -74,13 +83,15 @@ func faultlessUnits(units []UnitCount, excluded map[string]bool) map[string]Punc
 	return results
 }
 
-// praised returns the ids of the best candidates among those without a late result, or with a
-// smaller share of them than all. Each has at least minPraisedResults results on time.
-func praised(candidates map[string]Punctuality, all Punctuality) []string {
+// praised returns the ids of the best candidates among those without a late result, or with a smaller share of them
+// than the average. Each has at least minPraisedResults results on time. It removes the others from candidates.
+func praised(candidates map[string]Punctuality, average Punctuality) []string {
 	byLateShare := func(a, b Punctuality) int { return cmp.Compare(a.Late()*b.Settled, b.Late()*a.Settled) }
-	maps.DeleteFunc(candidates, func(_ string, p Punctuality) bool {
-		return p.OnTime < minPraisedResults || p.Late() > 0 && byLateShare(p, all) >= 0
+	maps.DeleteFunc(candidates, func(_ string, results Punctuality) bool {
+		isGood := results.Late() <= 0 || byLateShare(results, average) < 0
+		return results.OnTime < minPraisedResults || !isGood
 	})
+
 	ids := slices.SortedFunc(maps.Keys(candidates), func(a, b string) int {
 		x, y := candidates[a], candidates[b]
 		return cmp.Or(byLateShare(x, y), cmp.Compare(y.Settled, x.Settled), cmp.Compare(a, b))

@@ -53,9 +53,11 @@ type Report struct {
 // HasFindings reports whether any finding is at least as serious as least.
 func (r Report) HasFindings(least finding.Severity) bool {
 	serious := view.Severities[:slices.Index(view.Severities, least)+1]
+	isSeriousCase := func(f CaseFinding) bool { return slices.Contains(serious, f.Severity) }
+	isSeriousOffice := func(f OfficeFinding) bool { return slices.Contains(serious, f.Severity) }
+
 	return slices.ContainsFunc(r.Districts, func(d DistrictReport) bool {
-		return slices.ContainsFunc(d.Findings, func(f CaseFinding) bool { return slices.Contains(serious, f.Severity) }) ||
-			slices.ContainsFunc(d.Offices, func(f OfficeFinding) bool { return slices.Contains(serious, f.Severity) })
+		return slices.ContainsFunc(d.Findings, isSeriousCase) || slices.ContainsFunc(d.Offices, isSeriousOffice)
 	})
 }
 
@@ -77,42 +79,61 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
+
 	err = call.Find.ResolveFilters(ctx, call.Within, &query.Procedure, new(""), &query.Unit, new(""))
 	if err != nil {
 		return Report{}, err
 	}
 	query.MinCases = max(query.MinCases, 1)
+
 	doc := Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, Query: query}
-	isKnown := query.Unit+query.Owner+query.Procedure == ""
+	hasRanking := query.Owner == "" && !query.Network
+	filtersMatch := query.Unit == "" && query.Owner == "" && query.Procedure == ""
 	for _, district := range districts {
-		d, err := call.District(ctx, district)
+		described, err := call.District(ctx, district)
 		if err != nil {
 			return Report{}, err
 		}
-		owner := ownerIn(d, query.Owner)
-		if query.Unit != "" && d.Unit(query.Unit) == nil || query.Owner != "" && owner == (finding.Owner{}) {
+
+		owner := ownerIn(described, query.Owner)
+		lacksUnit := query.Unit != "" && described.Unit(query.Unit) == nil
+		lacksOwner := query.Owner != "" && owner == (finding.Owner{})
+		if lacksUnit || lacksOwner {
 			continue
 		}
-		s, err := call.survey(ctx, d, &query, &finding.Survey{Owner: owner})
+
+		surveyed, err := call.survey(ctx, described, &query, &finding.Survey{Owner: owner})
 		if err != nil {
 			return Report{}, err
 		}
-		isKnown = isKnown || query.Procedure == "" || len(s.Sum.Procedures) > 0 || d.Organisation().Version(query.Procedure) > 0
-		part, place := s.report()
-		if err := call.completeReport(ctx, &part, s); err != nil {
+		filtersMatch = filtersMatch || surveyed.matchesProcedureFilter()
+
+		part, place := surveyed.report()
+		if err := call.completeReport(ctx, &part, surveyed); err != nil {
 			return Report{}, err
 		}
-		if doc.Districts = append(doc.Districts, part); query.Owner == "" && !query.Network {
+		doc.Districts = append(doc.Districts, part)
+		if hasRanking {
 			doc.Ranking = append(doc.Ranking, place)
 		}
 	}
-	if !isKnown {
+
+	// A single district may lack what the query names. Only if all do is the query wrong.
+	if !filtersMatch {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
 		return Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
 	}
+
 	rankDistricts(doc.Ranking, query.MinCases)
 	doc.AsOf, err = call.Read.AsOf(ctx, call.Within)
 	return doc, err
+}
+
+// matchesProcedureFilter reports whether the query names no procedure, or one that the district runs or of which the
+// survey has counted cases.
+func (s *survey) matchesProcedureFilter() bool {
+	name := s.query.Procedure
+	return name == "" || len(s.Sum.Procedures) > 0 || s.Organisation().Version(name) > 0
 }
 
 // ownerIn looks an id up among the present and former units of a district, first as a unit and then as an officer. It
@@ -121,6 +142,7 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 	if d.Unit(id) != nil {
 		return finding.Owner{Unit: id}
 	}
+
 	units := d.Organisation().Units()
 	for _, state := range append(slices.Clip(d.Continued), d.Register) {
 		units = slices.Concat(units, state.Timeline.FormerUnits())
@@ -133,25 +155,30 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 
 // completeReport adds what no log shows: dependency cycles, and the figures that include external cases.
 func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *survey) error {
-	for _, m := range s.runs {
-		if s.query.Procedure != "" && s.query.Procedure != m.Name {
+	for _, machine := range s.runs {
+		if s.query.Procedure != "" && s.query.Procedure != machine.Name {
 			continue
 		}
-		cycles, err := c.Districts.FindCycles(ctx, s.Organisation(), m)
+		cycles, err := c.Districts.FindCycles(ctx, s.Organisation(), machine)
 		if err != nil {
 			return err
 		}
-		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(m, cycles, s.Lang)...)
+		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(machine, cycles, s.Lang)...)
 	}
+
 	var at time.Time
 	if s.query.To != "" {
 		at = s.To
 	}
 	externalCases, err := c.ExternalCasesAt(ctx, doc.District, at)
+	if err != nil {
+		return err
+	}
 	if s.query.Procedure != "" { // official lists do not name motcua's procedures
 		externalCases = nil
 	}
+
 	s.addPraised(doc, externalCases)
 	doc.External = presenter.CountSystems(externalCases, s.query.Unit)
-	return err
+	return nil
 }

@@ -48,95 +48,137 @@ func (o *overview) addResults(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	year, month, _ := min(last, today).Civil()
-	o.doc.Trend = make([]MonthCount, trendMonths)
-	o.doc.Units = []UnitCount{}
-	for i := range o.doc.Trend {
-		o.doc.Trend[i].Month = view.MonthOf(calendar.DateOf(year, month-time.Month(trendMonths-1-i), 1))
-	}
-	results, err := o.resultsOfEach(ctx)
+	firstMonth := view.MonthOf(first)
+	lastMonth := view.MonthOf(last)
+
+	ownResults, err := o.resultsOfEach(ctx)
 	if err != nil {
 		return err
 	}
+
+	o.doc.Trend = emptyTrend(min(last, today))
+	o.doc.Units = []UnitCount{}
 	for i, district := range o.districts {
-		n := &o.doc.Districts[i]
-		_, n.External.Punctuality = resultsByUnit(o.described[district], o.external[district], view.MonthOf(first), view.MonthOf(last))
-		results[district] = slices.Concat(results[district], o.external[district])
-		units, sum := resultsByUnit(o.described[district], results[district], view.MonthOf(first), view.MonthOf(last))
-		if n.Punctuality = sum; len(units) > 0 && units[0].Late() > 0 {
-			n.Slowest = units[0].Title
+		described := o.described[district]
+		figures := &o.doc.Districts[i]
+		results := slices.Concat(ownResults[district], o.external[district])
+
+		_, figures.External.Punctuality = resultsByUnit(described, o.external[district], firstMonth, lastMonth)
+		units, sum := resultsByUnit(described, results, firstMonth, lastMonth)
+		figures.Punctuality = sum // until now, it had the results of all time
+		if len(units) > 0 && units[0].Late() > 0 {
+			figures.Slowest = units[0].Title
 		}
 		if len(o.districts) == 1 {
 			o.doc.Units = units
 		}
-		for _, r := range results[district] {
-			if at := slices.IndexFunc(o.doc.Trend, func(m MonthCount) bool { return m.Month == r.month }); at >= 0 {
-				o.doc.Trend[at].Punctuality = o.doc.Trend[at].Plus(r.Punctuality)
-			}
-		}
+
+		addToTrend(o.doc.Trend, results)
 	}
 	return nil
 }
 
-// resultsOfEach returns the own results of each district. If a district's results come from the cache, the results that
-// were recorded since are added to the current month, without a unit.
+// emptyTrend returns the months of a trend that ends with the month of a day, the oldest first.
+func emptyTrend(lastDay calendar.Date) []MonthCount {
+	year, month, _ := lastDay.Civil()
+	trend := make([]MonthCount, trendMonths)
+	for i := range trend {
+		monthsBack := time.Month(trendMonths - 1 - i)
+		trend[i].Month = view.MonthOf(calendar.DateOf(year, month-monthsBack, 1))
+	}
+	return trend
+}
+
+// addToTrend adds the results that fall in the months of a trend.
+func addToTrend(trend []MonthCount, results []unitResult) {
+	for _, result := range results {
+		if i := slices.IndexFunc(trend, func(m MonthCount) bool { return m.Month == result.month }); i >= 0 {
+			trend[i].Punctuality = trend[i].Plus(result.Punctuality)
+		}
+	}
+}
+
+// resultsOfEach returns the own results of each district. If a district's results come from the cache, the results
+// that were recorded since are added to the current month, without a unit.
 func (o *overview) resultsOfEach(ctx context.Context) (map[string][]unitResult, error) {
 	all := map[string][]unitResult{}
-	cached := map[string]*districtResults{}
+	readAt := map[string]time.Time{}
 	var uncached, outdated []string
 	for _, district := range o.districts {
-		r, since := o.cachedResults(district)
-		if r == nil {
+		cached, since := o.cachedResults(district)
+		if cached == nil {
 			uncached = append(uncached, district)
 			continue
 		}
-		if cached[district], all[district] = r, append(slices.Clip(r.results), since); since.Settled > 0 || o.At.Sub(r.readAt) > resultsTTL {
+
+		all[district] = append(slices.Clip(cached.results), since) // other calls share the cached slice
+		readAt[district] = cached.readAt
+		if since.Settled > 0 || o.At.Sub(cached.readAt) > resultsTTL {
 			outdated = append(outdated, district)
 		}
 	}
-	slices.SortStableFunc(outdated, func(a, b string) int { return cached[a].readAt.Compare(cached[b].readAt) })
-	counting, ctx := errgroup.WithContext(ctx)
-	var mu sync.Mutex
-	counting.SetLimit(maxCounts)
+
+	// One call refreshes only the few districts that were counted longest ago.
+	slices.SortStableFunc(outdated, func(a, b string) int { return readAt[a].Compare(readAt[b]) })
 	outdated = outdated[:min(len(outdated), maxRecountedDistricts)]
-	for some := range slices.Chunk(append(uncached, outdated...), maxRecountedDistricts) { // a read of many districts must not time out
-		counting.Go(func() error {
-			counts, err := o.countCases(ctx, some, store.Grouping{Month: true}, o.recounted)
+
+	if err := o.countResults(ctx, append(uncached, outdated...), all); err != nil {
+		return nil, err
+	}
+	return all, nil
+}
+
+// countResults counts the own results of districts, and puts them in all. It also caches them, unless the overview is
+// of the past.
+func (o *overview) countResults(ctx context.Context, districts []string, all map[string][]unitResult) error {
+	var mu sync.Mutex // guards all
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(maxCounts)
+
+	// One read of many districts could time out.
+	for batch := range slices.Chunk(districts, maxRecountedDistricts) {
+		group.Go(func() error {
+			counts, err := o.countCases(ctx, batch, store.Grouping{Month: true}, o.recounted)
 			if err != nil {
 				return err
 			}
+
 			mu.Lock()
 			defer mu.Unlock()
-			for _, district := range some {
-				r := &districtResults{readAt: o.At}
-				r.results, r.sum = resultsIn(counts[district])
-				all[district] = r.results
-				if o.Districts.Present == nil {
-					o.cache().Put(district, r)
+			for _, district := range batch {
+				results, sum := resultsIn(counts[district])
+				all[district] = results
+				if !o.isOfPast() {
+					o.cache().Put(district, &districtResults{results: results, sum: sum, readAt: o.At})
 				}
 			}
 			return nil
 		})
 	}
-	return all, counting.Wait()
+	return group.Wait()
 }
 
 // cachedResults returns the cached results of a district, and the sum of the results that were recorded since. It
 // returns nil if the district must be counted.
 func (o *overview) cachedResults(district string) (_ *districtResults, since unitResult) {
-	r, ok := o.cache().Get(district)
-	if !ok || o.Districts.Present != nil || len(o.districts) <= maxRecountedDistricts {
+	cached, ok := o.cache().Get(district)
+	if !ok || o.isOfPast() || !o.isOfManyDistricts() {
 		return nil, since
 	}
-	sum := o.settled[district]
+
+	current := o.settled[district]
 	cal := o.described[district].Calendar()
 	since.month = view.MonthOf(cal.DateOf(o.At))
-	since.Settled = sum.Settled - r.sum.Settled
-	since.OnTime = sum.OnTime - r.sum.OnTime
-	if view.MonthOf(cal.DateOf(r.readAt)) != since.month || since.OnTime < 0 || since.Late() < 0 { // another month, or a result was undone
+	since.Settled = current.Settled - cached.sum.Settled
+	since.OnTime = current.OnTime - cached.sum.OnTime
+
+	// In either of these cases, the difference cannot be put down to the current month.
+	isOfAnotherMonth := view.MonthOf(cal.DateOf(cached.readAt)) != since.month
+	resultWasUndone := since.OnTime < 0 || since.Late() < 0
+	if isOfAnotherMonth || resultWasUndone {
 		return nil, since
 	}
-	return r, since
+	return cached, since
 }
 
 // cache returns the engine's cache of results, by district.
@@ -154,15 +196,22 @@ type unitResult struct {
 
 // resultsIn returns the results among counts that are grouped by month, and their sum.
 func resultsIn(counts []store.Count) (results []unitResult, sum Punctuality) {
-	byGroup := map[string]unitResult{}
+	byMonthAndUnit := map[string]unitResult{}
 	for i := range counts {
-		if n := &counts[i]; n.Settled > 0 {
-			month, unit := n.Settlement()
-			byGroup[n.Month] = unitResult{view.Period(month), unit, byGroup[n.Month].Plus(punctuality(n))}
-			sum = sum.Plus(punctuality(n))
+		group := &counts[i]
+		if group.Settled <= 0 {
+			continue
 		}
+
+		month, unit := group.Settlement() // group.Month holds both
+		byMonthAndUnit[group.Month] = unitResult{
+			month:       view.Period(month),
+			unit:        unit,
+			Punctuality: byMonthAndUnit[group.Month].Plus(punctuality(group)),
+		}
+		sum = sum.Plus(punctuality(group))
 	}
-	return slices.Collect(maps.Values(byGroup)), sum
+	return slices.Collect(maps.Values(byMonthAndUnit)), sum
 }
 
 // resultOf returns a settlement as a result of its own.
@@ -180,21 +229,30 @@ func punctuality(n *store.Count) Punctuality {
 
 // resultsByUnit adds up the results of the lineage from one month to another, both included. It returns them
 // by unit, those with the most late ones first, and in total, which includes results without a unit.
-func resultsByUnit(d *presenter.District, results []unitResult, first, last view.Period) (units []UnitCount, sum Punctuality) {
+func resultsByUnit(
+	d *presenter.District, results []unitResult, first, last view.Period,
+) (units []UnitCount, sum Punctuality) {
 	byUnit := map[string]Punctuality{}
-	for _, r := range results {
-		if first <= r.month && r.month <= last {
-			byUnit[r.unit] = byUnit[r.unit].Plus(r.Punctuality)
-			sum = sum.Plus(r.Punctuality)
+	for _, result := range results {
+		if first <= result.month && result.month <= last {
+			byUnit[result.unit] = byUnit[result.unit].Plus(result.Punctuality)
+			sum = sum.Plus(result.Punctuality)
 		}
 	}
 	delete(byUnit, "")
+
 	units = []UnitCount{}
 	_, lastDay, _ := last.Dates()
-	for unit, p := range byUnit {
+	for unit, counted := range byUnit {
 		title := unitTitleOn(d, unit, lastDay)
-		units = append(units, UnitCount{Unit: unit, Title: title, CurrentTitle: changedTitle(d, unit, title), Punctuality: p})
+		units = append(units, UnitCount{
+			Unit:         unit,
+			Title:        title,
+			CurrentTitle: changedTitle(d, unit, title),
+			Punctuality:  counted,
+		})
 	}
+
 	slices.SortFunc(units, func(a, b UnitCount) int {
 		return cmp.Or(cmp.Compare(b.Late(), a.Late()), cmp.Compare(b.Settled, a.Settled), cmp.Compare(a.Unit, b.Unit))
 	})

@@ -30,19 +30,29 @@ type kept[T any] struct {
 	readAt time.Time
 }
 
-// readOrReuse returns what read returns for a district, or what it returned recently if it had to read many rows.
-func readOrReuse[T any](o *overview, district string, mayLag bool, read func() (value T, rows int, err error)) (T, error) {
-	mayLag = mayLag && o.Districts.Present == nil
+// readOrReuse returns what read returns for a district. With mayLag, it caches a result for which read needed many
+// rows, and returns that for a while instead. The cache holds one value of each type T for a district.
+func readOrReuse[T any](
+	o *overview, district string, mayLag bool, read func() (value T, rows int, err error),
+) (T, error) {
+	usesCache := mayLag && !o.isOfPast()
 	shared := cache.Shared[string, kept[T]](&o.Today.Node.Caches)
 	last, ok := shared.Get(district)
-	if mayLag && ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < keptTTL {
+	isCurrent := ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < keptTTL
+	if usesCache && isCurrent {
 		return last.value, nil
 	}
+
 	value, rows, err := read()
-	if err == nil && mayLag && rows*len(o.districts) > maxFreshReads {
-		shared.Put(district, kept[T]{value, o.doc.Period, o.At})
+	if err != nil {
+		return value, err
 	}
-	return value, err
+
+	wasCostly := rows*len(o.districts) > maxFreshReads
+	if usesCache && wasCostly {
+		shared.Put(district, kept[T]{value: value, period: o.doc.Period, readAt: o.At})
+	}
+	return value, nil
 }
 
 // isOfManyDistricts reports whether there are too many districts to read the cases of each at every call.
@@ -67,6 +77,7 @@ func (o *overview) addFindings(ctx context.Context) error {
 	if !o.query.Findings && !praisesUnits {
 		return nil
 	}
+
 	for _, family := range finding.Families() {
 		o.doc.Families = append(o.doc.Families, FamilyCount{Family: family, Findings: map[string][]view.Finding{}})
 	}
@@ -74,6 +85,7 @@ func (o *overview) addFindings(ctx context.Context) error {
 	if o.doc.IsCurrent() {
 		delay.Cases = slices.Clone(o.doc.ResultOverdue)
 	}
+
 	for _, district := range o.districts {
 		if o.isMissing(district) {
 			continue
@@ -85,10 +97,13 @@ func (o *overview) addFindings(ctx context.Context) error {
 			return err
 		}
 	}
-	delay.Cases = distinct(delay.Cases)
+
+	delay.Cases = distinct(delay.Cases) // an overdue case may have a finding of delay too
 	slices.SortFunc(o.doc.Lost, func(a, b TimeLost) int {
 		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.ID, b.ID))
 	})
+
+	// Choose again, because the findings and the lost time may have ruled out some who were praised.
 	singleOut(&o.doc, o.blamed)
 	return nil
 }
@@ -111,21 +126,26 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 	if err != nil {
 		return err
 	}
-	reviews = slices.Clone(reviews)
+
+	reviews = slices.Clone(reviews) // other calls may share the cached slice
 	first, last, _ := o.doc.Period.Dates()
-	for _, x := range o.lateExternal[district] {
-		if view.MonthOf(first) <= x.month && x.month <= view.MonthOf(last) {
-			reviews = append(reviews, caseReview{key: x.key, isSettledLate: true})
+	for _, late := range o.lateExternal[district] {
+		if view.MonthOf(first) <= late.month && late.month <= view.MonthOf(last) {
+			reviews = append(reviews, caseReview{key: late.key, isSettledLate: true})
 		}
 	}
-	d := o.described[district]
+
+	described := o.described[district]
 	for i := range o.doc.Families {
-		addToFamily(d, &o.doc.Families[i], reviews)
+		addToFamily(described, &o.doc.Families[i], reviews)
 	}
-	last = min(last, d.Calendar().DateOf(o.At))
-	o.doc.Lost = append(o.doc.Lost, sumTimeLost(d, reviews, last, len(o.districts) == 1)...)
-	for _, r := range reviews {
-		for _, unit := range r.blamed {
+
+	today := described.Calendar().DateOf(o.At)
+	byUnit := len(o.districts) == 1
+	o.doc.Lost = append(o.doc.Lost, sumTimeLost(described, reviews, min(last, today), byUnit)...)
+
+	for _, review := range reviews {
+		for _, unit := range review.blamed {
 			o.blamed[unit] = true
 		}
 	}
@@ -139,40 +159,55 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 	if err != nil {
 		return nil, 0, err
 	}
+
 	from, to := o.bounds(district)
 	query := engine.Query{IDs: []string{}, Own: true, Order: view.ByDue}
 	for _, log := range logs {
-		ids, n, err := o.casesToReview(ctx, log, from, to)
+		ids, summaries, err := o.casesToReview(ctx, log, from, to)
 		if err != nil {
 			return nil, 0, errmap.Wrap(err)
 		}
 		query.IDs = append(query.IDs, ids...)
-		rows += n
+		rows += summaries
 	}
-	listErr := o.List.Each(ctx, district, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
-		err = o.Read.AddJournal(ctx, own)
-		if errors.Is(err, store.ErrCorrupt) { // the audit reports it, and one case must not take the overview with it
-			err = nil
-			return true
+
+	addReview := func(own *presenter.Case) error {
+		err := o.Read.AddJournal(ctx, own)
+		if errors.Is(err, store.ErrCorrupt) {
+			// The audit reports it, and one case must not make the whole overview fail.
+			return nil
 		}
 		if err != nil {
-			return false
+			return err
 		}
-		var r caseReview
-		r, err = reviewCase(own, from, to)
-		r.key = CaseKey{District: district, ID: own.File.ID}
-		reviews = append(reviews, r)
-		return err == nil
+
+		review, err := reviewCase(own, from, to)
+		if err != nil {
+			return err
+		}
+		review.key = CaseKey{District: district, ID: own.File.ID}
+		reviews = append(reviews, review)
+		return nil
+	}
+
+	var reviewErr error
+	listErr := o.List.Each(ctx, district, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+		reviewErr = addReview(own)
+		return reviewErr == nil
 	})
-	return reviews, rows, cmp.Or(listErr, err)
+	return reviews, rows, cmp.Or(listErr, reviewErr)
 }
 
 // casesToReview returns the ids of the cases of a log that are open or were open in a period, except those whose
 // summaries show that all is well. It also returns how many summaries it has read.
-func (o *overview) casesToReview(ctx context.Context, log string, from, to time.Time) (ids []string, rows int, err error) {
+func (o *overview) casesToReview(
+	ctx context.Context, log string, from, to time.Time,
+) (ids []string, rows int, err error) {
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return nil, 0, err
 	}
+
+	// A case that has changed since it was summarised is reviewed whatever its summary says.
 	changed, err := o.Node.Summaries.Unsummarised(ctx, log)
 	if err != nil {
 		return nil, 0, err
@@ -180,18 +215,23 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 	for _, id := range changed {
 		ids = append(ids, id.String())
 	}
-	for _, query := range []store.SummaryQuery{
-		{Status: store.Open, Order: store.ByDue},
-		{Status: store.Ended, Order: store.ByChange, Changed: store.TimeRange{From: from}, Opened: store.TimeRange{Until: to}},
-	} {
-		query.District = log
-		for s, err := range store.AllSummaries(ctx, o.Store, query) {
+
+	open := store.SummaryQuery{District: log, Status: store.Open, Order: store.ByDue}
+	ended := store.SummaryQuery{
+		District: log,
+		Status:   store.Ended,
+		Order:    store.ByChange,
+		Changed:  store.TimeRange{From: from},
+		Opened:   store.TimeRange{Until: to},
+	}
+	for _, query := range []store.SummaryQuery{open, ended} {
+		for summary, err := range store.AllSummaries(ctx, o.Store, query) {
 			if err != nil {
 				return nil, 0, err
 			}
 			rows++
-			if needsReview(&s, o.At) {
-				ids = append(ids, s.Case.String())
+			if needsReview(&summary, o.At) {
+				ids = append(ids, summary.Case.String())
 			}
 		}
 	}

@@ -43,47 +43,57 @@ type survey struct {
 	recorded, applied *finding.Framework // the last that frameworkAt found in a register, and what it chose for that
 }
 
-// survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The caller
-// may set the owner or a callback in of; survey fills in the other fields from the query.
-func (c *call) survey(ctx context.Context, d *presenter.District, query *ReportQuery, of *finding.Survey) (_ *survey, err error) {
-	s, err := c.newSurvey(ctx, d, of)
+// survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The
+// caller may set the owner or a callback in base; survey fills in the other fields from the query.
+func (c *call) survey(
+	ctx context.Context, district *presenter.District, query *ReportQuery, base *finding.Survey,
+) (*survey, error) {
+	surveyed, err := c.newSurvey(ctx, district, base)
 	if err != nil {
 		return nil, err
 	}
-	s.query = *query
-	of.Procedure, of.Unit, of.Designed = query.Procedure, query.Unit, query.Designed
-	if s.From, s.To, err = period(query, d.Calendar().Zone(), c.At); err != nil {
+
+	surveyed.query = *query
+	base.Procedure = query.Procedure
+	base.Unit = query.Unit
+	base.Designed = query.Designed
+	base.Now = c.At
+	if base.From, base.To, err = period(query, district.Calendar().Zone(), c.At); err != nil {
 		return nil, err
 	}
-	of.Now = c.At
 	if query.Network {
-		s.Traffic = &finding.Traffic{}
+		base.Traffic = &finding.Traffic{}
 	}
+
 	var progress func(entries int)
 	if query.Progress != nil {
-		progress = query.Progress(d.Register.District)
+		progress = query.Progress(district.Register.District)
 		defer progress(0)
 	}
-	for _, state := range append([]*register.State{d.Register}, d.Continued...) {
-		s.Survey.Register = surveyedRegister{State: state, survey: s}
-		if err := c.surveyLog(ctx, s, state.District, progress); err != nil {
+
+	lineage := append([]*register.State{district.Register}, district.Continued...)
+	for _, state := range lineage {
+		base.Register = surveyedRegister{State: state, survey: surveyed}
+		if err := c.surveyLog(ctx, surveyed, state.District, progress); err != nil {
 			return nil, errmap.Wrap(err)
 		}
 	}
-	if s.runs, err = c.Districts.Procedures(ctx, d.Organisation()); err != nil {
+
+	if surveyed.runs, err = c.Districts.Procedures(ctx, district.Organisation()); err != nil {
 		return nil, err
 	}
-	return s, c.addSurveyedCases(ctx, s)
+	return surveyed, c.addSurveyedCases(ctx, surveyed)
 }
 
 // newSurvey returns a survey of a district and its predecessors that has read no log yet.
-func (c *call) newSurvey(ctx context.Context, d *presenter.District, of *finding.Survey) (*survey, error) {
+func (c *call) newSurvey(ctx context.Context, d *presenter.District, base *finding.Survey) (*survey, error) {
 	common, err := c.Districts.Indicators(d.Register, d.Calendar())
 	if err != nil {
 		return nil, err
 	}
-	of.Machine = func(rulesHash string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, rulesHash) }
-	s := &survey{District: d, others: map[string]*presenter.District{}, Survey: of, common: common}
+
+	base.Machine = func(rulesHash string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, rulesHash) }
+	s := &survey{District: d, others: map[string]*presenter.District{}, Survey: base, common: common}
 	for _, state := range d.Continued {
 		s.others[state.District], err = c.District(ctx, state.District)
 		if err != nil {
@@ -101,6 +111,7 @@ func period(query *ReportQuery, local calendar.Zone, now time.Time) (from, to ti
 	if to, err = view.ParseAsOf(query.To, local); err != nil {
 		return from, to, errs.Invalid(err)
 	}
+
 	switch {
 	case !to.IsZero() && to.Before(from):
 		return from, to, errs.New(errs.ErrInvalid, "the period ends before it starts")
@@ -119,13 +130,17 @@ func (c *call) surveyLog(ctx context.Context, s *survey, district string, progre
 	if err != nil {
 		return err
 	}
-	q := logQueryOf(s, district)
-	q.withLater = true
-	q.withConfidential = s.query.Procedure != "" && reach > auth.ReachNothing
-	n := 0
-	err = c.readLog(ctx, q, func(id uuid.UUID, entry *casefile.Entry) error {
-		if n++; progress != nil && n%progressInterval == 0 {
-			progress(n)
+	isAuditor := reach > auth.ReachNothing
+
+	query := logQueryOf(s, district)
+	query.withLater = true
+	query.withConfidential = isAuditor && s.query.Procedure != ""
+
+	entries := 0
+	err = c.readLog(ctx, query, func(id uuid.UUID, entry *casefile.Entry) error {
+		entries++
+		if progress != nil && entries%progressInterval == 0 {
+			progress(entries)
 		}
 		return s.Add(id.String(), entry)
 	})
@@ -135,50 +150,56 @@ func (c *call) surveyLog(ctx context.Context, s *survey, district string, progre
 	return s.Finish()
 }
 
-// logQueryOf selects the cases of a log that the findings of a survey depend on. Habits are judged afresh in each quarter,
-// so it begins with the quarter in which the period begins.
+// logQueryOf selects the cases of a log that the findings of a survey depend on. Habits are judged afresh in each
+// quarter, so it begins with the quarter in which the period begins.
 func logQueryOf(s *survey, district string) logQuery {
-	q := logQuery{district: district, to: s.To}
+	query := logQuery{district: district, to: s.To}
 	if !s.From.IsZero() {
 		cal := s.Calendar()
 		first, _, _ := view.QuarterOf(cal.DateOf(s.From)).Dates()
-		q.from = calendar.Sooner(cal.Midnight(first), s.To)
+		query.from = calendar.Sooner(cal.Midnight(first), s.To)
 	}
-	return q
+	return query
 }
 
 // addSurveyedCases adds the numbers of the cases that a survey names, and the journals of the cases that have an
 // answered finding.
-func (c *call) addSurveyedCases(ctx context.Context, s *survey) (err error) {
-	keys := map[store.Key]bool{}
-	s.journals = map[string][]view.Entry{}
-	for i := range s.Cases {
-		found := &s.Cases[i]
-		k := record.CaseKey(found.District, found.Case)
-		if keys[k] = true; len(found.Answers) == 0 || s.journals[found.Case] != nil {
+func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err error) {
+	named := map[store.Key]bool{}
+	surveyed.journals = map[string][]view.Entry{}
+	for i := range surveyed.Cases {
+		found := &surveyed.Cases[i]
+		key := record.CaseKey(found.District, found.Case)
+		named[key] = true
+		if len(found.Answers) == 0 || surveyed.journals[found.Case] != nil {
 			continue
 		}
-		d, err := c.Read.Case(ctx, k)
+
+		answered, err := c.Read.Case(ctx, key)
 		if err != nil {
 			return err
 		}
-		if err := c.Read.AddPrivate(ctx, d); err != nil {
+		if err := c.Read.AddPrivate(ctx, answered); err != nil {
 			return err
 		}
-		s.journals[found.Case] = d.Journal()
+		surveyed.journals[found.Case] = answered.Journal()
 	}
-	for _, f := range s.Offices {
-		if f.CasesOf == "" {
+
+	// Of the findings about offices, only those about one act list their cases by number.
+	for _, f := range surveyed.Offices {
+		if isHabit(f) {
 			continue
 		}
 		for _, cited := range f.Cites {
-			keys[record.CaseKey(f.CasesOf, cited.Case)] = true
+			named[record.CaseKey(f.CasesOf, cited.Case)] = true
 		}
 	}
-	for i := range s.Accounts {
-		keys[record.CaseKey(s.Accounts[i].District, s.Accounts[i].Case)] = true
+	for i := range surveyed.Accounts {
+		account := &surveyed.Accounts[i]
+		named[record.CaseKey(account.District, account.Case)] = true
 	}
-	s.numbers, err = c.Numbers(ctx, slices.Collect(maps.Keys(keys)))
+
+	surveyed.numbers, err = c.Numbers(ctx, slices.Collect(maps.Keys(named)))
 	return err
 }
 
@@ -203,9 +224,14 @@ func (s *survey) member(district string) *presenter.District {
 // frameworkAt returns the indicators to apply at a position of a register. A district's own edition applies only if it
 // is one of the common framework, because an operator can record any.
 func (s *survey) frameworkAt(state *register.State, position int64) *finding.Framework {
-	own := state.Framework(position)
-	if own != s.recorded || s.applied == nil { // this is called for every entry
-		if s.recorded, s.applied = own, own; own == nil || s.common != nil && !register.IsEditionOf(own, s.common) {
+	recorded := state.Framework(position)
+
+	// This is called for every entry, so the choice is remembered until the recorded framework changes.
+	if recorded != s.recorded || s.applied == nil {
+		s.recorded = recorded
+		s.applied = recorded
+		isForeign := recorded != nil && s.common != nil && !register.IsEditionOf(recorded, s.common)
+		if recorded == nil || isForeign {
 			s.applied = s.common
 		}
 	}
@@ -218,6 +244,8 @@ func (s *survey) indicator(version, id string) *indicator.Indicator {
 	if s.common != nil && s.common.Version() == version {
 		framework = s.common
 	}
+
+	// A finding from before a merger may name a version that only a predecessor has recorded.
 	for i := 0; framework == nil && i < len(s.Continued); i++ {
 		framework = s.Continued[i].FrameworkVersion(version)
 	}

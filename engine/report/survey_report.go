@@ -20,24 +20,48 @@ import (
 // report returns the district's part of a report, and its place in a ranking. It leaves to the
 // caller the dependency cycles and the external cases.
 func (s *survey) report() (DistrictReport, DistrictRank) {
+	cal := s.Calendar()
 	doc := DistrictReport{
-		District: s.District.Register.District, Title: s.Title(), From: timeOrNull(s.From), To: s.To,
-		Calendar: s.Calendar().Version(), Offset: s.Calendar().Zone().OffsetAt(s.To), Zone: s.Calendar().Zone(),
-		Backlogs: []Backlog{}, Vacant: []Vacancy{}, Findings: []CaseFinding{}, Offices: []OfficeFinding{},
-		Cycles: []view.DependencyCycle{}, Units: []UnitReport{}, Procedures: []ProcedureCount{}, Readings: []Reading{},
-		Manifestations: []Manifestation{}, Cases: newCaseFlow(&s.Sum.Filed), Children: newCaseFlow(&s.Sum.Children),
+		District: s.District.Register.District,
+		Title:    s.Title(),
+		From:     timeOrNull(s.From),
+		To:       s.To,
+		Calendar: cal.Version(),
+		Offset:   cal.Zone().OffsetAt(s.To),
+		Zone:     cal.Zone(),
+		Cases:    newCaseFlow(&s.Sum.Filed),
+		Children: newCaseFlow(&s.Sum.Children),
+
+		// Empty lists encode as JSON arrays, not as null.
+		Backlogs:       []Backlog{},
+		Vacant:         []Vacancy{},
+		Findings:       []CaseFinding{},
+		Offices:        []OfficeFinding{},
+		Cycles:         []view.DependencyCycle{},
+		Units:          []UnitReport{},
+		Procedures:     []ProcedureCount{},
+		Readings:       []Reading{},
+		Manifestations: []Manifestation{},
 	}
+
 	s.addCases(&doc)
 	s.addBacklogs(&doc)
 	s.addOffices(&doc)
 	s.addUnjudged(&doc)
 	s.addUnits(&doc)
-	for _, x := range s.Sum.Agencies {
-		doc.Agencies = append(doc.Agencies, AgencyWait{Title: x.Title.In(s.Lang), Asked: x.Asked, Late: x.Late, Waited: x.Waited.Seconds()})
+
+	for _, agency := range s.Sum.Agencies {
+		doc.Agencies = append(doc.Agencies, AgencyWait{
+			Title:  agency.Title.In(s.Lang),
+			Asked:  agency.Asked,
+			Late:   agency.Late,
+			Waited: agency.Waited.Seconds(),
+		})
 	}
-	doc.Corrections = mapSlice(s.Sum.Corrections, func(x finding.Corrections) UnitCorrections {
-		return UnitCorrections{Corrections: x, Title: s.member(x.District).UnitTitleAt(x.Unit, s.To)}
+	doc.Corrections = mapSlice(s.Sum.Corrections, func(c finding.Corrections) UnitCorrections {
+		return UnitCorrections{Corrections: c, Title: s.member(c.District).UnitTitleAt(c.Unit, s.To)}
 	})
+
 	if s.Owner.Unit != "" {
 		doc.Owner = s.unitTitleAtEnd(s.Owner.Unit)
 	} else {
@@ -46,29 +70,50 @@ func (s *survey) report() (DistrictReport, DistrictRank) {
 	if s.Traffic != nil {
 		doc.Network = newNetwork(s.Traffic, s.query.MinCases)
 	}
-	if framework := s.frameworkAt(s.District.Register, s.District.Register.Position); framework != nil {
+
+	if framework := s.latestFramework(); framework != nil {
 		doc.Indicators = new(framework.Version())
-		doc.Readings = mapSlice(framework.MainReadings(&s.Sum), func(r finding.Reading) Reading { return newReading(&r, s.Lang) })
+		doc.Readings = s.describeReadings(framework.MainReadings(&s.Sum))
 		addManifestations(&doc, s.Lang, framework.Data())
 	}
-	place := DistrictRank{District: doc.District, Title: doc.Title, First: doc.Cases.First}
-	for unit, n := range s.Sum.Overdue {
-		if s.query.Unit == "" || s.query.Unit == unit {
-			place.Late += n
-			place.ResultOverdue += s.Sum.ResultOverdue[unit]
+	return doc, s.rankingRow(&doc)
+}
+
+// rankingRow returns the district's row in a ranking, still without its rank.
+func (s *survey) rankingRow(doc *DistrictReport) DistrictRank {
+	row := DistrictRank{District: doc.District, Title: doc.Title, First: doc.Cases.First}
+	for unit, late := range s.Sum.Overdue {
+		if s.coversUnit(unit) {
+			row.Late += late
+			row.ResultOverdue += s.Sum.ResultOverdue[unit]
 		}
 	}
-	place.Score = s.score(doc.Cases.Received+doc.Children.Received, func(*finding.CaseFinding) bool { return true })
-	return doc, place
+
+	everyFinding := func(*finding.CaseFinding) bool { return true }
+	row.Score = s.score(doc.Cases.Received+doc.Children.Received, everyFinding)
+	return row
+}
+
+// coversUnit reports whether the query asks for a unit, or for all units.
+func (s *survey) coversUnit(unit string) bool { return s.query.Unit == "" || s.query.Unit == unit }
+
+// latestFramework returns the indicators that apply at the end of the district's register, or nil.
+func (s *survey) latestFramework() *finding.Framework {
+	return s.frameworkAt(s.District.Register, s.District.Register.Position)
 }
 
 // allReadings returns every rate and index, including those that a report leaves to the workbook.
 func (s *survey) allReadings() []Reading {
-	framework := s.frameworkAt(s.District.Register, s.District.Register.Position)
+	framework := s.latestFramework()
 	if framework == nil {
 		return nil
 	}
-	return mapSlice(framework.Readings(&s.Sum), func(r finding.Reading) Reading { return newReading(&r, s.Lang) })
+	return s.describeReadings(framework.Readings(&s.Sum))
+}
+
+// describeReadings puts readings in the reader's language.
+func (s *survey) describeReadings(readings []finding.Reading) []Reading {
+	return mapSlice(readings, func(r finding.Reading) Reading { return newReading(&r, s.Lang) })
 }
 
 // addPraised names the best units of the period as an overview does, from own and external cases together. A report on
@@ -78,17 +123,20 @@ func (s *survey) addPraised(doc *DistrictReport, external []presenter.ExternalCa
 	if s.query.Unit != "" {
 		return
 	}
+
 	results := mapSlice(s.Sum.Results, resultOf)
 	blamed := s.blamedUnits()
 	for i := range external {
-		if x := external[i].Settlement(); !x.At.IsZero() && !x.At.Before(s.From) {
-			results = append(results, resultOf(x))
+		if settlement := external[i].Settlement(); !settlement.At.IsZero() && !settlement.At.Before(s.From) {
+			results = append(results, resultOf(settlement))
 		}
-		if c := external[i].Summary(); c.Overdue && c.Holder != nil {
-			blamed[c.Holder.Unit] = true
+		if summary := external[i].Summary(); summary.Overdue && summary.Holder != nil {
+			blamed[summary.Holder.Unit] = true
 		}
 	}
-	units, sum := resultsByUnit(s.District, results, "", view.MonthOf(s.Calendar().DateOf(s.To)))
+
+	lastMonth := view.MonthOf(s.Calendar().DateOf(s.To))
+	units, sum := resultsByUnit(s.District, results, "", lastMonth)
 	doc.Praised = praised(faultlessUnits(units, blamed), sum)
 	doc.PraisedTitles = mapSlice(doc.Praised, s.unitTitleAtEnd)
 }
@@ -101,6 +149,7 @@ func (s *survey) blamedUnits() map[string]bool {
 	for unit := range s.Sum.Overdue {
 		blamed[unit] = true
 	}
+
 	for i := range s.Cases {
 		for _, unit := range buckPassers(&s.Cases[i].Finding) {
 			blamed[unit] = true
@@ -123,42 +172,71 @@ func (s *survey) isReady(f *view.Finding) bool {
 	if f.IsAnswered {
 		return true
 	}
+
 	due, _, err := s.Calendar().Due(answerPeriod, f.Since, nil)
-	return err == nil && due.Before(s.To)
+	if err != nil {
+		return false
+	}
+	return due.Before(s.To)
 }
 
 // addCases adds the counts by procedure, the findings about cases, and the time accounts.
 func (s *survey) addCases(doc *DistrictReport) {
-	titles := map[string]string{}
-	for _, m := range s.runs {
-		titles[m.Name] = m.Title.In(s.Lang)
+	titles := map[string]string{} // by procedure
+	for _, machine := range s.runs {
+		titles[machine.Name] = machine.Title.In(s.Lang)
 	}
 	for i := range s.Sum.Procedures {
-		p := &s.Sum.Procedures[i]
-		titles[p.Name] = p.Title.In(s.Lang)
+		counted := &s.Sum.Procedures[i]
+		titles[counted.Name] = counted.Title.In(s.Lang)
 		doc.Procedures = append(doc.Procedures, ProcedureCount{
-			Procedure: p.Name, Title: titles[p.Name], Cases: newCaseFlow(&p.Filed), Children: newCaseFlow(&p.Children),
+			Procedure: counted.Name,
+			Title:     titles[counted.Name],
+			Cases:     newCaseFlow(&counted.Filed),
+			Children:  newCaseFlow(&counted.Children),
 		})
 	}
-	ref := func(id, procedure string) CaseRef {
-		return CaseRef{Case: id, CaseNumber: s.numbers[id], Procedure: procedure, ProcedureTitle: cmp.Or(titles[procedure], procedure)}
+
+	caseRef := func(id, procedure string) CaseRef {
+		title := cmp.Or(titles[procedure], procedure)
+		return CaseRef{Case: id, CaseNumber: s.numbers[id], Procedure: procedure, ProcedureTitle: title}
 	}
+
 	for i := range s.Cases {
 		found := &s.Cases[i]
-		f := s.member(found.District).Finding(&found.Finding, s.indicator(found.Framework, found.Indicator), found.Machine)
-		f.ID = found.ID
-		f.IsAnswered = found.IsAnswered
-		f.Answers = mapSlice(found.Answers, func(e *casefile.Entry) view.Entry { return s.journals[found.Case][e.Seq-1] })
-		doc.Findings = append(doc.Findings, CaseFinding{CaseRef: ref(found.Case, found.Procedure), Ready: s.isReady(&f), Finding: f})
-	}
-	slices.SortStableFunc(doc.Findings, func(a, b CaseFinding) int { return compareIndicators(&a.Finding, &b.Finding) })
-	for i := range s.Accounts {
-		x := &s.Accounts[i]
-		doc.Accounts = append(doc.Accounts, TimeAccount{
-			CaseRef: ref(x.Case, x.Procedure), Worked: x.Worked.Seconds(), Watched: x.Watched.Seconds(), Others: x.Others.Seconds(),
-			Open: x.Open, Overdue: x.Overdue, Responsible: x.Responsible,
+		described := s.describeFinding(found)
+		doc.Findings = append(doc.Findings, CaseFinding{
+			CaseRef: caseRef(found.Case, found.Procedure),
+			Ready:   s.isReady(&described),
+			Finding: described,
 		})
 	}
+	slices.SortStableFunc(doc.Findings, func(a, b CaseFinding) int { return compareIndicators(&a.Finding, &b.Finding) })
+
+	for i := range s.Accounts {
+		account := &s.Accounts[i]
+		doc.Accounts = append(doc.Accounts, TimeAccount{
+			CaseRef:     caseRef(account.Case, account.Procedure),
+			Worked:      account.Worked.Seconds(),
+			Watched:     account.Watched.Seconds(),
+			Others:      account.Others.Seconds(),
+			Open:        account.Open,
+			Overdue:     account.Overdue,
+			Responsible: account.Responsible,
+		})
+	}
+}
+
+// describeFinding describes a finding about a case, with its answers.
+func (s *survey) describeFinding(found *finding.CaseFinding) view.Finding {
+	foundBy := s.indicator(found.Framework, found.Indicator)
+	described := s.member(found.District).Finding(&found.Finding, foundBy, found.Machine)
+	described.ID = found.ID
+	described.IsAnswered = found.IsAnswered
+
+	journal := s.journals[found.Case]
+	described.Answers = mapSlice(found.Answers, func(answer *casefile.Entry) view.Entry { return journal[answer.Seq-1] })
+	return described
 }
 
 // compareIndicators orders findings by family, and then by indicator.
@@ -173,32 +251,60 @@ func compareIndicators(a, b *view.Finding) int {
 
 // addBacklogs adds the open cases by unit and step, and the roles that nobody has there now.
 func (s *survey) addBacklogs(doc *DistrictReport) {
-	roles := s.RoleTitles(s.runs)
-	roles[organisation.AnyRole] = i18n.T("any officer").In(s.Lang)
-	for _, x := range s.Sum.Queues {
-		if s.query.Unit != "" && s.query.Unit != x.Unit {
+	roleTitles := s.RoleTitles(s.runs)
+	roleTitles[organisation.AnyRole] = i18n.T("any officer").In(s.Lang)
+
+	for _, queue := range s.Sum.Queues {
+		if !s.coversUnit(queue.Unit) {
 			continue
 		}
-		awaited := mapSlice(x.Awaited, func(title i18n.Text) string { return title.In(s.Lang) })
+
+		awaited := mapSlice(queue.Awaited, func(title i18n.Text) string { return title.In(s.Lang) })
 		slices.Sort(awaited)
+		delayingUnits := slices.Compact(slices.Sorted(slices.Values(queue.LateFrom)))
 		doc.Backlogs = append(doc.Backlogs, Backlog{
-			Unit: x.Unit, UnitTitle: s.unitTitleAtEnd(x.Unit), Procedure: x.Procedure, ProcedureTitle: x.Title.In(s.Lang),
-			State: x.State, StateTitle: x.Step.In(s.Lang), Cases: x.Cases, Late: x.Late, ResultOverdue: x.Overdue, Since: x.Since,
-			Inherited: len(x.LateFrom), InheritedFrom: nonNil(mapSlice(slices.Compact(slices.Sorted(slices.Values(x.LateFrom))), s.unitTitleAtEnd)),
-			Awaited: slices.Compact(awaited),
+			Unit:           queue.Unit,
+			UnitTitle:      s.unitTitleAtEnd(queue.Unit),
+			Procedure:      queue.Procedure,
+			ProcedureTitle: queue.Title.In(s.Lang),
+			State:          queue.State,
+			StateTitle:     queue.Step.In(s.Lang),
+			Cases:          queue.Cases,
+			Late:           queue.Late,
+			Since:          queue.Since,
+			ResultOverdue:  queue.Overdue,
+			Inherited:      len(queue.LateFrom),
+			InheritedFrom:  mapSlice(delayingUnits, s.unitTitleAtEnd),
+			Awaited:        slices.Compact(awaited),
 		})
-		if u := s.District.Unit(x.Unit); s.query.To != "" || u == nil || len(u.OfficersInRole(x.Role)) > 0 {
+
+		if !s.isVacant(queue.Unit, queue.Role) {
 			continue
 		}
-		i := indexOrLen(doc.Vacant, func(v Vacancy) bool { return v.Unit == x.Unit && v.Role == x.Role })
+		i := indexOrLen(doc.Vacant, func(v Vacancy) bool { return v.Unit == queue.Unit && v.Role == queue.Role })
 		if i == len(doc.Vacant) {
-			doc.Vacant = append(doc.Vacant, Vacancy{Unit: x.Unit, UnitTitle: s.unitTitleAtEnd(x.Unit), Role: x.Role, RoleTitle: cmp.Or(roles[x.Role], x.Role)})
+			doc.Vacant = append(doc.Vacant, Vacancy{
+				Unit:      queue.Unit,
+				UnitTitle: s.unitTitleAtEnd(queue.Unit),
+				Role:      queue.Role,
+				RoleTitle: cmp.Or(roleTitles[queue.Role], queue.Role),
+			})
 		}
-		doc.Vacant[i].Cases += x.Cases
+		doc.Vacant[i].Cases += queue.Cases
 	}
+
 	slices.SortStableFunc(doc.Backlogs, func(a, b Backlog) int {
 		return cmp.Or(cmp.Compare(b.ResultOverdue, a.ResultOverdue), cmp.Compare(b.Late, a.Late), a.Since.Compare(b.Since))
 	})
+}
+
+// isVacant reports whether nobody in a unit has a role now. It is false if the query gives the period an end.
+func (s *survey) isVacant(unitID, role string) bool {
+	if s.query.To != "" {
+		return false
+	}
+	unit := s.District.Unit(unitID)
+	return unit != nil && len(unit.OfficersInRole(role)) == 0
 }
 
 // addOffices adds the findings about how offices work.
@@ -208,59 +314,95 @@ func (s *survey) addOffices(doc *DistrictReport) {
 	}
 }
 
-func (s *survey) officeFinding(f *finding.OfficeFinding) OfficeFinding {
-	described := s.member(f.District).Finding(&finding.Finding{
-		Condition: f.Condition, From: f.From, To: f.To, Count: f.Count, Parties: []finding.Party{{Part: finding.Held, Unit: f.Unit, Officer: f.Officer}},
-		OtherActor: f.OtherActor,
-	}, s.indicator(f.Framework, f.Indicator), nil)
-	if f.CasesOf != "" {
-		numbers := mapSlice(f.Cites, func(c finding.Citation) string { return s.numbers[c.Case] })
+// officeFinding describes a finding about an office. If it is about one act, its message lists the cases concerned.
+func (s *survey) officeFinding(found *finding.OfficeFinding) OfficeFinding {
+	asCaseFinding := finding.Finding{
+		Condition:  found.Condition,
+		From:       found.From,
+		To:         found.To,
+		Count:      found.Count,
+		Parties:    []finding.Party{{Part: finding.Held, Unit: found.Unit, Officer: found.Officer}},
+		OtherActor: found.OtherActor,
+	}
+	described := s.member(found.District).Finding(&asCaseFinding, s.indicator(found.Framework, found.Indicator), nil)
+
+	if found.CasesOf != "" {
+		numbers := mapSlice(found.Cites, func(c finding.Citation) string { return s.numbers[c.Case] })
 		slices.Sort(numbers)
 		described.Message += ": " + strings.Join(numbers, ", ")
 	}
+
 	return OfficeFinding{
-		Indicator: f.Indicator, Title: described.Title, Severity: described.Severity, Message: described.Message,
-		Unit: f.Unit, Officer: f.Officer, From: f.From, To: f.To, Count: f.Count, Entries: nonNil(f.Cites), Parameters: presenter.ParameterMap(f.Parameters),
+		Indicator:  found.Indicator,
+		Title:      described.Title,
+		Severity:   described.Severity,
+		Message:    described.Message,
+		Unit:       found.Unit,
+		Officer:    found.Officer,
+		From:       found.From,
+		To:         found.To,
+		Count:      found.Count,
+		Entries:    nonNil(found.Cites),
+		Parameters: presenter.ParameterMap(found.Parameters),
 	}
 }
 
 // addUnjudged adds the units that had too few cases for their habits to be judged, by quarter and indicator.
 func (s *survey) addUnjudged(doc *DistrictReport) {
 	doc.Unjudged = []Unjudged{}
-	for _, x := range s.Unjudged {
-		quarter := view.QuarterOf(s.Calendar().DateOf(x.Quarter))
-		i := indexOrLen(doc.Unjudged, func(u Unjudged) bool { return u.Quarter == quarter && u.Habit == x.Indicator })
+	for _, skipped := range s.Unjudged {
+		quarter := view.QuarterOf(s.Calendar().DateOf(skipped.Quarter))
+		i := indexOrLen(doc.Unjudged, func(u Unjudged) bool { return u.Quarter == quarter && u.Habit == skipped.Indicator })
 		if i == len(doc.Unjudged) {
-			title := s.indicator(x.Framework, x.Indicator).Title.In(s.Lang)
-			doc.Unjudged = append(doc.Unjudged, Unjudged{Quarter: quarter, Habit: x.Indicator, Title: title, Units: []string{}, UnitTitles: []string{}})
+			doc.Unjudged = append(doc.Unjudged, Unjudged{
+				Quarter:    quarter,
+				Habit:      skipped.Indicator,
+				Title:      s.indicator(skipped.Framework, skipped.Indicator).Title.In(s.Lang),
+				Units:      []string{},
+				UnitTitles: []string{},
+			})
 		}
+
 		row := &doc.Unjudged[i]
-		if x.Unit != "" && !slices.Contains(row.Units, x.Unit) {
-			row.Units = append(row.Units, x.Unit)
-			row.UnitTitles = append(row.UnitTitles, s.unitTitleAtEnd(x.Unit))
+		if skipped.Unit != "" && !slices.Contains(row.Units, skipped.Unit) {
+			row.Units = append(row.Units, skipped.Unit)
+			row.UnitTitles = append(row.UnitTitles, s.unitTitleAtEnd(skipped.Unit))
 		}
 	}
 }
 
 // addUnits adds and ranks the units.
 func (s *survey) addUnits(doc *DistrictReport) {
-	for _, u := range s.Sum.Units {
-		if s.query.Unit != "" && u.Unit != s.query.Unit {
+	for _, workload := range s.Sum.Units {
+		if !s.coversUnit(workload.Unit) {
 			continue
 		}
-		x := UnitReport{
-			District: u.District, Unit: u.Unit, Title: s.member(u.District).UnitTitleAt(u.Unit, s.To), Early: u.Early,
-			InTime: u.InTime, Late: u.Late, Open: u.Open, Worked: u.Worked.Seconds(), Items: u.Items,
+
+		district := s.member(workload.District)
+		title := district.UnitTitleAt(workload.Unit, s.To)
+		row := UnitReport{
+			District:     workload.District,
+			Unit:         workload.Unit,
+			Title:        title,
+			CurrentTitle: changedTitle(district, workload.Unit, title),
+			Early:        workload.Early,
+			InTime:       workload.InTime,
+			Late:         workload.Late,
+			Open:         workload.Open,
+			Worked:       workload.Worked.Seconds(),
+			Items:        workload.Items,
 		}
-		x.CurrentTitle = changedTitle(s.member(u.District), u.Unit, x.Title)
-		if former := s.others[u.District]; former != nil {
-			x.Title += ", " + former.Title()
+		if predecessor := s.others[workload.District]; predecessor != nil {
+			row.Title += ", " + predecessor.Title()
 		}
-		x.Score = s.score(u.Cases, func(f *finding.CaseFinding) bool {
-			return f.UnitDistrict == u.District && slices.ContainsFunc(f.Answerable(), func(p finding.Party) bool { return p.Unit == u.Unit })
+
+		isThisUnit := func(party finding.Party) bool { return party.Unit == workload.Unit }
+		row.Score = s.score(workload.Cases, func(f *finding.CaseFinding) bool {
+			return f.UnitDistrict == workload.District && slices.ContainsFunc(f.Answerable(), isThisUnit)
 		})
-		doc.Units = append(doc.Units, x)
+		doc.Units = append(doc.Units, row)
 	}
+
 	rank(doc.Units, s.query.MinCases, func(u *UnitReport) *Score { return &u.Score })
 }
 
@@ -274,6 +416,7 @@ func (s *survey) score(cases int, matches func(*finding.CaseFinding) bool) Score
 			withFindings[f.Case] = true
 		}
 	}
+
 	// A finding may concern a case that is not counted, such as a voided one. The share must not exceed the whole.
 	whole := max(cases, len(withFindings), 1)
 	score.Per100 = math.Round(1000*float64(len(withFindings))/float64(whole)) / 10
@@ -285,46 +428,73 @@ func rankDistricts(list []DistrictRank, minCases int) {
 	rank(list, minCases, func(d *DistrictRank) *Score { return &d.Score })
 }
 
-func newCaseFlow(t *finding.Tally) CaseFlow {
-	return CaseFlow{Received: t.Received(), Carried: t.Carried, New: t.New, First: t.First, Due: t.Due, Promised: t.Promised}
+func newCaseFlow(tally *finding.Tally) CaseFlow {
+	return CaseFlow{
+		Received: tally.Received(),
+		Carried:  tally.Carried,
+		New:      tally.New,
+		First:    tally.First,
+		Due:      tally.Due,
+		Promised: tally.Promised,
+	}
 }
 
-func newReading(r *finding.Reading, lang i18n.Lang) Reading {
+func newReading(reading *finding.Reading, lang i18n.Lang) Reading {
 	doc := Reading{
-		Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Description: r.Indicator.Message.In(lang),
+		Indicator:   reading.Indicator.ID,
+		Reading:     reading.Indicator.Reading,
+		Title:       reading.Indicator.Title.In(lang),
+		Description: reading.Indicator.Message.In(lang),
 	}
-	for _, v := range r.Values {
-		x := ReadingValue{
-			Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part,
-			Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable,
+
+	for _, value := range reading.Values {
+		described := ReadingValue{
+			Name:       value.Name,
+			Title:      value.Title.In(lang),
+			Unit:       value.Unit,
+			Part:       value.Part,
+			Whole:      value.Whole,
+			Among:      value.Among.In(lang),
+			Measurable: !value.Unmeasurable,
 		}
-		if tenths, ok := v.Tenths(); ok {
-			x.Value = new(float64(tenths) / 10)
+		if tenths, ok := value.Tenths(); ok {
+			described.Value = new(float64(tenths) / 10)
 		}
-		doc.Values = append(doc.Values, x)
+		doc.Values = append(doc.Values, described)
 	}
 	return doc
 }
 
-// addManifestations counts the findings of each manifestation.
-func addManifestations(doc *DistrictReport, lang i18n.Lang, d indicator.Data) {
-	found := map[string]int{}
+// addManifestations counts the findings for each kind of conduct that a framework names.
+func addManifestations(doc *DistrictReport, lang i18n.Lang, framework indicator.Data) {
+	foundBy := map[string]int{} // by indicator
 	for i := range doc.Findings {
-		found[doc.Findings[i].Indicator]++
+		foundBy[doc.Findings[i].Indicator]++
 	}
 	for i := range doc.Offices {
-		found[doc.Offices[i].Indicator]++
+		foundBy[doc.Offices[i].Indicator]++
 	}
-	for _, m := range d.Manifestations {
-		x := Manifestation{ID: m.ID, Title: m.Title.In(lang), Measured: m.Measured, Official: m.Official, Indicators: []string{}}
-		n := 0
-		for _, i := range d.Indicators {
-			if slices.Contains(i.Measures, m.ID) {
-				x.Indicators, x.Found = append(x.Indicators, i.ID), &n
-				n += found[i.ID]
+
+	for _, conduct := range framework.Manifestations {
+		row := Manifestation{
+			ID:         conduct.ID,
+			Title:      conduct.Title.In(lang),
+			Measured:   conduct.Measured,
+			Official:   conduct.Official,
+			Indicators: []string{},
+		}
+
+		found := 0
+		for _, candidate := range framework.Indicators {
+			if slices.Contains(candidate.Measures, conduct.ID) {
+				row.Indicators = append(row.Indicators, candidate.ID)
+				found += foundBy[candidate.ID]
 			}
 		}
-		doc.Manifestations = append(doc.Manifestations, x)
+		if len(row.Indicators) > 0 {
+			row.Found = &found
+		}
+		doc.Manifestations = append(doc.Manifestations, row)
 	}
 }
 
@@ -333,12 +503,21 @@ func addManifestations(doc *DistrictReport, lang i18n.Lang, d indicator.Data) {
 func rank[T any](list []T, minCases int, score func(*T) *Score) {
 	slices.SortStableFunc(list, func(a, b T) int {
 		x, y := score(&a), score(&b)
-		return cmp.Or(cmp.Compare(min(y.Cases/minCases, 1), min(x.Cases/minCases, 1)),
-			cmp.Compare(y.Per100, x.Per100), cmp.Compare(y.Cases, x.Cases))
+		return cmp.Or(
+			compareEnoughCases(x.Cases, y.Cases, minCases),
+			cmp.Compare(y.Per100, x.Per100),
+			cmp.Compare(y.Cases, x.Cases),
+		)
 	})
+
 	for i := range list {
 		if s := score(&list[i]); s.Cases >= minCases {
 			s.Rank = new(i + 1)
 		}
 	}
+}
+
+// compareEnoughCases orders a number of cases that reaches minCases before one that does not.
+func compareEnoughCases(a, b, minCases int) int {
+	return cmp.Compare(min(b/minCases, 1), min(a/minCases, 1))
 }

@@ -27,53 +27,60 @@ type StoreTotals struct {
 // totalsAtOnce is how many districts are counted in one read. It keeps each read short.
 const totalsAtOnce = 200
 
-// Totals counts the cases of all districts, except confidential ones. It reads no case, and keeps no register in memory.
+// Totals counts the cases of all districts, except confidential ones. It reads no case, and keeps no register in
+// memory.
 //
 // It has no caller, and checks no right. A district whose database does not answer is left out without an error, which
 // shows in StoreTotals.Districts. Totals fails if the districts cannot be listed, or if what it reads is damaged.
-func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) {
+func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err error) {
 	host := core.Unwrap(eng)
 	now, err := host.Districts.Now(ctx)
 	if err != nil {
-		return t, err
+		return StoreTotals{}, err
 	}
+
+	// At each step, districts that do not answer are skipped: totals.Districts shows whether some are missing.
 	logs, err := host.Node.Districts.Logs(ctx)
 	if _, err = directory.Missing(err); err != nil {
-		return t, errmap.Wrap(err)
+		return StoreTotals{}, errmap.Wrap(err)
 	}
-	metadata, err := host.Node.Districts.ListMetadata(ctx, logs) // t.Districts shows whether some are missing
+	metadata, err := host.Node.Districts.ListMetadata(ctx, logs)
 	if errors.Is(err, store.ErrCorrupt) {
-		return t, errmap.Wrap(err)
+		return StoreTotals{}, errmap.Wrap(err)
 	}
+
 	var names []string
 	for _, meta := range metadata {
 		if !meta.HasLeft {
 			names = append(names, meta.District)
 		}
 	}
-	for some := range slices.Chunk(names, totalsAtOnce) {
-		parts, _ := directory.Gather(ctx, host.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
-			return count(ctx, host.Node, names, now)
-		}) // t.Districts shows whether some are missing
+
+	countPart := func(ctx context.Context, names []string) (StoreTotals, error) {
+		return count(ctx, host.Node, names, now)
+	}
+	for batch := range slices.Chunk(names, totalsAtOnce) {
+		parts, _ := directory.Gather(ctx, host.Node.Directory, batch, countPart)
 		for _, part := range parts {
-			t.Districts = t.Districts + part.Districts
-			t.Open = t.Open + part.Open
-			t.Overdue = t.Overdue + part.Overdue
+			totals.Districts += part.Districts
+			totals.Open += part.Open
+			totals.Overdue += part.Overdue
 		}
 	}
-	return t, errmap.Wrap(ctx.Err())
+	return totals, errmap.Wrap(ctx.Err())
 }
 
 // count counts the open and the overdue cases of districts.
 func count(ctx context.Context, n *node.Node, names []string, now time.Time) (StoreTotals, error) {
-	t := StoreTotals{Districts: len(names)}
+	totals := StoreTotals{Districts: len(names)}
 	byDistrict, err := n.Summaries.Count(ctx, names, now, store.Grouping{Found: true})
 	for _, counts := range byDistrict {
-		for _, c := range counts {
-			if c.Outcome == "" {
-				t.Open, t.Overdue = t.Open+c.Cases, t.Overdue+c.Late
+		for _, group := range counts {
+			if isOpen := group.Outcome == ""; isOpen {
+				totals.Open += group.Cases
+				totals.Overdue += group.Late
 			}
 		}
 	}
-	return t, err
+	return totals, err
 }

@@ -81,63 +81,82 @@ type CompletedWork struct {
 func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog, err error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
-		return doc, err
+		return WorkLog{}, err
 	}
 	district, officer, err := call.Find.OfficerFor(ctx, auth.OpWorkLog, cmp.Or(officer, call.Who.Officer))
 	if err != nil {
-		return doc, err
+		return WorkLog{}, err
 	}
 	logs, err := call.Districts.Logs(ctx, district)
 	if err != nil {
-		return doc, err
+		return WorkLog{}, err
 	}
+
+	// The district and each of its predecessors has its own log, calendar and names of officers.
 	var all []CompletedWork
-	name := ""
+	officerName := ""
 	for _, log := range logs {
-		d, err := call.District(ctx, log)
+		described, err := call.District(ctx, log)
 		if err != nil {
-			return doc, err
+			return WorkLog{}, err
 		}
-		month = cmp.Or(month, d.Calendar().Local(call.At).Format("2006-01"))
-		first, ok := calendar.ParseDate(month + "-01")
-		if !ok {
-			return doc, errs.New(errs.ErrInvalid, "cannot read month «%s»; write it like 2026-12", month)
-		}
-		year, m, _ := first.Civil()
-		end := d.Calendar().Midnight(calendar.DateOf(year, m+1, 1))
-		items, err := call.completedWork(ctx, log, officer, d.Calendar().Midnight(first), end)
+
+		cal := described.Calendar()
+		month = cmp.Or(month, cal.Local(call.At).Format("2006-01"))
+		from, to, err := monthBounds(cal, month)
 		if err != nil {
-			return doc, err
+			return WorkLog{}, err
+		}
+
+		items, err := call.completedWork(ctx, log, officer, from, to)
+		if err != nil {
+			return WorkLog{}, err
 		}
 		all = append(all, items...)
-		name = cmp.Or(name, d.NameAt(officer, end))
+		officerName = cmp.Or(officerName, described.NameAt(officer, to))
 	}
+
 	doc = sumWork(all)
 	doc.Officer = officer
-	doc.OfficerName = name
+	doc.OfficerName = officerName
 	doc.Month = month
 	doc.AsOf, err = call.Read.AsOf(ctx, district)
 	return doc, err
 }
 
+// monthBounds returns the start of a month such as "2026-12", and the start of the next.
+func monthBounds(cal *calendar.Calendar, month string) (from, to time.Time, err error) {
+	first, ok := calendar.ParseDate(month + "-01")
+	if !ok {
+		return from, to, errs.New(errs.ErrInvalid, "cannot read month «%s»; write it like 2026-12", month)
+	}
+
+	year, number, _ := first.Civil()
+	return cal.Midnight(first), cal.Midnight(calendar.DateOf(year, number+1, 1)), nil
+}
+
 // completedWork returns the work that an officer completed in [from, to), according to the log of one district.
-func (c *call) completedWork(ctx context.Context, district, officer string, from, to time.Time) (all []CompletedWork, err error) {
-	cases := map[uuid.UUID]bool{}
-	err = c.readLog(ctx, logQuery{district: district, from: from, to: to}, func(id uuid.UUID, entry *casefile.Entry) error {
+func (c *call) completedWork(
+	ctx context.Context, district, officer string, from, to time.Time,
+) (all []CompletedWork, err error) {
+	workedOn := map[uuid.UUID]bool{}
+	query := logQuery{district: district, from: from, to: to}
+	err = c.readLog(ctx, query, func(id uuid.UUID, entry *casefile.Entry) error {
 		if isCompletedWork(entry, officer, from, to) {
-			cases[id] = true
+			workedOn[id] = true
 		}
 		return nil
 	})
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	for id := range cases {
-		d, err := c.Read.Case(ctx, store.Key{District: district, Case: id})
+
+	for id := range workedOn {
+		loaded, err := c.Read.Case(ctx, store.Key{District: district, Case: id})
 		if err != nil {
 			return nil, err
 		}
-		items, err := completedWorkIn(d, officer, from, to)
+		items, err := completedWorkIn(loaded, officer, from, to)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
