@@ -124,29 +124,38 @@ type Sign struct {
 }
 
 // findSigns runs the detectors over the history that the lists give a case.
-func (m *DailyReport) findSigns(d []Snapshot) (all []Sign) {
-	h := history.New(m.system, nil)
-	for _, s := range d {
-		err := h.Observe(history.Observation{
-			At: ListTime(m.Calendar, s.Day), State: s.Status,
-			Holder: casefile.Holder{Unit: s.Unit, Officer: s.Officer}, WaitsForApplicant: s.Condition.IsWaiting(),
+func (m *DailyReport) findSigns(snapshots []Snapshot) (signs []Sign) {
+	observed := history.New(m.system, nil)
+	for _, snapshot := range snapshots {
+		err := observed.Observe(history.Observation{
+			At:                ListTime(m.Calendar, snapshot.Day),
+			State:             snapshot.Status,
+			Holder:            casefile.Holder{Unit: snapshot.Unit, Officer: snapshot.Officer},
+			WaitsForApplicant: snapshot.Condition.IsWaiting(),
 		})
 		if err != nil {
 			return nil // cannot happen: the days ascend
 		}
 	}
-	h.Until = m.AsOf
-	found := finding.Find(m.system, h, false)
+	observed.Until = m.AsOf
+
+	found := finding.Find(m.system, observed, false)
 	for i, f := range found {
-		x := m.system.Indicators.Indicator(f.Indicator)
-		message := i18n.Text{VI: f.Explain(x, m.system, i18n.VI), EN: f.Explain(x, m.system, i18n.EN)}
-		s := Sign{Code: d[0].Code, ID: finding.ID(found, i), Finding: f, Title: x.Title, Message: message, Severity: x.Severity}
-		for _, seq := range f.Cites {
-			s.Days = append(s.Days, d[seq-1].Day)
+		indicator := m.system.Indicators.Indicator(f.Indicator)
+		sign := Sign{
+			Code:     snapshots[0].Code,
+			ID:       finding.ID(found, i),
+			Finding:  f,
+			Title:    indicator.Title,
+			Message:  i18n.Text{VI: f.Explain(indicator, m.system, i18n.VI), EN: f.Explain(indicator, m.system, i18n.EN)},
+			Severity: indicator.Severity,
 		}
-		all = append(all, s)
+		for _, seq := range f.Cites {
+			sign.Days = append(sign.Days, snapshots[seq-1].Day)
+		}
+		signs = append(signs, sign)
 	}
-	return all
+	return signs
 }
 
 // ErrNoList means that no list exists up to the requested time.
@@ -175,49 +184,62 @@ func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, as
 	if len(lists) == 0 {
 		return nil, ErrNoList
 	}
-	m := &DailyReport{AsOf: asOf, Calendar: cal, system: finding.ForeignSystem{Hours: cal, Indicators: framework}}
-	for _, l := range lists {
-		m.Days = append(m.Days, l.Day)
-		m.Place = cmp.Or(l.Place, m.Place)
+
+	report := &DailyReport{Calendar: cal, system: finding.ForeignSystem{Hours: cal, Indicators: framework}}
+	for _, list := range lists {
+		report.Days = append(report.Days, list.Day)
+		report.Place = cmp.Or(list.Place, report.Place)
 	}
-	m.Days = slices.Compact(m.Days)
+	report.Days = slices.Compact(report.Days)
+
 	if asOf.IsZero() {
-		m.AsOf = ListTime(cal, m.latestDay())
+		asOf = ListTime(cal, report.latestDay())
 	}
-	m.AsOf = cal.Local(m.AsOf)
-	m.cases = groupByCode(lists)
-	m.findDoubts(lists)
-	m.classify()
-	return m, nil
+	report.AsOf = cal.Local(asOf)
+
+	report.cases = groupByCode(lists)
+	report.findDoubts(lists) // first, because a doubt changes how a case is classified
+	report.classify()
+	return report, nil
 }
 
 // groupByCode groups the rows of sorted lists by case. Among several files of one
 // day, the last counts.
 func groupByCode(lists []List) [][]Snapshot {
 	var all []Snapshot
-	for _, l := range lists {
-		for i := range l.Cases {
-			all = append(all, Snapshot{l.Day, &l.Cases[i]})
+	for _, list := range lists {
+		for i := range list.Cases {
+			all = append(all, Snapshot{Day: list.Day, Case: &list.Cases[i]})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Snapshot) int { return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Day, b.Day)) })
-	var out [][]Snapshot
-	for i, s := range all {
-		if i+1 < len(all) && all[i+1].Code == s.Code && all[i+1].Day == s.Day {
+
+	// The sort is stable, so the rows of one case and day stay in the order of their files.
+	slices.SortStableFunc(all, func(a, b Snapshot) int {
+		return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Day, b.Day))
+	})
+
+	var cases [][]Snapshot
+	for i, snapshot := range all {
+		isSuperseded := i+1 < len(all) && all[i+1].Code == snapshot.Code && all[i+1].Day == snapshot.Day
+		if isSuperseded {
 			continue
 		}
-		if len(out) == 0 || out[len(out)-1][0].Code != s.Code {
-			out = append(out, nil)
+
+		startsCase := len(cases) == 0 || cases[len(cases)-1][0].Code != snapshot.Code
+		if startsCase {
+			cases = append(cases, nil)
 		}
-		out[len(out)-1] = append(out[len(out)-1], s)
+		cases[len(cases)-1] = append(cases[len(cases)-1], snapshot)
 	}
-	return out
+	return cases
 }
 
 // Snapshots returns a case as each list shows it, the earliest first, or nil if no
 // list names it. The caller must not change the result.
 func (m *DailyReport) Snapshots(code string) []Snapshot {
-	i, ok := slices.BinarySearchFunc(m.cases, code, func(d []Snapshot, code string) int { return cmp.Compare(d[0].Code, code) })
+	i, ok := slices.BinarySearchFunc(m.cases, code, func(snapshots []Snapshot, code string) int {
+		return cmp.Compare(snapshots[0].Code, code)
+	})
 	if !ok {
 		return nil
 	}
@@ -238,6 +260,11 @@ func (m *DailyReport) Latest(code string) *Case {
 
 func (m *DailyReport) latestDay() calendar.Date { return m.Days[len(m.Days)-1] }
 
+// isPreviousDay reports whether a day is that of the previous list.
+func (m *DailyReport) isPreviousDay(day calendar.Date) bool {
+	return len(m.Days) > 1 && day == m.Days[len(m.Days)-2]
+}
+
 // Today returns the date of AsOf.
 func (m *DailyReport) Today() calendar.Date { return m.Calendar.DateOf(m.AsOf) }
 
@@ -246,6 +273,7 @@ const stalledDays = 3
 
 // classify sorts every case into the categories of the daily report.
 func (m *DailyReport) classify() {
+	// Empty lists encode as JSON arrays, not as null.
 	m.Overdue = []Owed{}
 	m.DueToday = []Owed{}
 	m.DueTomorrow = []Owed{}
@@ -258,49 +286,66 @@ func (m *DailyReport) classify() {
 	m.Returned = []Return{}
 	m.Stalled = []Stalled{}
 	m.Index = Index{LateOpen: []string{}, LateEnded: []string{}, LateGone: []string{}, Second: []string{}}
-	for _, d := range m.cases {
-		late, last := false, d[len(d)-1]
+
+	for _, snapshots := range m.cases {
+		last := snapshots[len(snapshots)-1]
 		doubts := m.DoubtsAbout(last.Code)
-		if last.Day == m.latestDay() {
-			late = m.classifyDue(last.Case, doubts)
-			m.classifyChange(d, len(doubts) > 0)
-			if last.Condition.IsOpen() && len(doubts) == 0 {
-				m.Signs = append(m.Signs, m.findSigns(d)...)
+		isDoubted := len(doubts) > 0
+
+		isLate := false
+		switch {
+		case last.Day == m.latestDay():
+			isLate = m.classifyDue(last.Case, doubts)
+			m.classifyChange(snapshots, isDoubted)
+			if last.Condition.IsOpen() && !isDoubted {
+				m.Signs = append(m.Signs, m.findSigns(snapshots)...)
 			}
-		} else if len(m.Days) > 1 && last.Day == m.Days[len(m.Days)-2] && last.Condition.IsOpen() && len(doubts) == 0 {
+		case m.isPreviousDay(last.Day) && last.Condition.IsOpen() && !isDoubted:
+			// The case is missing from today's list, which is trusted to be complete.
 			m.Closed = append(m.Closed, last.Code)
 		}
-		m.Index.add(d, m.latestDay(), late && len(doubts) == 0)
+
+		m.Index.add(snapshots, m.latestDay(), isLate && !isDoubted)
 	}
 }
 
 // classifyDue files a case of today's list by its due date, and reports whether it is late.
-func (m *DailyReport) classifyDue(d *Case, doubts []Doubt) bool {
-	if d.Condition.IsWaiting() {
-		m.Waiting = append(m.Waiting, d.Code)
+func (m *DailyReport) classifyDue(row *Case, doubts []Doubt) bool {
+	if row.Condition.IsWaiting() {
+		m.Waiting = append(m.Waiting, row.Code)
 	}
-	if d.Condition != InProgress || d.Due.IsZero() || slices.ContainsFunc(doubts, isAboutDue) {
+	if row.Condition != InProgress || row.Due.IsZero() || slices.ContainsFunc(doubts, isAboutDue) {
 		return false
 	}
-	today, due := m.Today(), d.Due.Date
-	owed := Owed{Code: d.Code, Due: d.Due, Days: m.workingDays(min(due, today), max(due, today)), Doubted: len(doubts) > 0}
-	if !owed.Doubted {
-		owed.Unit, owed.Officer = d.Unit, d.Officer
+
+	today := m.Today()
+	dueDay := row.Due.Date
+	owed := Owed{
+		Code:    row.Code,
+		Due:     row.Due,
+		Days:    m.workingDays(min(dueDay, today), max(dueDay, today)),
+		Doubted: len(doubts) > 0,
 	}
-	next := m.NextWorkingDay()
+	if !owed.Doubted { // nobody is named as late on doubtful data
+		owed.Unit = row.Unit
+		owed.Officer = row.Officer
+	}
+
+	nextDay := m.NextWorkingDay()
 	switch {
-	case m.isPast(d.Due):
+	case m.isPast(row.Due):
 		m.Overdue = append(m.Overdue, owed)
 		return true
-	case due == today:
+	case dueDay == today:
 		m.DueToday = append(m.DueToday, owed)
-	case due <= next:
+	case dueDay <= nextDay:
 		m.DueTomorrow = append(m.DueTomorrow, owed)
 	}
-	switch last := m.lastDayFor(d.Due); {
-	case last <= today:
+
+	switch lastDay := m.lastDayFor(row.Due); {
+	case lastDay <= today:
 		m.FinishToday = append(m.FinishToday, owed)
-	case last == next:
+	case lastDay == nextDay:
 		m.FinishNext = append(m.FinishNext, owed)
 	}
 	return false
@@ -314,9 +359,12 @@ func (m *DailyReport) isPast(due Moment) bool {
 // lastDayFor returns the last day with working time before a due date, but no day before today.
 func (m *DailyReport) lastDayFor(due Moment) calendar.Date {
 	day := due.Date
-	if opens, _ := m.opening(day); due.Clock > 0 && due.Clock <= opens {
+	opensAt, _ := m.opening(day)
+	isDueByOpening := due.Clock > 0 && due.Clock <= opensAt
+	if isDueByOpening {
 		day--
 	}
+
 	for day > m.Today() && !m.isWorkingDay(day) {
 		day--
 	}
@@ -345,42 +393,54 @@ type Inherited struct {
 
 // Inherited returns where an overdue case was when its due date passed. The result is false if it was
 // in progress with its present holder, or if the lists show no other.
-func (m *DailyReport) Inherited(o Owed) (Inherited, bool) {
-	d := m.Snapshots(o.Code)
-	if o.Doubted || len(d) == 0 {
+func (m *DailyReport) Inherited(owed Owed) (Inherited, bool) {
+	snapshots := m.Snapshots(owed.Code)
+	if owed.Doubted || len(snapshots) == 0 {
 		return Inherited{}, false
 	}
-	deadline, now := o.Due.Deadline(m.Calendar), d[len(d)-1]
-	isLate := func(s Snapshot) bool { return ListTime(m.Calendar, s.Day).After(deadline) }
-	isPresent := func(s Snapshot) bool {
-		return s.Condition == InProgress && s.Unit == now.Unit && (s.Officer == now.Officer || now.Officer == "")
+
+	deadline := owed.Due.Deadline(m.Calendar)
+	latest := snapshots[len(snapshots)-1]
+	isWithPresentHolder := func(s Snapshot) bool {
+		isSameOfficer := s.Officer == latest.Officer || latest.Officer == ""
+		return s.Condition == InProgress && s.Unit == latest.Unit && isSameOfficer
 	}
-	x := Inherited{From: d[0]}
-	for _, s := range d {
-		if !isLate(s) {
-			x.From = s
-		} else if s.Unit == x.From.Unit && s.Officer == x.From.Officer && !isPresent(s) {
-			x.WasLate = true
+
+	inherited := Inherited{From: snapshots[0]}
+	for _, snapshot := range snapshots {
+		isPastDue := ListTime(m.Calendar, snapshot.Day).After(deadline)
+		if !isPastDue {
+			inherited.From = snapshot
 		}
-		if !isPresent(s) {
-			x.After = s.Day
+		if isWithPresentHolder(snapshot) {
+			continue
+		}
+
+		inherited.After = snapshot.Day
+		if isPastDue && snapshot.Unit == inherited.From.Unit && snapshot.Officer == inherited.From.Officer {
+			inherited.WasLate = true
 		}
 	}
-	return x, !isPresent(x.From)
+	return inherited, !isWithPresentHolder(inherited.From)
 }
 
-// classifyChange compares a case on today's list with the earlier lists. For a doubted case it records only whether the
-// case is new or has ended.
-func (m *DailyReport) classifyChange(d []Snapshot, isDoubted bool) {
+// classifyChange compares a case on today's list with the earlier lists. For a doubted case it records only whether
+// the case is new or has ended.
+func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 	if len(m.Days) == 1 {
-		return
+		return // there is no earlier list to compare with
 	}
-	now, before := d[len(d)-1], d[:len(d)-1]
-	if len(before) == 0 {
+
+	now := snapshots[len(snapshots)-1]
+	before := snapshots[:len(snapshots)-1]
+	isNew := len(before) == 0
+	if isNew {
 		m.New = append(m.New, now.Code)
 	}
+
+	// An ended case may stay on the lists. It counts as closed only on the first that shows its end.
 	if !now.Condition.IsOpen() {
-		if len(before) == 0 || before[len(before)-1].Condition.IsOpen() {
+		if isNew || before[len(before)-1].Condition.IsOpen() {
 			m.Closed = append(m.Closed, now.Code)
 		}
 		return
@@ -388,45 +448,59 @@ func (m *DailyReport) classifyChange(d []Snapshot, isDoubted bool) {
 	if isDoubted {
 		return
 	}
-	if len(before) > 0 && before[len(before)-1].Day == m.Days[len(m.Days)-2] {
+
+	if !isNew && m.isPreviousDay(before[len(before)-1].Day) {
 		m.classifyMove(now, before[len(before)-1], before[:len(before)-1])
 	}
 	if now.Condition == InProgress {
 		m.classifyStalled(now, before)
 	}
-	switch asked := supplementRequests(d); {
-	case now.Condition == AwaitingDocuments && asked > 1:
+
+	switch requests := supplementRequests(snapshots); {
+	case now.Condition == AwaitingDocuments && requests > 1:
 		m.SecondSupplement = append(m.SecondSupplement, now.Code)
-	case now.Condition != AwaitingDocuments && asked == 1:
+	case now.Condition != AwaitingDocuments && requests == 1:
 		m.NextIsSecond = append(m.NextIsSecond, now.Code)
 	}
 }
 
 // classifyMove records a case that is open on both lists and has changed holder, and
 // whether its unit had it on an earlier list.
-func (m *DailyReport) classifyMove(now, last Snapshot, earlier []Snapshot) {
-	elsewhere := now.Unit != last.Unit
-	if !last.Condition.IsOpen() || !elsewhere && (now.Officer == "" || last.Officer == "" || now.Officer == last.Officer) {
+func (m *DailyReport) classifyMove(now, previous Snapshot, earlier []Snapshot) {
+	unitChanged := now.Unit != previous.Unit
+	officerChanged := now.Officer != "" && previous.Officer != "" && now.Officer != previous.Officer
+	holderChanged := unitChanged || officerChanged
+	if !previous.Condition.IsOpen() || !holderChanged {
 		return
 	}
-	m.Moved = append(m.Moved, Move{now.Code, Holder{last.Unit, last.Officer}, Holder{now.Unit, now.Officer}})
-	if elsewhere && slices.ContainsFunc(earlier, func(s Snapshot) bool { return s.Unit == now.Unit }) {
-		m.Returned = append(m.Returned, Return{now.Code, now.Unit})
+
+	m.Moved = append(m.Moved, Move{
+		Code: now.Code,
+		From: Holder{Unit: previous.Unit, Officer: previous.Officer},
+		To:   Holder{Unit: now.Unit, Officer: now.Officer},
+	})
+	if unitChanged && slices.ContainsFunc(earlier, func(s Snapshot) bool { return s.Unit == now.Unit }) {
+		m.Returned = append(m.Returned, Return{Code: now.Code, Unit: now.Unit})
 	}
 }
 
 // classifyStalled records a case that has been the same on every list for too long.
 func (m *DailyReport) classifyStalled(now Snapshot, before []Snapshot) {
+	// Go back list by list, until one lacks the case or shows it otherwise.
+	earlierDays := m.Days[:len(m.Days)-1]
 	since := now.Day
-	for i, day := 1, len(m.Days)-2; i <= len(before) && day >= 0; i, day = i+1, day-1 {
-		s := before[len(before)-i]
-		if s.Day != m.Days[day] || s.Unit != now.Unit || s.Officer != now.Officer || s.Status != now.Status {
+	for back := 1; back <= min(len(before), len(earlierDays)); back++ {
+		then := before[len(before)-back]
+		isOnThatList := then.Day == earlierDays[len(earlierDays)-back]
+		isUnchanged := then.Unit == now.Unit && then.Officer == now.Officer && then.Status == now.Status
+		if !isOnThatList || !isUnchanged {
 			break
 		}
-		since = s.Day
+		since = then.Day
 	}
+
 	if days := m.workingDays(since, m.Today()); days >= stalledDays {
-		m.Stalled = append(m.Stalled, Stalled{now.Code, now.Unit, now.Officer, since, days})
+		m.Stalled = append(m.Stalled, Stalled{Code: now.Code, Unit: now.Unit, Officer: now.Officer, Since: since, Days: days})
 	}
 }
 

@@ -65,18 +65,20 @@ func (m *DailyReport) DoubtsAbout(code string) (all []Doubt) {
 // whole list come first.
 func (m *DailyReport) findDoubts(lists []List) {
 	var today []List
-	for _, l := range lists {
-		if l.Day == m.latestDay() {
-			today = append(today, l)
+	for _, list := range lists {
+		if list.Day == m.latestDay() {
+			today = append(today, list)
 		}
 	}
-	for _, l := range today {
-		for _, d := range slices.Concat(l.Doubts, l.checkDay(), l.checkDues()) {
-			d.Codes = slices.Compact(slices.Sorted(slices.Values(d.Codes)))
+
+	for _, list := range today {
+		for _, doubt := range slices.Concat(list.Doubts, list.checkDay(), list.checkDues()) {
+			// DoubtsAbout finds a code by binary search.
+			doubt.Codes = slices.Compact(slices.Sorted(slices.Values(doubt.Codes)))
 			if len(today) > 1 {
-				d.Message = i18n.T("%s: %s", path.Base(l.File), d.Message)
+				doubt.Message = i18n.T("%s: %s", path.Base(list.File), doubt.Message)
 			}
-			m.Doubts = append(m.Doubts, d)
+			m.Doubts = append(m.Doubts, doubt)
 		}
 	}
 	for i := range today {
@@ -84,11 +86,13 @@ func (m *DailyReport) findDoubts(lists []List) {
 			m.checkFiles(&today[j], &today[i])
 		}
 	}
+
 	if len(m.Days) > 1 {
 		m.checkRepeated()
 		m.checkLost()
 	}
-	m.checkChanges()
+	m.checkChanges() // last, because it skips the cases whose due date is already doubted
+
 	rank := map[DoubtKind]int{DoubtList: -2, DoubtDue: -1}
 	slices.SortStableFunc(m.Doubts, func(a, b Doubt) int { return cmp.Compare(rank[a.Kind], rank[b.Kind]) })
 }
@@ -110,24 +114,34 @@ func (d *Case) Disagreement(other *Case) DoubtKind {
 // checkFiles doubts the cases on which two files of one day disagree, because their names do not prove which is the
 // later export. A case that has ended according to the row that counts needs no such proof.
 func (m *DailyReport) checkFiles(first, second *List) {
-	rows, codes := map[string]*Case{}, map[DoubtKind][]string{}
+	firstRows := map[string]*Case{}
 	for i := range first.Cases {
-		rows[first.Cases[i].Code] = &first.Cases[i]
+		firstRows[first.Cases[i].Code] = &first.Cases[i]
 	}
+
+	disputed := map[DoubtKind][]string{}
 	for i := range second.Cases {
-		if d := &second.Cases[i]; rows[d.Code] != nil && m.Latest(d.Code) == d && d.Condition.IsOpen() {
-			kind := d.Disagreement(rows[d.Code])
-			codes[kind] = append(codes[kind], d.Code)
+		row := &second.Cases[i]
+		if other := firstRows[row.Code]; other != nil && m.Latest(row.Code) == row && row.Condition.IsOpen() {
+			kind := row.Disagreement(other)
+			disputed[kind] = append(disputed[kind], row.Code)
 		}
 	}
+
 	for _, kind := range []DoubtKind{DoubtDue, DoubtHolder} {
+		codes := disputed[kind]
+		if len(codes) == 0 {
+			continue
+		}
+		slices.Sort(codes)
+
 		about := i18n.T("the due date or the status")
 		if kind == DoubtHolder {
 			about = i18n.T("who has a case")
 		}
-		if slices.Sort(codes[kind]); len(codes[kind]) > 0 {
-			m.Doubts = append(m.Doubts, Doubt{kind, codes[kind], i18n.T("Two files of one day, «%s» and «%s», disagree on %s. Replace the older with the newer, under the same name.", path.Base(first.File), path.Base(second.File), about)})
-		}
+		message := i18n.T("Two files of one day, «%s» and «%s», disagree on %s. Replace the older with the newer, under the same name.",
+			path.Base(first.File), path.Base(second.File), about)
+		m.Doubts = append(m.Doubts, Doubt{Kind: kind, Codes: codes, Message: message})
 	}
 }
 
@@ -158,17 +172,22 @@ func (m Moment) Swapped() (calendar.Date, bool) {
 
 // checkDay doubts a list whose cases do not fit its date.
 func (l *List) checkDay() []Doubt {
-	var filed, active calendar.Date
+	var lastFiled, lastActive calendar.Date
 	for i := range l.Cases {
-		d := &l.Cases[i]
-		filed = max(filed, filedOn(d.Code))
-		active = max(active, d.earliestDue(), d.Ended.Date)
+		row := &l.Cases[i]
+		lastFiled = max(lastFiled, filedOn(row.Code))
+		lastActive = max(lastActive, row.earliestDue(), row.Ended.Date)
 	}
+
 	switch {
-	case filed > l.Day:
-		return []Doubt{{Kind: DoubtList, Message: i18n.T("The list is dated %s but has a case filed on %s. Correct the date in the file's name.", written(l.Day), written(filed))}}
-	case active != 0 && l.Day-active > maxIdleDays && len(l.Cases) > 2:
-		return []Doubt{{Kind: DoubtList, Message: i18n.T("The list is dated %s but shows nothing after %s. Check the date in the file's name.", written(l.Day), written(active))}}
+	case lastFiled > l.Day:
+		message := i18n.T("The list is dated %s but has a case filed on %s. Correct the date in the file's name.",
+			written(l.Day), written(lastFiled))
+		return []Doubt{{Kind: DoubtList, Message: message}}
+	case lastActive != 0 && l.Day-lastActive > maxIdleDays && len(l.Cases) > 2:
+		message := i18n.T("The list is dated %s but shows nothing after %s. Check the date in the file's name.",
+			written(l.Day), written(lastActive))
+		return []Doubt{{Kind: DoubtList, Message: message}}
 	}
 	return nil
 }
@@ -176,34 +195,43 @@ func (l *List) checkDay() []Doubt {
 // checkDues doubts due dates that lie before the receipt. If exchanging day and month would fix several of them, it
 // also doubts every other due date that can be read both ways.
 func (l *List) checkDues() []Doubt {
-	var early, ambiguous []string
-	mended, known := 0, map[string]bool{}
-	for _, d := range l.Doubts {
-		for _, code := range d.Codes {
-			known[code] = known[code] || isAboutDue(d)
-		}
-	}
-	for i := range l.Cases {
-		d := &l.Cases[i]
-		if d.Condition != InProgress || d.Due.IsZero() || known[d.Code] {
+	alreadyDoubted := map[string]bool{}
+	for _, doubt := range l.Doubts {
+		if !isAboutDue(doubt) {
 			continue
 		}
-		other, ok := d.Due.Swapped()
-		fits := ok && other >= d.earliestDue()
-		if d.Due.Date < d.earliestDue() || d.Received.After(d.Due) {
-			early = append(early, d.Code)
-			if fits {
-				mended++
-			}
-		} else if fits {
-			ambiguous = append(ambiguous, d.Code)
+		for _, code := range doubt.Codes {
+			alreadyDoubted[code] = true
 		}
 	}
+
+	var tooEarly, ambiguous []string
+	fixedBySwap := 0
+	for i := range l.Cases {
+		row := &l.Cases[i]
+		if row.Condition != InProgress || row.Due.IsZero() || alreadyDoubted[row.Code] {
+			continue
+		}
+
+		swapped, canSwap := row.Due.Swapped()
+		swapFits := canSwap && swapped >= row.earliestDue()
+		switch {
+		case row.Due.Date < row.earliestDue() || row.Received.After(row.Due):
+			tooEarly = append(tooEarly, row.Code)
+			if swapFits {
+				fixedBySwap++
+			}
+		case swapFits: // the date is plausible both ways
+			ambiguous = append(ambiguous, row.Code)
+		}
+	}
+
 	switch {
-	case mended > 1:
-		return []Doubt{SwappedDates(append(early, ambiguous...))}
-	case len(early) > 0:
-		return []Doubt{{DoubtDue, early, i18n.T("The due date is before the date of receipt. Look the due date up in the official system.")}}
+	case fixedBySwap > 1:
+		return []Doubt{SwappedDates(append(tooEarly, ambiguous...))}
+	case len(tooEarly) > 0:
+		message := i18n.T("The due date is before the date of receipt. Look the due date up in the official system.")
+		return []Doubt{{Kind: DoubtDue, Codes: tooEarly, Message: message}}
 	}
 	return nil
 }
@@ -215,25 +243,32 @@ func SwappedDates(codes []string) Doubt {
 
 // checkRepeated doubts a list that is an earlier one under a new date.
 func (m *DailyReport) checkRepeated() {
-	rows := map[calendar.Date]int{}
-	same := map[calendar.Date]int{}
-	open := 0
 	today := m.latestDay()
-	for _, d := range m.cases {
-		last := d[len(d)-1]
+	rows := map[calendar.Date]int{}
+	sameAsToday := map[calendar.Date]int{}
+	open := 0
+	for _, snapshots := range m.cases {
+		last := snapshots[len(snapshots)-1]
 		if last.Day == today && last.Condition.IsOpen() {
 			open++
 		}
-		for _, s := range d {
-			rows[s.Day]++
-			if last.Day == today && *s.Case == *last.Case {
-				same[s.Day]++
+		for _, snapshot := range snapshots {
+			rows[snapshot.Day]++
+			if last.Day == today && *snapshot.Case == *last.Case {
+				sameAsToday[snapshot.Day]++
 			}
 		}
 	}
-	for _, day := range slices.Sorted(maps.Keys(same)) {
-		if open >= minRepeated && same[day] == rows[day] && same[day] == rows[today] && m.workingDays(day-1, today-1) > 0 {
-			m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.T("The list is the same as that of %s, row for row. Export a new one.", written(day))})
+
+	// A correct list can stay the same if it has few open cases, or if no working day has passed.
+	if open < minRepeated {
+		return
+	}
+	for _, day := range slices.Sorted(maps.Keys(sameAsToday)) {
+		isIdentical := sameAsToday[day] == rows[day] && sameAsToday[day] == rows[today]
+		if isIdentical && m.workingDays(day-1, today-1) > 0 {
+			message := i18n.T("The list is the same as that of %s, row for row. Export a new one.", written(day))
+			m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: message})
 			return
 		}
 	}
@@ -242,42 +277,56 @@ func (m *DailyReport) checkRepeated() {
 // checkLost doubts a list that lacks most of the cases that were open on the previous list.
 func (m *DailyReport) checkLost() {
 	previous := m.Days[len(m.Days)-2]
-	open, lost := 0, 0
-	for _, d := range m.cases {
-		for _, s := range d[max(0, len(d)-2):] {
-			if s.Day == previous && s.Condition.IsOpen() {
-				open++
-				if d[len(d)-1].Day == previous {
-					lost++
-				}
-			}
+	var open, lost int
+	for _, snapshots := range m.cases {
+		lastTwo := snapshots[max(0, len(snapshots)-2):]
+		wasOpen := slices.ContainsFunc(lastTwo, func(s Snapshot) bool { return s.Day == previous && s.Condition.IsOpen() })
+		if !wasOpen {
+			continue
+		}
+
+		open++
+		if snapshots[len(snapshots)-1].Day == previous {
+			lost++
 		}
 	}
-	if lost >= minLost && 2*lost > open && m.workingDays(previous, m.latestDay()) <= maxLostDays {
-		m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.T("The list lacks %d of the %d cases that were open on %s. Export it again with all pages and no filter.", lost, open, written(previous))})
+
+	lostMost := lost >= minLost && 2*lost > open
+	if lostMost && m.workingDays(previous, m.latestDay()) <= maxLostDays {
+		message := i18n.T("The list lacks %d of the %d cases that were open on %s. Export it again with all pages and no filter.",
+			lost, open, written(previous))
+		m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: message})
 	}
 }
 
 // checkChanges doubts the cases in progress that have an end date, or that contradict their row on the previous list.
 func (m *DailyReport) checkChanges() {
 	var jumped, reopened []string
-	for _, d := range m.cases {
-		now := d[len(d)-1]
-		if now.Day != m.latestDay() || now.Condition != InProgress || now.Due.IsZero() ||
-			slices.ContainsFunc(m.DoubtsAbout(now.Code), isAboutDue) {
+	for _, snapshots := range m.cases {
+		now := snapshots[len(snapshots)-1]
+		hasRunningDue := now.Day == m.latestDay() && now.Condition == InProgress && !now.Due.IsZero()
+		if !hasRunningDue || slices.ContainsFunc(m.DoubtsAbout(now.Code), isAboutDue) {
 			continue
 		}
-		if hasEnded := !now.Ended.IsZero() || len(d) > 1 && d[len(d)-2].Condition == Settled; hasEnded && m.isPast(now.Due) {
+
+		wasListed := len(snapshots) > 1
+		wasSettled := wasListed && snapshots[len(snapshots)-2].Condition == Settled
+		seemsEnded := !now.Ended.IsZero() || wasSettled
+		switch {
+		case seemsEnded && m.isPast(now.Due):
 			reopened = append(reopened, now.Code)
-		} else if len(d) > 1 && m.hasDueJumped(d) {
+		case wasListed && m.hasDueJumped(snapshots):
 			jumped = append(jumped, now.Code)
 		}
 	}
+
 	if len(reopened) > 0 {
-		m.Doubts = append(m.Doubts, Doubt{DoubtDue, reopened, i18n.T("Has an end date or ended on an earlier list, but is shown as open and past due. Look it up in the official system.")})
+		message := i18n.T("Has an end date or ended on an earlier list, but is shown as open and past due. Look it up in the official system.")
+		m.Doubts = append(m.Doubts, Doubt{Kind: DoubtDue, Codes: reopened, Message: message})
 	}
 	if len(jumped) > 0 {
-		m.Doubts = append(m.Doubts, Doubt{DoubtDue, jumped, i18n.T("The due date has jumped since the previous list. Look the due date up in the official system.")})
+		message := i18n.T("The due date has jumped since the previous list. Look the due date up in the official system.")
+		m.Doubts = append(m.Doubts, Doubt{Kind: DoubtDue, Codes: jumped, Message: message})
 	}
 }
 
@@ -285,12 +334,24 @@ func isAboutDue(d Doubt) bool { return d.Kind == DoubtDue }
 
 // hasDueJumped reports whether a due date has changed as no extension would change it: into the past, by half a year,
 // or by an exchange of day and month. A due date that an earlier list confirms has not jumped.
-func (m *DailyReport) hasDueJumped(d []Snapshot) bool {
-	now, before := d[len(d)-1], d[len(d)-2]
-	if before.Due.IsZero() || before.Due.Date < before.earliestDue() ||
-		slices.ContainsFunc(d[:len(d)-1], func(s Snapshot) bool { return s.Due.Date == now.Due.Date }) {
+func (m *DailyReport) hasDueJumped(snapshots []Snapshot) bool {
+	now := snapshots[len(snapshots)-1]
+	earlier := snapshots[:len(snapshots)-1]
+	before := earlier[len(earlier)-1]
+
+	// A due date that was missing or impossible is nothing to compare with.
+	if before.Due.IsZero() || before.Due.Date < before.earliestDue() {
 		return false
 	}
-	other, ok := before.Due.Swapped()
-	return ok && other == now.Due.Date || now.Due.Date-before.Due.Date > maxDueJump || m.isPast(now.Due) && !m.isPast(before.Due)
+	if slices.ContainsFunc(earlier, func(s Snapshot) bool { return s.Due.Date == now.Due.Date }) {
+		return false
+	}
+
+	swapped, canSwap := before.Due.Swapped()
+	isSwapped := canSwap && swapped == now.Due.Date
+	isMuchLater := now.Due.Date-before.Due.Date > maxDueJump
+	if isSwapped || isMuchLater {
+		return true
+	}
+	return m.isPast(now.Due) && !m.isPast(before.Due)
 }

@@ -31,18 +31,21 @@ func (x Index) Cost(n int) int {
 }
 
 // add counts a case. late says whether the case is overdue on today's list.
-func (x *Index) add(d []Snapshot, today calendar.Date, late bool) {
-	last := d[len(d)-1]
-	result, hasEnded := ResultOf(d)
+func (x *Index) add(snapshots []Snapshot, today calendar.Date, late bool) {
 	x.Total++
+
+	last := snapshots[len(snapshots)-1]
+	result, hasEnded := ResultOf(snapshots)
+	isGoneOrWaiting := last.Day < today || last.Condition.IsWaiting()
+
 	switch {
 	case late:
 		x.LateOpen = append(x.LateOpen, last.Code)
 	case result.IsLate:
 		x.LateEnded = append(x.LateEnded, last.Code)
-	case !hasEnded && (last.Day < today || last.Condition.IsWaiting()) && wasLate(d):
+	case !hasEnded && isGoneOrWaiting && wasLate(snapshots):
 		x.LateGone = append(x.LateGone, last.Code)
-	case supplementRequests(d) > 1:
+	case supplementRequests(snapshots) > 1:
 		x.Second = append(x.Second, last.Code)
 	}
 }

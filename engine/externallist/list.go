@@ -21,7 +21,8 @@ type List struct {
 	// File is the name of the file, with slashes. Among several of one day, the last in sort order counts, and a second
 	// download comes after the first.
 	File string `json:"file"`
-	// Place is the office named in the list's title or else in most of its rows, such as "UBND XÃ ĐỒNG GIÓ", if there is one.
+	// Place is the office named in the list's title or else in most of its rows, such as "UBND XÃ ĐỒNG GIÓ", if there
+	// is one.
 	Place string `json:"place,omitempty"`
 	// Cases are the rows of the list: each code once, in any order.
 	Cases []Case `json:"cases"`
@@ -61,14 +62,17 @@ func (l *List) Office() string {
 	return l.commonest(func(code string) string { return strings.TrimSuffix(code, "-"+Number(code)) })
 }
 
-// commonest returns the part that most codes have.
-func (l *List) commonest(part func(code string) string) string {
-	count, best := map[string]int{}, ""
+// commonest returns the part that most codes have. Of several such parts, it returns the first in sort order.
+func (l *List) commonest(partOf func(code string) string) string {
+	count := map[string]int{}
+	best := ""
 	for i := range l.Cases {
-		o := part(l.Cases[i].Code)
-		count[o]++
-		if count[o] > count[best] || count[o] == count[best] && o < best {
-			best = o
+		part := partOf(l.Cases[i].Code)
+		count[part]++
+
+		winsTie := count[part] == count[best] && part < best
+		if count[part] > count[best] || winsTie {
+			best = part
 		}
 	}
 	return best
@@ -137,7 +141,10 @@ func (m Moment) IsZero() bool { return m == Moment{} }
 // After reports whether m is later than o. Moments of the same date are ordered only if
 // both have a time of day.
 func (m Moment) After(o Moment) bool {
-	return m.Date > o.Date || m.Date == o.Date && m.Clock > o.Clock && o.Clock > 0
+	if m.Date != o.Date {
+		return m.Date > o.Date
+	}
+	return o.Clock > 0 && m.Clock > o.Clock
 }
 
 // Time returns when m begins.
@@ -171,12 +178,13 @@ func (m Moment) MarshalText() ([]byte, error) {
 
 // UnmarshalText reads what MarshalText writes.
 func (m *Moment) UnmarshalText(b []byte) error {
-	day, clock, timed := strings.Cut(string(b), "T")
 	*m = Moment{}
+	day, clock, hasClock := strings.Cut(string(b), "T")
 	if day == "" {
 		return nil
 	}
-	if timed {
+
+	if hasClock {
 		t, err := time.Parse("15:04:05Z07:00", clock)
 		if err != nil {
 			return err
@@ -225,6 +233,12 @@ func ConditionOf(status string, ended Moment) Condition {
 	if status == "" && !ended.IsZero() {
 		return Settled
 	}
+
 	word := statusWord(status)
-	return Condition(max(0, slices.IndexFunc(statusWords[:], func(words []string) bool { return slices.Contains(words, word) })))
+	for condition, words := range statusWords {
+		if slices.Contains(words, word) {
+			return Condition(condition)
+		}
+	}
+	return InProgress
 }

@@ -26,48 +26,95 @@ type Result struct {
 // unansweredWords are the statuses of statusWords with which a case ends without a decision.
 //
 //i18n:keep vocabulary
-var unansweredWords = []string{"dừng xử lý", "công dân yêu cầu rút hồ sơ", "rút hồ sơ", "xin rút", "không được tiếp nhận", "từ chối tiếp nhận"}
+var unansweredWords = []string{
+	"dừng xử lý", "công dân yêu cầu rút hồ sơ", "rút hồ sơ", "xin rút", "không được tiếp nhận", "từ chối tiếp nhận",
+}
 
-// ResultOf returns the result of the case with these snapshots, or false if the last one does not say that it has ended.
-// A case that has merely left the lists has no result.
-func ResultOf(seen []Snapshot) (r Result, hasEnded bool) {
-	first := len(seen) // of the snapshots that say that it has ended
-	for first > 0 && !seen[first-1].Condition.IsOpen() {
-		first--
+// ResultOf returns the result of the case with these snapshots, or false if the last one does not say that it has
+// ended. A case that has merely left the lists has no result.
+func ResultOf(seen []Snapshot) (result Result, hasEnded bool) {
+	// From firstEnded on, every snapshot says that the case has ended.
+	firstEnded := len(seen)
+	for firstEnded > 0 && !seen[firstEnded-1].Condition.IsOpen() {
+		firstEnded--
 	}
-	if first == len(seen) {
-		return r, false
+	if firstEnded == len(seen) {
+		return Result{}, false
 	}
-	for _, s := range seen[:first+1] {
+
+	beforeEnd := seen[:firstEnded]
+	result.Due = latestPlausibleDue(seen[:firstEnded+1])
+	result.At = statedEnd(seen[firstEnded:])
+	result.IsLate = result.At.After(result.Due)
+
+	// Without a date for the end, the last list that shows the case open stands in for it.
+	if result.At.IsZero() && len(beforeEnd) > 0 {
+		lastOpen := beforeEnd[len(beforeEnd)-1]
+		result.At = Moment{Date: lastOpen.Day}
+		result.IsLate = lastOpen.Condition == InProgress && lastOpen.isListedAfter(result.Due)
+	}
+	if result.At.IsZero() || result.Due.IsZero() {
+		return Result{At: result.At, Due: result.Due}, true
+	}
+
+	result.IsCounted = result.IsLate || !slices.Contains(unansweredWords, statusWord(seen[firstEnded].Status))
+	if result.IsLate {
+		result.Unit = unitWhenDue(beforeEnd, result.Due)
+	} else {
+		result.Unit = unitOnMostLists(beforeEnd)
+	}
+	return result, true
+}
+
+// latestPlausibleDue returns the last due date among snapshots that is not before the filing or the receipt of the
+// case, or zero.
+func latestPlausibleDue(snapshots []Snapshot) (due Moment) {
+	for _, s := range snapshots {
 		if s.Due.Date >= s.earliestDue() {
-			r.Due = cmp.Or(s.Due, r.Due)
+			due = cmp.Or(s.Due, due)
 		}
 	}
-	for _, s := range seen[first:] { // a later list may give the date of collection instead
-		if s.Ended.Date >= s.earliestDue() && s.Ended.Date <= seen[first].Day {
-			r.At = cmp.Or(r.At, s.Ended)
+	return due
+}
+
+// statedEnd returns the first plausible end date among the snapshots that show a case as ended, or zero.
+func statedEnd(ended []Snapshot) (at Moment) {
+	for _, s := range ended {
+		// The end cannot be after the first list that shows it. A later list may give the date of collection instead.
+		if s.Ended.Date >= s.earliestDue() && s.Ended.Date <= ended[0].Day {
+			at = cmp.Or(at, s.Ended)
 		}
 	}
-	isPastDue := func(s Snapshot) bool { return Moment{s.Day, listClock}.After(r.Due) }
-	if r.IsLate = r.At.After(r.Due); r.At.IsZero() && first > 0 {
-		last := seen[first-1]
-		r.At = Moment{Date: last.Day}
-		r.IsLate = last.Condition == InProgress && isPastDue(last)
+	return at
+}
+
+// isListedAfter reports whether the snapshot's list was made after a moment.
+func (s Snapshot) isListedAfter(m Moment) bool { return Moment{Date: s.Day, Clock: listClock}.After(m) }
+
+// unitWhenDue returns the last unit that had a case in progress up to its due date or, if no list shows one, the
+// first that had it later.
+func unitWhenDue(snapshots []Snapshot, due Moment) (unit string) {
+	for _, s := range snapshots {
+		if s.Condition == InProgress && (unit == "" || !s.isListedAfter(due)) {
+			unit = s.Unit
+		}
 	}
-	if r.At.IsZero() || r.Due.IsZero() {
-		return Result{At: r.At, Due: r.Due}, true
-	}
-	r.IsCounted = r.IsLate || !slices.Contains(unansweredWords, statusWord(seen[first].Status))
+	return unit
+}
+
+// unitOnMostLists returns the unit that had a case in progress on most lists, or "".
+func unitOnMostLists(snapshots []Snapshot) (unit string) {
 	lists := map[string]int{} // by unit
-	for _, s := range seen[:first] {
+	for _, s := range snapshots {
 		if s.Condition != InProgress {
 			continue
 		}
-		if lists[s.Unit]++; r.Unit == "" || r.IsLate && !isPastDue(s) || !r.IsLate && lists[s.Unit] > lists[r.Unit] {
-			r.Unit = s.Unit
+		lists[s.Unit]++
+		if unit == "" || lists[s.Unit] > lists[unit] {
+			unit = s.Unit
 		}
 	}
-	return r, true
+	return unit
 }
 
 // statusWord returns a status in the form of statusWords.
