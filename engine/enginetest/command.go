@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -14,7 +15,9 @@ import (
 
 // runLine runs one line of a scenario and prints the result.
 func (r *runner) runLine(ctx context.Context, l line) error {
-	if !l.at.IsZero() && !r.asleep || l.verb == "sweep" {
+	// Timers fire before each dated line, unless the scenario is asleep.
+	sweepsAutomatically := !l.at.IsZero() && !r.asleep
+	if sweepsAutomatically || l.verb == "sweep" {
 		if err := r.engine.Advance(ctx, l.at); err != nil {
 			return err
 		}
@@ -22,6 +25,7 @@ func (r *runner) runLine(ctx context.Context, l line) error {
 			return err
 		}
 	}
+
 	switch {
 	case l.verb == "sweep":
 		return nil
@@ -33,18 +37,24 @@ func (r *runner) runLine(ctx context.Context, l line) error {
 	case l.actor == "":
 		return r.runQuery(ctx, l)
 	}
-	err := r.runCommand(ctx, l)
-	var refused *engine.RefusedError
-	switch {
-	case errors.As(err, &refused):
+	return r.printOutcome(ctx, r.runCommand(ctx, l))
+}
+
+// printOutcome prints what a command has led to, given the error that it returned. After an accepted command it first
+// runs the background work, unless the scenario is asleep.
+func (r *runner) printOutcome(ctx context.Context, commandErr error) error {
+	// A refused command can still have written entries, such as those of the timers that fired before it.
+	if refused, ok := errors.AsType[*engine.RefusedError](commandErr); ok {
 		if err := r.printNewEntries(ctx); err != nil {
 			return err
 		}
 		fmt.Fprintf(&r.out, "  refused %s: %s\n", refused.Refusal.Code, refused.Text())
 		return nil
-	case err != nil:
-		return r.printError(err)
 	}
+	if commandErr != nil {
+		return r.printError(commandErr)
+	}
+
 	if !r.asleep {
 		if err := r.engine.RunOnce(ctx); err != nil {
 			return err
@@ -65,87 +75,140 @@ func (r *runner) printError(err error) error {
 
 // runCommand sends the command of a line to the engine.
 func (r *runner) runCommand(ctx context.Context, l line) error {
-	cmd := engine.Command{
-		Event: l.verb, Actor: l.actor, At: l.at,
-		Values: map[string]string{}, Documents: map[string]string{}, ChildUnits: map[string]string{}, Amounts: map[string]string{},
-	}
-	var o engine.Opening
-	var seen int64 // the last entry that the actor has seen
-	as, district := "case", r.district
-	for _, arg := range l.args {
-		key, value, found := strings.Cut(arg, "=")
-		if doc, ok := strings.CutPrefix(arg, "doc:"); ok {
-			attachment, err := r.client.Upload(ctx, strings.NewReader("bytes of "+doc))
-			if err != nil {
-				return err
-			}
-			cmd.Documents[doc] = attachment.ID
-			continue
-		}
-		if !found && l.verb == engine.Erase {
-			cmd.Field = arg
-			continue
-		}
-		if !found {
-			if l.verb != "open" || o.Procedure != "" {
-				return fmt.Errorf("unexpected argument %q", arg)
-			}
-			o.Procedure = arg
-			continue
-		}
-		switch key {
-		case "as":
-			as = value
-		case "follows":
-			c, err := r.caseByName(value)
-			if err != nil {
-				return err
-			}
-			o.Follows = c.id
-		case "district":
-			district = value
-		case "applicant":
-			o.Applicant = value
-		case "received":
-			o.Received = value
-		case "expect":
-			var err error
-			if seen, err = strconv.ParseInt(value, 10, 64); err != nil {
-				return err
-			}
-		default:
-			setArgument(&cmd, key, value)
-		}
+	req, err := r.readRequest(ctx, l)
+	if err != nil {
+		return err
 	}
 	if l.verb == "open" {
-		cmd.Event = ""
-		o.Command = cmd
-		result, err := r.client.Within(district).OpenCase(ctx, o)
-		if err != nil {
-			return r.printReplay(result, err)
-		}
-		if r.caseByID(result.Case) == nil {
-			r.cases = append(r.cases, &namedCase{name: as, id: result.Case, district: result.District})
-		}
-		return r.printReplay(result, err)
+		return r.openCase(ctx, req)
 	}
+
 	c, err := r.caseByName(l.caseName)
 	if err != nil {
 		return err
 	}
 	client := r.client.Within(c.district)
-	if seen != 0 || cmd.Actor == engine.Program {
+
+	// The base of a command says which state of the case its actor has seen.
+	if req.seen != 0 || req.command.Actor == engine.Program {
 		reader := client.At(l.at)
-		if seen != 0 {
-			reader = client.AtEntry(c.id, seen)
+		if req.seen != 0 {
+			reader = client.AtEntry(c.id, req.seen)
 		}
 		read, err := reader.Case(ctx, c.id)
 		if err != nil {
 			return err
 		}
-		cmd.Base = read.Base
+		req.command.Base = read.Base
 	}
-	return r.printReplay(client.Do(ctx, c.id, cmd))
+
+	return r.printReplay(client.Do(ctx, c.id, req.command))
+}
+
+// request is what the words of a command's line ask for.
+type request struct {
+	command engine.Command
+	seen    int64 // the last entry that the actor has seen, or 0
+
+	// These apply only to a line that opens a case.
+	opening  engine.Opening // without its Command
+	caseName string
+	district string
+}
+
+// readRequest interprets the words of a command's line, and uploads the documents that they name.
+func (r *runner) readRequest(ctx context.Context, l line) (*request, error) {
+	req := &request{
+		command: engine.Command{
+			Event:      l.verb,
+			Actor:      l.actor,
+			At:         l.at,
+			Values:     map[string]string{},
+			Documents:  map[string]string{},
+			ChildUnits: map[string]string{},
+			Amounts:    map[string]string{},
+		},
+		caseName: "case",
+		district: r.district,
+	}
+
+	for _, arg := range l.args {
+		if err := r.addArgument(ctx, req, arg); err != nil {
+			return nil, err
+		}
+	}
+	return req, nil
+}
+
+// addArgument adds one word to a request: doc:NAME, key=value, or the bare name of what is erased or opened.
+func (r *runner) addArgument(ctx context.Context, req *request, arg string) error {
+	if doc, ok := strings.CutPrefix(arg, "doc:"); ok {
+		attachment, err := r.client.Upload(ctx, strings.NewReader("bytes of "+doc))
+		if err != nil {
+			return err
+		}
+		req.command.Documents[doc] = attachment.ID
+		return nil
+	}
+	if key, value, ok := strings.Cut(arg, "="); ok {
+		return r.setOption(req, key, value)
+	}
+
+	switch verb := req.command.Event; {
+	case verb == engine.Erase:
+		req.command.Field = arg
+	case verb == "open" && req.opening.Procedure == "":
+		req.opening.Procedure = arg
+	default:
+		return fmt.Errorf("unexpected argument %q", arg)
+	}
+	return nil
+}
+
+// setOption sets the part of a request that key=value names.
+func (r *runner) setOption(req *request, key, value string) error {
+	switch key {
+	case "as":
+		req.caseName = value
+	case "follows":
+		earlier, err := r.caseByName(value)
+		if err != nil {
+			return err
+		}
+		req.opening.Follows = earlier.id
+	case "district":
+		req.district = value
+	case "applicant":
+		req.opening.Applicant = value
+	case "received":
+		req.opening.Received = value
+	case "expect":
+		seq, err := strconv.ParseInt(value, 10, 64)
+		if err != nil {
+			return err
+		}
+		req.seen = seq
+	default:
+		setArgument(&req.command, key, value)
+	}
+	return nil
+}
+
+// openCase opens the case of a request, and makes it known by its name.
+func (r *runner) openCase(ctx context.Context, req *request) error {
+	opening := req.opening
+	opening.Command = req.command
+	opening.Command.Event = ""
+	result, err := r.client.Within(req.district).OpenCase(ctx, opening)
+	if err != nil {
+		return err
+	}
+
+	// A retry returns a case that is already known.
+	if r.caseByID(result.Case) == nil {
+		r.cases = append(r.cases, &namedCase{name: req.caseName, id: result.Case, district: result.District})
+	}
+	return r.printReplay(result, nil)
 }
 
 // printReplay prints the first answer if the command had been accepted before.
@@ -184,8 +247,9 @@ func setArgument(cmd *engine.Command, key, value string) {
 
 // caseByName returns the latest case with a name, or the first case for "".
 func (r *runner) caseByName(name string) (*namedCase, error) {
-	for i := len(r.cases) - 1; i >= 0; i-- {
-		if c := r.cases[i]; c.name == name || name == "" && i == 0 {
+	for i, c := range slices.Backward(r.cases) {
+		isDefault := name == "" && i == 0
+		if c.name == name || isDefault {
 			return c, nil
 		}
 	}
@@ -204,33 +268,46 @@ func (r *runner) caseByID(id string) *namedCase {
 // audit checks that folding each journal gives the case that the engine lists, which it
 // takes from the case's row.
 func (r *runner) audit(ctx context.Context) error {
-	for _, a := range r.cases {
-		if !a.isOpened {
+	for _, named := range r.cases {
+		if !named.isOpened {
 			continue
 		}
-		client := r.client.Within(a.district)
-		c := casefile.Case{ID: a.id, District: a.district}
-		for e, err := range client.Journal(ctx, a.id, 0) {
-			if err != nil {
-				return fmt.Errorf("case %s: %w", a.name, err)
-			}
-			if err := casefile.Apply(&c, &e); err != nil {
-				return fmt.Errorf("case %s: %w", a.name, err)
-			}
-		}
-		listed, err := client.Cases(ctx, engine.Query{IDs: []string{a.id}})
-		if err != nil {
+		if err := r.auditCase(ctx, named); err != nil {
 			return err
 		}
-		if len(listed.Cases) != 1 {
-			return fmt.Errorf("case %s is listed %d times", a.name, len(listed.Cases))
+	}
+	return nil
+}
+
+// auditCase is audit for one case.
+func (r *runner) auditCase(ctx context.Context, named *namedCase) error {
+	client := r.client.Within(named.district)
+	folded := casefile.Case{ID: named.id, District: named.district}
+	for entry, err := range client.Journal(ctx, named.id, 0) {
+		if err != nil {
+			return fmt.Errorf("case %s: %w", named.name, err)
 		}
-		shown := &listed.Cases[0]
-		h := deref(shown.Holder)
-		sameHolder := h.Unit == c.Holder.Unit && h.Role == c.Holder.Role && deref(h.Officer) == c.Holder.Officer
-		if shown.Seq != c.Seq || shown.State != c.State || !sameHolder || deref(shown.Outcome) != string(c.Outcome) {
-			return fmt.Errorf("case %s: shown %d %s, folded %d %s", a.name, shown.Seq, shown.State, c.Seq, c.State)
+		if err := casefile.Apply(&folded, &entry); err != nil {
+			return fmt.Errorf("case %s: %w", named.name, err)
 		}
+	}
+
+	listed, err := client.Cases(ctx, engine.Query{IDs: []string{named.id}})
+	if err != nil {
+		return err
+	}
+	if len(listed.Cases) != 1 {
+		return fmt.Errorf("case %s is listed %d times", named.name, len(listed.Cases))
+	}
+
+	shown := &listed.Cases[0]
+	holder := deref(shown.Holder)
+	sameHolder := holder.Unit == folded.Holder.Unit &&
+		holder.Role == folded.Holder.Role &&
+		deref(holder.Officer) == folded.Holder.Officer
+	sameState := shown.State == folded.State && deref(shown.Outcome) == string(folded.Outcome)
+	if shown.Seq != folded.Seq || !sameState || !sameHolder {
+		return fmt.Errorf("case %s: shown %d %s, folded %d %s", named.name, shown.Seq, shown.State, folded.Seq, folded.State)
 	}
 	return nil
 }
@@ -239,26 +316,28 @@ func (r *runner) audit(ctx context.Context) error {
 // add up to the total.
 func (r *runner) charge(ctx context.Context, c *namedCase) error {
 	var ledger casefile.Ledger
-	for e, err := range r.client.Within(c.district).Journal(ctx, c.id, 0) {
+	for entry, err := range r.client.Within(c.district).Journal(ctx, c.id, 0) {
 		if err != nil {
 			return err
 		}
-		ledger.Step(&e)
+		ledger.Step(&entry)
 	}
 	now, err := r.engine.Now(ctx)
 	if err != nil {
 		return err
 	}
+
 	var sum time.Duration
 	var parts []string
-	for _, s := range ledger.Shares(r.calendar, now) {
-		sum += s.Work
-		holder := formatHolder(s.Unit, s.Officer, false)
-		if s.Wait != "" {
-			holder += " waiting for " + s.Wait
+	for _, share := range ledger.Shares(r.calendar, now) {
+		sum += share.Work
+		holder := formatHolder(share.Unit, share.Officer, false)
+		if share.Wait != "" {
+			holder += " waiting for " + share.Wait
 		}
-		parts = append(parts, holder+" "+formatMinutes(s.Work))
+		parts = append(parts, holder+" "+formatMinutes(share.Work))
 	}
+
 	whole := ledger.Total(r.calendar, now)
 	if sum != whole {
 		return fmt.Errorf("the shares add up to %v, not %v", sum, whole)
@@ -270,7 +349,8 @@ func (r *runner) charge(ctx context.Context, c *namedCase) error {
 // formatMinutes formats working time in minutes, as clerks count it.
 func formatMinutes(d time.Duration) string {
 	// A change of the register takes effect a microsecond after its record.
-	if d = d.Round(time.Millisecond); d%time.Minute != 0 {
+	d = d.Round(time.Millisecond)
+	if d%time.Minute != 0 {
 		return d.String()
 	}
 	return fmt.Sprintf("%d min", d/time.Minute)

@@ -23,8 +23,9 @@ func (r *runner) printNewEntries(ctx context.Context) error {
 	return nil
 }
 
-func (r *runner) printNewEntriesOf(ctx context.Context, l *logCursor) error {
-	for rec, err := range r.store.Log(ctx, l.district, l.seen) {
+// printNewEntriesOf prints the entries of one log after a cursor, and advances the cursor.
+func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) error {
+	for rec, err := range r.store.Log(ctx, cursor.district, cursor.seen) {
 		if err != nil {
 			return err
 		}
@@ -32,10 +33,14 @@ func (r *runner) printNewEntriesOf(ctx context.Context, l *logCursor) error {
 		if err != nil {
 			return err
 		}
-		l.seen = rec.Position
+
+		cursor.seen = rec.Position
 		r.addChildren(entry.ChildRequests)
-		c, prefix := r.caseByID(rec.Case.String()), ""
-		if c.isOpened = true; c != r.cases[0] {
+		c := r.caseByID(rec.Case.String())
+		c.isOpened = true
+
+		prefix := ""
+		if c != r.cases[0] {
 			prefix = "@" + c.name + " "
 		}
 		fmt.Fprintf(&r.out, "  %s%s\n", prefix, r.describe(&entry))
@@ -56,6 +61,7 @@ func (r *runner) runQuery(ctx context.Context, l line) error {
 	if err != nil {
 		return err
 	}
+
 	switch l.verb {
 	case "show":
 		return r.show(ctx, c)
@@ -69,20 +75,23 @@ func (r *runner) runQuery(ctx context.Context, l line) error {
 
 // show prints who holds a case, what they owe and by when.
 func (r *runner) show(ctx context.Context, c *namedCase) error {
-	v, err := r.client.Within(c.district).Case(ctx, c.id)
+	detail, err := r.client.Within(c.district).Case(ctx, c.id)
 	if err != nil {
 		return err
 	}
-	if v.Outcome != nil {
-		fmt.Fprintf(&r.out, "  %s = %s\n", v.State, *v.Outcome)
+
+	if detail.Outcome != nil {
+		fmt.Fprintf(&r.out, "  %s = %s\n", detail.State, *detail.Outcome)
 	} else {
-		holder := formatHolder(v.Holder.Unit, deref(v.Holder.Officer), v.Holder.Returned)
-		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", v.State, holder, deref(v.Duty), r.formatDue(&v.Case))
+		holder := formatHolder(detail.Holder.Unit, deref(detail.Holder.Officer), detail.Holder.Returned)
+		due := r.formatDue(&detail.Case)
+		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", detail.State, holder, deref(detail.Duty), due)
 	}
-	for _, k := range v.Clocks {
-		fmt.Fprintf(&r.out, "  clock %s\n", r.formatClock(&k))
+
+	for _, clock := range detail.Clocks {
+		fmt.Fprintf(&r.out, "  clock %s\n", r.formatClock(&clock))
 	}
-	for _, cycle := range v.Cycles {
+	for _, cycle := range detail.Cycles {
 		fmt.Fprintf(&r.out, "  lacks %s: %s\n", cycle.Document, cycle.Message)
 	}
 	return nil
@@ -100,52 +109,55 @@ func formatHolder(unit, officer string, isReturned bool) string {
 }
 
 // formatDue formats the dates of an open case: those of its step, and an earlier one of a clock.
-func (r *runner) formatDue(v *view.Case) string {
+func (r *runner) formatDue(c *view.Case) string {
 	var parts []string
-	if v.StepTarget != nil {
-		parts = append(parts, "target "+r.formatTime(*v.StepTarget))
+	if c.StepTarget != nil {
+		parts = append(parts, "target "+r.formatTime(*c.StepTarget))
 	}
-	if v.StepDue != nil {
-		parts = append(parts, "due "+r.formatTime(*v.StepDue))
+	if c.StepDue != nil {
+		parts = append(parts, "due "+r.formatTime(*c.StepDue))
 	}
-	if v.Wait != nil {
-		parts = append(parts, "waits: "+*v.Wait)
+	if c.Wait != nil {
+		parts = append(parts, "waits: "+*c.Wait)
 	}
-	if v.Holder.Vacant {
+
+	if c.Holder.Vacant {
 		parts = append(parts, "vacant")
 	}
-	if v.Holder.Back != nil {
-		parts = append(parts, *v.Holder.Officer+" is back "+r.formatTime(*v.Holder.Back))
+	if c.Holder.Back != nil {
+		parts = append(parts, *c.Holder.Officer+" is back "+r.formatTime(*c.Holder.Back))
 	}
-	if v.Due != nil && *v.DueOf != procedure.VisitClock {
-		parts = append(parts, "first "+*v.DueOf+" "+r.formatTime(*v.Due))
+
+	if c.Due != nil && *c.DueOf != procedure.VisitClock {
+		parts = append(parts, "first "+*c.DueOf+" "+r.formatTime(*c.Due))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func (r *runner) formatClock(k *view.Clock) string {
-	words := []string{k.Name + ":"}
-	add := func(name string, t *time.Time) {
+func (r *runner) formatClock(clock *view.Clock) string {
+	words := []string{clock.Name + ":"}
+	if !clock.Running {
+		words = append(words, "ended")
+	}
+	if clock.Run > 1 {
+		words = append(words, fmt.Sprintf("run %d", clock.Run))
+	}
+	if clock.Paused {
+		words = append(words, "paused")
+	}
+	if clock.Overdue {
+		words = append(words, "overdue")
+	}
+
+	addTime := func(name string, t *time.Time) {
 		if t != nil {
 			words = append(words, name+" "+r.formatTime(*t))
 		}
 	}
-	if !k.Running {
-		words = append(words, "ended")
-	}
-	if k.Run > 1 {
-		words = append(words, fmt.Sprintf("run %d", k.Run))
-	}
-	if k.Paused {
-		words = append(words, "paused")
-	}
-	if k.Overdue {
-		words = append(words, "overdue")
-	}
-	add("first", k.First)
-	add("due", k.Due)
-	add("target", k.Target)
-	add("promised", k.Promised)
+	addTime("first", clock.First)
+	addTime("due", clock.Due)
+	addTime("target", clock.Target)
+	addTime("promised", clock.Promised)
 	return strings.Join(words, " ")
 }
 
@@ -160,15 +172,16 @@ func deref[T any](p *T) (v T) {
 // findings prints the findings of a case: the indicator, when it was proven, the entries
 // that prove it, and its message.
 func (r *runner) findings(ctx context.Context, c *namedCase) error {
-	v, err := r.client.Within(c.district).Case(ctx, c.id)
+	detail, err := r.client.Within(c.district).Case(ctx, c.id)
 	if err != nil {
 		return err
 	}
-	if len(v.Findings) == 0 {
+
+	if len(detail.Findings) == 0 {
 		fmt.Fprintln(&r.out, "  nothing")
 	}
-	for i := range v.Findings {
-		f := &v.Findings[i]
+	for i := range detail.Findings {
+		f := &detail.Findings[i]
 		fmt.Fprintf(&r.out, "  %s %s, entries %v: %s\n", f.Indicator, r.formatTime(f.At), f.Entries, f.Message)
 	}
 	return nil
@@ -176,130 +189,159 @@ func (r *runner) findings(ctx context.Context, c *namedCase) error {
 
 // describe formats an entry as one line: what happened, who holds the case afterwards, and
 // every due that it set. Scenario files depend on this format.
-func (r *runner) describe(e *casefile.Entry) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%d %s %s", e.Seq, r.formatTime(e.At), e.Kind)
+func (r *runner) describe(entry *casefile.Entry) string {
+	var text strings.Builder
+	fmt.Fprintf(&text, "%d %s %s", entry.Seq, r.formatTime(entry.At), entry.Kind)
+
+	// word appends to the line, after a space unless it starts a new clause.
 	word := func(format string, args ...any) {
 		if !strings.HasPrefix(format, ";") {
-			b.WriteByte(' ')
+			text.WriteByte(' ')
 		}
-		fmt.Fprintf(&b, format, args...)
+		fmt.Fprintf(&text, format, args...)
 	}
-	if e.Event != "" && e.Event != string(e.Kind) {
-		word("%s", e.Event)
+
+	r.describeEvent(word, entry)
+	describeAct(word, entry)
+	for i := range entry.TimerChanges {
+		word("; %s", r.formatTimerChange(&entry.TimerChanges[i]))
 	}
-	if e.Branch > 0 {
-		word("(branch %d)", e.Branch)
+	describeHandover(word, entry)
+
+	for i := range entry.ChildRequests {
+		word("; orders %s", entry.ChildRequests[i].Name)
 	}
-	if e.To != "" {
-		word("-> %s", e.To)
+	if len(entry.Notices) > 0 {
+		word("; tells %d", len(entry.Notices))
 	}
-	if e.Outcome != "" {
-		word("= %s", e.Outcome)
+	return text.String()
+}
+
+// describeEvent writes what happened in an entry, and when it took effect.
+func (r *runner) describeEvent(word func(string, ...any), entry *casefile.Entry) {
+	if entry.Event != "" && entry.Event != string(entry.Kind) {
+		word("%s", entry.Event)
 	}
-	r.describeDeadline(word, e)
-	if e.Kind == casefile.ChildEnded || e.Kind == casefile.Notified && e.Event != casefile.EventParentReopened {
-		word("child %s", r.formatChildEvent(&e.Child))
+	if entry.Branch > 0 {
+		word("(branch %d)", entry.Branch)
 	}
-	if !e.Effective.IsZero() && !e.Effective.Equal(e.At) {
-		word("effective %s", r.formatTime(e.Effective))
+	if entry.To != "" {
+		word("-> %s", entry.To)
 	}
-	if e.IsSilence {
+	if entry.Outcome != "" {
+		word("= %s", entry.Outcome)
+	}
+	r.describeDeadline(word, entry)
+
+	isAboutParentsEnd := entry.Kind == casefile.Notified && entry.Event != casefile.EventParentReopened
+	if entry.Kind == casefile.ChildEnded || isAboutParentsEnd {
+		word("child %s", r.formatChildEvent(&entry.Child))
+	}
+
+	if !entry.Effective.IsZero() && !entry.Effective.Equal(entry.At) {
+		word("effective %s", r.formatTime(entry.Effective))
+	}
+	if entry.IsSilence {
 		word("(silence)")
 	}
-	if e.Actor != casefile.Engine {
-		word("by %s", e.Actor)
-	}
-	if e.For != "" {
-		word("for %s", e.For)
-	}
-	for _, s := range e.Issued {
-		word("[%s]", s)
-	}
-	if len(e.Lacks) > 0 {
-		word("lacks %s", strings.Join(e.Lacks, ","))
-	}
-	for i := range e.TimerChanges {
-		word("; %s", r.formatTimerChange(&e.TimerChanges[i]))
-	}
-	describeHandover(word, e)
-	for i := range e.ChildRequests {
-		word("; orders %s", e.ChildRequests[i].Name)
-	}
-	if len(e.Notices) > 0 {
-		word("; tells %d", len(e.Notices))
-	}
-	return b.String()
 }
 
-func (r *runner) describeDeadline(word func(string, ...any), e *casefile.Entry) {
-	m := &e.Deadline
-	if m.Timer != "" {
-		word("%s", m.Timer)
+// describeAct writes who acted and for whom, and which documents they issued or found lacking.
+func describeAct(word func(string, ...any), entry *casefile.Entry) {
+	if entry.Actor != casefile.Engine {
+		word("by %s", entry.Actor)
 	}
-	if m.Class != "" {
-		word("(%s)", m.Class)
+	if entry.For != "" {
+		word("for %s", entry.For)
 	}
-	if m.Reason != "" {
-		word("(%s)", m.Reason)
+
+	for _, document := range entry.Issued {
+		word("[%s]", document)
 	}
-	if e.TakesBack > 0 {
-		word("takes back %d", e.TakesBack)
-	}
-	if m.Lifts > 0 {
-		word("lifts %d", m.Lifts)
-	}
-	if e.Kind == casefile.RefusedByPolicy {
-		word("citing %v", e.Cites)
-	}
-	if s := &e.Suspension; e.Kind == casefile.Suspended && !s.Due.IsZero() {
-		word("until %s", r.formatTime(s.Due))
+	if len(entry.Lacks) > 0 {
+		word("lacks %s", strings.Join(entry.Lacks, ","))
 	}
 }
 
-func describeHandover(word func(string, ...any), e *casefile.Entry) {
-	if h := e.Holder; h.IsZero() {
+// describeDeadline writes the timer that an entry concerns, and the earlier entries that it refers to.
+func (r *runner) describeDeadline(word func(string, ...any), entry *casefile.Entry) {
+	deadline := &entry.Deadline
+	if deadline.Timer != "" {
+		word("%s", deadline.Timer)
+	}
+	if deadline.Class != "" {
+		word("(%s)", deadline.Class)
+	}
+	if deadline.Reason != "" {
+		word("(%s)", deadline.Reason)
+	}
+
+	if entry.TakesBack > 0 {
+		word("takes back %d", entry.TakesBack)
+	}
+	if deadline.Lifts > 0 {
+		word("lifts %d", deadline.Lifts)
+	}
+	if entry.Kind == casefile.RefusedByPolicy {
+		word("citing %v", entry.Cites)
+	}
+
+	if entry.Kind == casefile.Suspended && !entry.Suspension.Due.IsZero() {
+		word("until %s", r.formatTime(entry.Suspension.Due))
+	}
+}
+
+// describeHandover writes who holds the case after an entry, and how it came to them.
+func describeHandover(word func(string, ...any), entry *casefile.Entry) {
+	if holder := entry.Holder; holder.IsZero() {
 		word("; held by nobody")
 	} else {
-		word("; held by %s", formatHolder(h.Unit, h.Officer, h.Returned))
+		word("; held by %s", formatHolder(holder.Unit, holder.Officer, holder.Returned))
 	}
-	if e.TakenFrom != "" {
-		word("(taken from %s)", e.TakenFrom)
+
+	if entry.TakenFrom != "" {
+		word("(taken from %s)", entry.TakenFrom)
 	}
-	if e.Handover.ReturnNumber > 0 {
-		word("(return %d, answers %d)", e.Handover.ReturnNumber, e.Handover.Reverses)
+	if entry.Handover.ReturnNumber > 0 {
+		word("(return %d, answers %d)", entry.Handover.ReturnNumber, entry.Handover.Reverses)
 	}
 }
 
-func (r *runner) formatChildEvent(a *casefile.RelativeEvent) string {
+func (r *runner) formatChildEvent(child *casefile.RelativeEvent) string {
 	var parts []string
-	if a.Outcome != "" {
-		parts = append(parts, a.State+" = "+string(a.Outcome)+" at "+r.formatTime(a.EndedAt))
+	if child.Outcome != "" {
+		parts = append(parts, child.State+" = "+string(child.Outcome)+" at "+r.formatTime(child.EndedAt))
 	}
-	if a.Event != "" {
-		parts = append(parts, "takes "+a.Event)
+	if child.Event != "" {
+		parts = append(parts, "takes "+child.Event)
 	}
+
 	if len(parts) == 0 {
 		return "goes on alone"
 	}
 	return strings.Join(parts, ", ")
 }
 
-func (r *runner) formatTimerChange(t *casefile.TimerChange) string {
-	words := []string{t.Timer, string(t.Kind)}
-	if t.Kind == casefile.TimerStart && t.Run > 1 && t.Timer != procedure.VisitClock {
-		words = append(words, fmt.Sprintf("run %d", t.Run))
+func (r *runner) formatTimerChange(change *casefile.TimerChange) string {
+	isStart := change.Kind == casefile.TimerStart
+	isOfVisit := change.Timer == procedure.VisitClock
+
+	words := []string{change.Timer, string(change.Kind)}
+	if isStart && !isOfVisit && change.Run > 1 {
+		words = append(words, fmt.Sprintf("run %d", change.Run))
 	}
+
 	switch {
-	case t.Kind == casefile.TimerPromise:
-		words = append(words, r.formatTime(t.Promised), timely(t.Timely))
-	case !t.Due.IsZero():
-		words = append(words, "due "+r.formatTime(t.Due))
+	case change.Kind == casefile.TimerPromise:
+		words = append(words, r.formatTime(change.Promised), timely(change.Timely))
+	case !change.Due.IsZero():
+		words = append(words, "due "+r.formatTime(change.Due))
 	}
-	if !t.Target.IsZero() {
-		words = append(words, "target "+r.formatTime(t.Target))
+
+	if !change.Target.IsZero() {
+		words = append(words, "target "+r.formatTime(change.Target))
 	}
-	if t.Timer == procedure.VisitClock && t.Due.IsZero() && t.Kind == casefile.TimerStart {
+	if isStart && isOfVisit && change.Due.IsZero() {
 		words = append(words, "without a limit")
 	}
 	return strings.Join(words, " ")

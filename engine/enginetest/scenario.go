@@ -34,28 +34,30 @@ type Config struct {
 
 // Run runs the scenario in a folder and returns its text with the results regenerated. An
 // error names the line that could not be run. A refusal is a result, not an error.
-func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
+func Run(ctx context.Context, dir string, config Config) (text []byte, err error) {
 	script, err := os.ReadFile(filepath.Join(dir, "scenario.txt"))
 	if err != nil {
 		return nil, err
 	}
-	r, err := newRunner(ctx, dir, script, s)
+	r, err := newRunner(ctx, dir, script, config)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
+
 	for i, text := range strings.Split(strings.TrimRight(string(script), "\n"), "\n") {
 		if strings.HasPrefix(text, "  ") {
-			continue
+			continue // an old result, which is regenerated
 		}
 		r.out.WriteString(text + "\n")
 		if strings.TrimSpace(text) == "" || strings.HasPrefix(text, "#") {
 			continue
 		}
-		l, err := parseLine(text, r.calendar.Zone())
+
+		parsed, err := parseLine(text, r.calendar.Zone())
 		if err != nil {
 			return nil, fmt.Errorf("%s/scenario.txt:%d: %w", dir, i+1, err)
 		}
-		if err := r.runLine(ctx, l); err != nil {
+		if err := r.runLine(ctx, parsed); err != nil {
 			return nil, fmt.Errorf("%s/scenario.txt:%d: %w", dir, i+1, err)
 		}
 	}
@@ -89,23 +91,29 @@ type namedCase struct {
 	isOpened           bool // its first entry is written; a requested child may never get one
 }
 
-func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runner, error) {
-	r := &runner{dir: dir, store: memory.New(memory.Config{Virtual: true})}
-	var err error
-	r.engine, err = engine.Open(ctx, engine.Config{
-		Store: r.store, Procedures: s.Procedures, Calendars: s.Calendars, Indicators: s.Indicators, Random: &fixedRandom{},
+// newRunner opens an engine over an empty store, and loads the scenario's first district.
+func newRunner(ctx context.Context, dir string, script []byte, config Config) (*runner, error) {
+	virtual := memory.New(memory.Config{Virtual: true})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store:      virtual,
+		Procedures: config.Procedures,
+		Calendars:  config.Calendars,
+		Indicators: config.Indicators,
+		Random:     &fixedRandom{},
 	})
 	if err != nil {
 		return nil, err
 	}
-	r.client = r.engine.Operator().In(i18n.EN)
+	r := &runner{dir: dir, store: virtual, engine: eng, client: eng.Operator().In(i18n.EN)}
+
 	file, err := os.ReadFile(filepath.Join(dir, "district.yaml"))
 	if errors.Is(err, os.ErrNotExist) {
-		file, err = defaultDistrictFile(dir, script, s.Procedures)
+		file, err = defaultDistrictFile(dir, script, config.Procedures)
 	}
 	if err != nil {
 		return nil, err
 	}
+
 	// Load the district before the first date of any scenario.
 	if err := r.store.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
 		return nil, err
@@ -115,32 +123,36 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 
 // defaultDistrictFile generates a district for the procedures in dir and the shipped ones that the script opens.
 func defaultDistrictFile(dir string, script []byte, load func(string) ([]byte, error)) ([]byte, error) {
-	defs, err := readDefinitions(dir)
+	own, err := readDefinitions(dir)
 	if err != nil {
 		return nil, err
 	}
-	defs, err = withShipped(defs, script, load)
+
+	all, err := withShipped(own, script, load)
 	if err != nil {
 		return nil, err
 	}
-	return districtFile(defs), nil
+	return districtFile(all), nil
 }
 
 // loadDistrict loads a district file. New cases are opened in its district.
-func (r *runner) loadDistrict(ctx context.Context, name string, file []byte) error {
+func (r *runner) loadDistrict(ctx context.Context, name string, text []byte) error {
 	beside := func(procedure string) ([]byte, error) {
 		return os.ReadFile(filepath.Join(r.dir, filepath.Dir(name), procedure+".yaml"))
 	}
-	result, err := admin.For(r.client).LoadDistrict(ctx, engine.File{Name: name, Text: file, Beside: beside}, admin.LoadOptions{})
+	file := engine.File{Name: name, Text: text, Beside: beside}
+	result, err := admin.For(r.client).LoadDistrict(ctx, file, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}
+
 	loaded := &result.Districts[0]
-	for _, w := range loaded.Warnings {
-		if r.district != "" { // warnings about the first file are not printed
-			fmt.Fprintf(&r.out, "  warning: %s\n", w)
+	if isFirstFile := r.district == ""; !isFirstFile {
+		for _, warning := range loaded.Warnings {
+			fmt.Fprintf(&r.out, "  warning: %s\n", warning)
 		}
 	}
+
 	if !slices.ContainsFunc(r.logs, func(l logCursor) bool { return l.district == loaded.District }) {
 		r.logs = append(r.logs, logCursor{district: loaded.District})
 	}
@@ -164,55 +176,68 @@ func readDefinitions(dir string) ([]*procedure.Definition, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var defs []*procedure.Definition
 	for _, name := range files {
-		b, err := os.ReadFile(name)
+		text, err := os.ReadFile(name)
 		if err != nil {
 			return nil, err
 		}
-		d, _, faults := source.Parse(filepath.Base(name), b)
+		def, _, faults := source.Parse(filepath.Base(name), text)
 		if err := faults.Err(); err != nil {
 			return nil, err
 		}
-		defs = append(defs, d)
+		defs = append(defs, def)
 	}
 	return defs, nil
 }
 
 // withShipped adds the shipped procedures that a script opens and its folder lacks, and
 // those of their children.
-func withShipped(defs []*procedure.Definition, script []byte, load func(string) ([]byte, error)) ([]*procedure.Definition, error) {
-	var names []string
-	for text := range strings.SplitSeq(string(script), "\n") {
-		l, err := parseLine(text, calendar.Zone{})
-		if err == nil && l.verb == "open" && l.actor != "" && len(l.args) > 0 {
-			names = append(names, l.args[0])
-		}
-	}
-	for len(names) > 0 {
-		name := names[0]
-		names = names[1:]
+func withShipped(
+	defs []*procedure.Definition, script []byte, load func(string) ([]byte, error),
+) ([]*procedure.Definition, error) {
+	pending := openedProcedures(script)
+	for len(pending) > 0 {
+		name := pending[0]
+		pending = pending[1:]
 		if slices.ContainsFunc(defs, func(d *procedure.Definition) bool { return d.Name == name }) {
 			continue
 		}
-		b, err := load(name)
+
+		text, err := load(name)
 		if err != nil {
 			return nil, err
 		}
-		d, _, faults := source.Parse(name+".yaml", b)
+		def, _, faults := source.Parse(name+".yaml", text)
 		if err := faults.Err(); err != nil {
 			return nil, err
 		}
-		defs = append(defs, d)
-		for _, s := range d.States {
-			for _, ch := range s.Opens {
-				if ch.Procedure != "" { // an opinion has no file
-					names = append(names, ch.Procedure)
+		defs = append(defs, def)
+
+		for _, state := range def.States {
+			for _, child := range state.Opens {
+				if child.Procedure != "" { // an opinion has no file
+					pending = append(pending, child.Procedure)
 				}
 			}
 		}
 	}
 	return defs, nil
+}
+
+// openedProcedures returns the names of the procedures that the lines of a script open.
+func openedProcedures(script []byte) (names []string) {
+	for text := range strings.SplitSeq(string(script), "\n") {
+		parsed, err := parseLine(text, calendar.Zone{})
+		if err != nil {
+			continue // not a command, or a mistake that Run reports with its line number
+		}
+		if parsed.verb == "open" && parsed.actor != "" && len(parsed.args) > 0 {
+			names = append(names, parsed.args[0])
+		}
+	}
+	return names
 }
 
 // fixedRandom is a repeatable source of randomness, so that a scenario always prints the same.
@@ -240,39 +265,46 @@ const (
 	timeLayout = "15:04:05.999999"
 )
 
+// parseLine parses a line of the form [DATE TIME [ACTOR]] VERB [@CASE] [WORD]...
 func parseLine(text string, zone calendar.Zone) (line, error) {
 	words, err := splitWords(text)
 	if err != nil {
 		return line{}, err
 	}
-	var l line
+
+	var parsed line
 	if len(words) >= 3 {
 		if at, ok := parseInstant(words[0], words[1], zone); ok {
-			l.at, words = at, words[2:]
+			parsed.at = at
+			words = words[2:]
 		}
 	}
-	if !l.at.IsZero() && words[0] != "sweep" && words[0] != "load" {
-		l.actor, words = words[0], words[1:]
+	hasActor := !parsed.at.IsZero() && words[0] != "sweep" && words[0] != "load"
+	if hasActor {
+		parsed.actor = words[0]
+		words = words[1:]
 	}
 	if len(words) == 0 {
 		return line{}, fmt.Errorf("no event")
 	}
-	l.verb, words = words[0], words[1:]
-	for _, w := range words {
-		if name, ok := strings.CutPrefix(w, "@"); ok {
-			l.caseName = name
+
+	parsed.verb = words[0]
+	for _, word := range words[1:] {
+		if name, ok := strings.CutPrefix(word, "@"); ok {
+			parsed.caseName = name
 		} else {
-			l.args = append(l.args, w)
+			parsed.args = append(parsed.args, word)
 		}
 	}
-	return l, nil
+	return parsed, nil
 }
 
 // parseInstant parses a local date and time.
 func parseInstant(day, clock string, zone calendar.Zone) (time.Time, bool) {
-	if strings.Count(clock, ":") == 1 {
+	if lacksSeconds := strings.Count(clock, ":") == 1; lacksSeconds {
 		clock += ":00"
 	}
+
 	t, err := time.Parse(dayLayout+" "+timeLayout, day+" "+clock)
 	if err != nil {
 		return t, false
@@ -283,26 +315,29 @@ func parseInstant(day, clock string, zone calendar.Zone) (time.Time, bool) {
 // splitWords splits a line at spaces outside double quotes, and drops the quotes.
 func splitWords(s string) (words []string, err error) {
 	var word strings.Builder
-	quoted, started := false, false
+	inQuotes := false
+	inWord := false // differs from word.Len() > 0, because "" is a word
 	for _, r := range s {
 		switch {
 		case r == '"':
-			quoted, started = !quoted, true
-		case r == ' ' && !quoted:
-			if started {
+			inQuotes = !inQuotes
+			inWord = true
+		case r == ' ' && !inQuotes:
+			if inWord {
 				words = append(words, word.String())
 			}
 			word.Reset()
-			started = false
+			inWord = false
 		default:
 			word.WriteRune(r)
-			started = true
+			inWord = true
 		}
 	}
-	if quoted {
+
+	if inQuotes {
 		return nil, fmt.Errorf("a quotation mark is not closed")
 	}
-	if started {
+	if inWord {
 		words = append(words, word.String())
 	}
 	return words, nil
@@ -311,33 +346,40 @@ func splitWords(s string) (words []string, err error) {
 // districtFile returns a district file in which every role of the procedures has its own unit.
 // A role that owns a child case requested at another role is bound to that role's unit instead.
 func districtFile(defs []*procedure.Definition) []byte {
-	names := allRoles(defs)
+	roles := allRoles(defs)
 	hosts := hostUnits(defs)
+
 	var units, bindings strings.Builder
-	for _, r := range names {
-		if len(hosts[r]) > 0 {
-			fmt.Fprintf(&bindings, "  %s: [%s]\n", r, strings.Join(hosts[r], ", "))
+	for _, role := range roles {
+		if len(hosts[role]) > 0 {
+			fmt.Fprintf(&bindings, "  %s: [%s]\n", role, strings.Join(hosts[role], ", "))
 			continue
 		}
-		u := unitOf(r)
-		held := []string{r}
-		for _, other := range names {
-			if slices.Contains(hosts[other], u) {
+
+		// The officers of a unit have its own role, and every role that it hosts.
+		unit := unitOf(role)
+		held := []string{role}
+		for _, other := range roles {
+			if slices.Contains(hosts[other], unit) {
 				held = append(held, other)
 			}
 		}
+
 		list := strings.Join(held, ", ")
 		//i18n:keep sample
 		fmt.Fprintf(&units, "  %s: {title: Đơn vị %s | Unit %s, level: commune, head: %s, officers: {%s: [%s], %s-2: [%s]}}\n",
-			u, u, u, u, u, list, u, list)
-		fmt.Fprintf(&bindings, "  %s: [%s]\n", r, u)
+			unit, unit, unit, unit, unit, list, unit, list)
+		fmt.Fprintf(&bindings, "  %s: [%s]\n", role, unit)
 	}
-	var b strings.Builder
-	b.WriteString("language: 1\ndistrict: mau\ncalendar: vietnam\nunits:\n" + units.String() + "roles:\n" + bindings.String() + "procedures:\n")
-	for _, d := range defs {
-		fmt.Fprintf(&b, "  %s: {version: %d}\n", d.Name, d.Version)
+
+	var file strings.Builder
+	file.WriteString("language: 1\ndistrict: mau\ncalendar: vietnam\nunits:\n" + units.String())
+	file.WriteString("roles:\n" + bindings.String())
+	file.WriteString("procedures:\n")
+	for _, def := range defs {
+		fmt.Fprintf(&file, "  %s: {version: %d}\n", def.Name, def.Version)
 	}
-	return []byte(b.String())
+	return []byte(file.String())
 }
 
 // allRoles returns the sorted roles of all procedures.
@@ -355,12 +397,17 @@ func allRoles(defs []*procedure.Definition) []string {
 // hostUnits returns the units of each role that owns a child case requested at another role.
 func hostUnits(defs []*procedure.Definition) map[string][]string {
 	hosts := map[string][]string{}
-	for _, d := range defs {
-		for _, s := range d.States {
-			for _, ch := range s.Opens {
-				for _, role := range ownerRoles(defs, ch.Procedure) {
-					if u := unitOf(ch.At); ch.At != "" && unitOf(role) != u && !slices.Contains(hosts[role], u) {
-						hosts[role] = append(hosts[role], u)
+	for _, def := range defs {
+		for _, state := range def.States {
+			for _, child := range state.Opens {
+				if child.At == "" {
+					continue
+				}
+
+				host := unitOf(child.At)
+				for _, role := range ownerRoles(defs, child.Procedure) {
+					if unitOf(role) != host && !slices.Contains(hosts[role], host) {
+						hosts[role] = append(hosts[role], host)
 					}
 				}
 			}

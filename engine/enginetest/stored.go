@@ -8,38 +8,42 @@ import (
 )
 
 // CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store
-// quickly. m holds the row and the whole journal. A damaged case gives a *store.CorruptError.
-func CloneCase(m *store.Change) (store.Change, error) {
-	var out store.Change
+// quickly. original holds the row and the whole journal. A damaged case gives a *store.CorruptError.
+func CloneCase(original *store.Change) (store.Change, error) {
+	var clone store.Change
 	id, err := uuid.NewV7()
 	if err != nil {
-		return out, err
+		return clone, err
 	}
-	c, _, err := record.DecodeCase(&m.Row)
+	folded, _, err := record.DecodeCase(&original.Row)
 	if err != nil {
-		return out, err
+		return clone, err
 	}
+
 	var head [32]byte // the hash of the previous entry
-	for i := range m.Entries {
-		entry, err := record.DecodeEntry(m.Entries[i])
+	for i := range original.Entries {
+		entry, err := record.DecodeEntry(original.Entries[i])
 		if err != nil {
-			return out, err
+			return clone, err
 		}
 		entry.Command = id.String()
 		if entry.Opening != nil {
 			entry.Opening.Case = id.String()
 		}
+
 		rec, err := record.EncodeEntry(head, &entry)
 		if err != nil {
-			return out, err
+			return clone, err
 		}
-		head, out.Register = rec.Hash, entry.Register
-		out.Entries = append(out.Entries, rec)
+		head = rec.Hash
+		clone.Register = entry.Register
+		clone.Entries = append(clone.Entries, rec)
 	}
-	c.ID = id.String()
-	if out.Row, err = record.EncodeCase(c, head); err != nil {
-		return out, err
+
+	folded.ID = id.String()
+	if clone.Row, err = record.EncodeCase(folded, head); err != nil {
+		return clone, err
 	}
-	out.Row.Wake = m.Row.Wake
-	return out, nil
+	clone.Row.Wake = original.Row.Wake
+	return clone, nil
 }

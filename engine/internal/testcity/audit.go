@@ -48,6 +48,7 @@ func (c *City) MustBackUp(how backup.Options) *City {
 	if err := backup.Verify(c.T.Context(), to, made); err != nil {
 		c.T.Fatal(err)
 	}
+
 	copied := AnotherNode(c.T, to, nil)
 	if !how.ForAudit {
 		copied.CheckAudit()

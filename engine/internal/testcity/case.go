@@ -39,13 +39,14 @@ func (c *City) CaseIDs(q engine.Query) (ids []string) {
 }
 
 // WardReport returns the ward's part of a report.
-func (c *City) WardReport(q report.ReportQuery) report.DistrictReport {
+func (c *City) WardReport(query report.ReportQuery) report.DistrictReport {
 	c.T.Helper()
-	r, err := report.For(c.Client).Report(c.T.Context(), q)
-	if err != nil || len(r.Districts) != 1 {
-		c.T.Fatalf("%d districts are reported: %v", len(r.Districts), err)
+	got, err := report.For(c.Client).Report(c.T.Context(), query)
+	if len(got.Districts) != 1 {
+		c.T.Fatalf("%d districts are reported: %v", len(got.Districts), err)
 	}
-	return r.Districts[0]
+	Must(c.T, err)
+	return got.Districts[0]
 }
 
 // Row returns a case as it is stored, without what is due but not written yet.
@@ -53,6 +54,7 @@ func (c *City) Row(district, id string) *casefile.Case {
 	c.T.Helper()
 	row, err := store.Case(c.T.Context(), c.Store, district, uuid.MustParse(id))
 	Must(c.T, err)
+
 	written, _, err := record.DecodeCase(&row)
 	Must(c.T, err)
 	return written

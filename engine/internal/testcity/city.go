@@ -50,6 +50,7 @@ func CityWith(t testing.TB, config engine.Config, permit string) *City {
 		}
 		return ProcedureFile(name)
 	}
+
 	c := OpenCity(t, config)
 	c.Load(Ward)
 	c.Load(Police)
@@ -71,13 +72,20 @@ func CityRunning(t *testing.T, permit string) *City {
 	if strings.Contains(permit, "confidential") {
 		texts["opinion"] += "confidential: true\n"
 	}
-	c := OpenCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Procedures: func(name string) ([]byte, error) {
+	findProcedure := func(name string) ([]byte, error) {
 		if text := texts[name]; text != "" {
 			return []byte(text), nil
 		}
 		return nil, fs.ErrNotExist
-	}})
+	}
+
+	c := OpenCity(t, engine.Config{
+		Store:      memory.New(memory.Config{Virtual: true}),
+		Calendars:  procedures.Calendar,
+		Procedures: findProcedure,
+	})
 	Must(t, c.Advance(t.Context(), Monday.Add(-time.Hour)))
+
 	c.Load(Inspectorate)
 	c.Load(StaffedWard)
 	c.Load(Police)
@@ -88,7 +96,13 @@ func CityRunning(t *testing.T, permit string) *City {
 // The function now is the engine's clock; nil means the default of [engine.Config].
 func AnotherNode(t testing.TB, s store.Store, now func() time.Time) *City {
 	t.Helper()
-	return OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Now: now, Poll: time.Minute})
+	return OpenCity(t, engine.Config{
+		Store:      s,
+		Procedures: ProcedureFile,
+		Calendars:  procedures.Calendar,
+		Now:        now,
+		Poll:       time.Minute,
+	})
 }
 
 // OpenCity opens an engine with the test's own configuration, and loads no district.
@@ -121,6 +135,7 @@ func StartRun(t *testing.T, e *engine.Engine) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- e.Run(ctx) }()
+
 	return func() {
 		cancel()
 		if err := <-ended; err != nil {

@@ -43,7 +43,12 @@ func Extension(clock, amount string) engine.Command {
 
 // Erasure returns the command with which An erases the value of a field.
 func Erasure(field string) engine.Command {
-	return engine.Command{Event: engine.Erase, Field: field, Actor: "an", Values: map[string]string{engine.Reason: "asked to"}}
+	return engine.Command{
+		Event:  engine.Erase,
+		Field:  field,
+		Actor:  "an",
+		Values: map[string]string{engine.Reason: "asked to"},
+	}
 }
 
 // Open sends [PermitOpening] with the given command id.
@@ -59,23 +64,26 @@ func (c *City) Open(id string) engine.Result {
 // OpenNow opens a permit at the engine's current time, and returns the id of the case.
 func (c *City) OpenNow() string {
 	c.T.Helper()
-	o := PermitOpening("")
-	o.At = time.Time{}
-	a, err := c.OpenCase(c.T.Context(), o)
+	opening := PermitOpening("")
+	opening.At = time.Time{}
+
+	opened, err := c.OpenCase(c.T.Context(), opening)
 	if err != nil {
 		c.T.Fatal(err)
 	}
-	return a.Case
+	return opened.Case
 }
 
 // OpenWithContact is like [City.OpenNow], for an applicant who leaves an email address or a telephone number.
 func (c *City) OpenWithContact(contact string) string {
 	c.T.Helper()
-	o := PermitOpening("")
-	o.At, o.Values["phone"] = time.Time{}, contact
-	a, err := c.OpenCase(c.T.Context(), o)
+	opening := PermitOpening("")
+	opening.At = time.Time{}
+	opening.Values["phone"] = contact
+
+	opened, err := c.OpenCase(c.T.Context(), opening)
 	Must(c.T, err)
-	return a.Case
+	return opened.Case
 }
 
 // MustDo sends an event to a case, which must accept it. The zero time means the engine's current time.
@@ -100,6 +108,7 @@ func (c *City) Act(id, event, actor string) {
 		cmd.Lacks = []string{"plan"}
 		cmd.ExtraDocuments = []string{"Sổ hộ khẩu của bà Trần"}
 	}
+
 	_, err := c.Do(c.T.Context(), id, cmd)
 	Must(c.T, err)
 }
@@ -112,6 +121,7 @@ func (c *City) Consult(at time.Time) (parent, child string) {
 	if err := c.RunOnce(c.T.Context()); err != nil {
 		c.T.Fatal(err)
 	}
+
 	children := c.Row("ward", parent).Children
 	if len(children) != 1 {
 		c.T.Fatalf("children: %+v", children)
@@ -122,29 +132,45 @@ func (c *City) Consult(at time.Time) (parent, child string) {
 // WorkAtRandom opens cases and sends them the given number of commands, some of which are refused.
 // The same seed gives the same commands at the same times. The city must have a virtual clock.
 func (c *City) WorkAtRandom(seed uint64, commands int) {
-	ctx, r := c.T.Context(), rand.New(rand.NewPCG(seed, 0))
+	ctx := c.T.Context()
+	random := rand.New(rand.NewPCG(seed, 0))
 	at, err := c.Now(ctx)
 	Must(c.T, err)
-	moves := [][2]string{{"pass", "an"}, {"pass", "an"}, {"consult", "an"}, {"more", "an"}, {"back", "chi"}, {"sign", "chi"}, {"agree", "chi"}, {engine.TakeBack, "an"}}
-	var ids []string
-	for _, listed := range c.FindCases("ward", engine.Query{Open: true}) {
-		ids = append(ids, listed.ID)
+
+	moves := []engine.Command{
+		{Event: "pass", Actor: "an"},
+		{Event: "pass", Actor: "an"}, // twice as likely as the others
+		{Event: "consult", Actor: "an"},
+		{Event: "more", Actor: "an"},
+		{Event: "back", Actor: "chi"},
+		{Event: "sign", Actor: "chi"},
+		{Event: "agree", Actor: "chi"},
+		{Event: engine.TakeBack, Actor: "an"},
 	}
+	ids := c.CaseIDs(engine.Query{Open: true})
+
 	for i := range commands {
-		at = at.Add(time.Duration(r.IntN(2)*r.IntN(500)+1) * time.Minute)
+		// Half of the commands come a minute after the last one, and the others up to about eight hours.
+		at = at.Add(time.Duration(random.IntN(2)*random.IntN(500)+1) * time.Minute)
 		Must(c.T, c.Advance(ctx, at))
+
 		if i%8 == 0 {
-			o := PermitOpening("")
-			o.At, o.Values["size"] = at, fmt.Sprint(r.IntN(10))
-			opened, err := c.OpenCase(ctx, o)
+			opening := PermitOpening("")
+			opening.At = at
+			opening.Values["size"] = fmt.Sprint(random.IntN(10))
+			opened, err := c.OpenCase(ctx, opening)
 			Must(c.T, err)
 			ids = append(ids, opened.Case)
 		}
-		move, id := moves[r.IntN(len(moves))], ids[len(ids)-1-r.IntN(min(len(ids), 5+i%2*10))]
-		cmd := engine.Command{Event: move[0], Actor: move[1]}
+
+		cmd := moves[random.IntN(len(moves))]
 		if cmd.Event == "more" || cmd.Event == "back" {
 			cmd.Values = map[string]string{engine.Reason: "so"}
 		}
+
+		// The command goes to one of the last 5 or, every other time, the last 15 cases.
+		recent := min(len(ids), 5+i%2*10)
+		id := ids[len(ids)-1-random.IntN(recent)]
 		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, engine.ErrRefused) {
 			c.T.Fatal(err)
 		}
@@ -153,18 +179,21 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 
 // Together calls do in n goroutines that start at once, and returns the result and the error of each call.
 func Together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []error) {
-	answers, errs := make([]engine.Result, n), make([]error, n)
+	results := make([]engine.Result, n)
+	errs := make([]error, n)
+
 	start := make(chan struct{})
 	var all sync.WaitGroup
 	for i := range n {
 		all.Go(func() {
 			<-start
-			answers[i], errs[i] = do(i)
+			results[i], errs[i] = do(i)
 		})
 	}
+
 	close(start)
 	all.Wait()
-	return answers, errs
+	return results, errs
 }
 
 // BaseAt returns the base of a case of the ward as it was after an entry.

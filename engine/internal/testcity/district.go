@@ -68,7 +68,10 @@ procedures: {}
 `
 
 // OtherWard is the file of the district "other", whose officers have the same ids as those of [StaffedWard].
-var OtherWard = strings.NewReplacer("district: ward", "district: other", "  auditor: [\"province:inspectors\"]\n", "").Replace(StaffedWard)
+var OtherWard = strings.NewReplacer(
+	"district: ward", "district: other",
+	"  auditor: [\"province:inspectors\"]\n", "",
+).Replace(StaffedWard)
 
 // WardWithMail is [Ward] with names and addresses, and with Chi's office above the desk.
 var WardWithMail = strings.NewReplacer(

@@ -46,6 +46,7 @@ func (b *Inbox) Want(t *testing.T, id, kinds string) (events []view.Event) {
 	t.Helper()
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	var got []string
 	for _, e := range b.Events {
 		if e.Case == id {
@@ -53,6 +54,7 @@ func (b *Inbox) Want(t *testing.T, id, kinds string) (events []view.Event) {
 			got = append(got, string(e.Entry.Kind))
 		}
 	}
+
 	if strings.Join(got, " ") != kinds {
 		t.Fatalf("the events are %q, want %q", got, kinds)
 	}

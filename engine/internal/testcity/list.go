@@ -15,17 +15,35 @@ func OfficialLists() []externallist.List {
 	at := func(day int, clock int) externallist.Moment {
 		return externallist.Moment{Date: first + calendar.Date(day), Clock: clock}
 	}
-	d := func(code, unit, status string, due externallist.Moment) externallist.Case {
-		return externallist.Case{Code: code, Unit: unit, Officer: "Lan", Status: status, Condition: externallist.ConditionOf(status, externallist.Moment{}), Due: due, Received: at(-3, 9*60)}
+	row := func(code, unit, status string, due externallist.Moment) externallist.Case {
+		return externallist.Case{
+			Code:      code,
+			Unit:      unit,
+			Officer:   "Lan",
+			Status:    status,
+			Condition: externallist.ConditionOf(status, externallist.Moment{}),
+			Due:       due,
+			Received:  at(-3, 9*60),
+		}
 	}
+
 	const work, supplement, done = "Đang xử lý", "Yêu cầu bổ sung", "Đã trả kết quả"
 	return []externallist.List{
 		{Day: first, File: "a/1.csv", Cases: []externallist.Case{
-			d("000.00.19.H47-260227-0001", "Kinh tế", work, at(1, 0)), d("H47.2-260227-0002", "Một cửa", work, at(1, 0)), d("H47.2-260227-0003", "Một cửa", work, at(9, 0))}},
+			row("000.00.19.H47-260227-0001", "Kinh tế", work, at(1, 0)),
+			row("H47.2-260227-0002", "Một cửa", work, at(1, 0)),
+			row("H47.2-260227-0003", "Một cửa", work, at(9, 0)),
+		}},
 		{Day: first + 1, File: "a/2.csv", Cases: []externallist.Case{
-			d("000.00.19.H47-260227-0001", "Một cửa", work, at(1, 0)), d("H47.2-260227-0002", "Một cửa", supplement, at(1, 0)), d("H47.2-260227-0003", "Một cửa", done, at(9, 0))}},
+			row("000.00.19.H47-260227-0001", "Một cửa", work, at(1, 0)),
+			row("H47.2-260227-0002", "Một cửa", supplement, at(1, 0)),
+			row("H47.2-260227-0003", "Một cửa", done, at(9, 0)),
+		}},
 		{Day: first + 2, File: "a/3.csv", Cases: []externallist.Case{
-			d("000.00.19.H47-260227-0001", "Kinh tế", work, at(1, 0)), d("H47.2-260227-0003", "Một cửa", done, at(9, 0)), d("H47.2-260303-0004", "Kinh tế", work, at(3, 10*60))}},
+			row("000.00.19.H47-260227-0001", "Kinh tế", work, at(1, 0)),
+			row("H47.2-260227-0003", "Một cửa", done, at(9, 0)),
+			row("H47.2-260303-0004", "Kinh tế", work, at(3, 10*60)),
+		}},
 	}
 }
 

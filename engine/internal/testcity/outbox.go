@@ -29,26 +29,27 @@ type Outbox struct {
 func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.IsDown {
+
+	switch {
+	case o.IsDown:
 		return &errs.UnreachableError{Err: errors.New("down")}
-	}
-	if strings.HasPrefix(n.To.Email, "nobody") {
+	case strings.HasPrefix(n.To.Email, "nobody"):
 		o.Rejected++
 		return &errs.RejectedError{Err: errors.New("no such mailbox"), IsAddress: true}
-	}
-	if strings.HasPrefix(n.To.Email, "later") {
+	case strings.HasPrefix(n.To.Email, "later"):
 		return errors.New("try later")
-	}
-	if slices.Contains(n.Topics, o.RejectedTopic) {
+	case slices.Contains(n.Topics, o.RejectedTopic):
 		o.Rejected++
 		return &errs.RejectedError{Err: errors.New("unknown topic")}
 	}
+
 	o.all = append(o.all, n)
 	return nil
 }
 
 // Take returns the notifications that have arrived since the last call. The engine must not be sending meanwhile.
-func (o *Outbox) Take() (news []view.Notification) {
-	news, o.taken = o.all[o.taken:], len(o.all)
-	return news
+func (o *Outbox) Take() []view.Notification {
+	arrived := o.all[o.taken:]
+	o.taken = len(o.all)
+	return arrived
 }

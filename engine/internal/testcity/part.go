@@ -56,7 +56,12 @@ func PartTexts() map[string]string {
       answered:`,
 		"paused_in: [ask, lacking]", "paused_in: [lacking]",
 	).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
-	return map[string]string{"permit": permit, "opinion": opinion, "study": Replaced(study, "procedure: opinion", "procedure: study")}
+
+	return map[string]string{
+		"permit":  permit,
+		"opinion": opinion,
+		"study":   Replaced(study, "procedure: opinion", "procedure: study"),
+	}
 }
 
 // PoliceWithStudies is [Police] for the procedures of [PartTexts].
@@ -73,6 +78,7 @@ func CityOfParts(t testing.TB, config engine.Config, texts map[string]string) *C
 		}
 		return nil, fs.ErrNotExist
 	}
+
 	c := OpenCity(t, config)
 	c.Load(WardWithMail)
 	c.Load(PoliceWithStudies)

@@ -26,14 +26,17 @@ func (c *City) Snapshot() map[string]Standing {
 	c.T.Helper()
 	all := map[string]Standing{}
 	for _, listed := range c.FindCases("", engine.Query{}) {
-		v := c.CaseOf(listed.District, listed.ID)
-		if !reflect.DeepEqual(listed.Case, v.Case) {
-			c.T.Errorf("case %s is listed otherwise than shown: %s", v.ID, cmp.Diff(listed.Case, v.Case))
+		shown := c.CaseOf(listed.District, listed.ID)
+		if !reflect.DeepEqual(listed.Case, shown.Case) {
+			c.T.Errorf("case %s is listed otherwise than shown: %s", shown.ID, cmp.Diff(listed.Case, shown.Case))
 		}
-		c.CheckProofs(&v)
-		c.checkHolderTimes(&v)
-		v.Seq, v.Base, v.At = 0, "", time.Time{}
-		all[v.ID] = Standing{v.Case, v.Values, v.Clocks, v.Children, OptionEvents(v.Next)}
+		c.CheckProofs(&shown)
+		c.checkHolderTimes(&shown)
+
+		shown.Seq = 0
+		shown.Base = ""
+		shown.At = time.Time{}
+		all[shown.ID] = Standing{shown.Case, shown.Values, shown.Clocks, shown.Children, OptionEvents(shown.Next)}
 	}
 	return all
 }

@@ -46,7 +46,8 @@ func Replaced(file, old, new string) string {
 	return strings.Replace(file, old, new, 1)
 }
 
-// ItemsText returns the names and values of stored items as one text, in which a test can search for what must not be stored.
+// ItemsText returns the names and values of stored items as one text, in which a test can search for what must not be
+// stored.
 func ItemsText(items []store.Item) string {
 	var text strings.Builder
 	for _, item := range items {
