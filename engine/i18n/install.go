@@ -35,12 +35,14 @@ func Install(catalogues ...*Catalogue) {
 func indexByWording(c *Catalogue) map[Text]string {
 	// If two messages have the same wording, the one without a context prevails.
 	byContext := func(a, b key) int { return cmp.Compare(a.context, b.context) }
+
 	index := map[Text]string{}
 	for _, k := range slices.SortedFunc(maps.Keys(c.entries), byContext) {
 		builtIn := vietnamese.entries[k]
 		if builtIn == nil {
 			continue
 		}
+
 		wording := Text{VI: builtIn.forms[0], EN: k.id}
 		if _, isTaken := index[wording]; !isTaken {
 			index[wording] = c.entries[k].forms[0]
@@ -82,6 +84,7 @@ func (t Text) In(l Lang) string {
 		if c.Lang != l {
 			continue
 		}
+
 		if t.own != "" {
 			return t.own.In(l)
 		}

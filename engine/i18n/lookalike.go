@@ -34,14 +34,17 @@ func pairs(list string) map[rune]rune {
 // replaces look-alikes, such as the Icelandic Ð or a Cyrillic о. Cyrillic and Greek letters stay
 // if some of them look like no Latin letter, because the text is then really in that script.
 func Plain(s string) string {
-	if !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf }) {
+	isASCII := !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
+	if isASCII {
 		return s
 	}
+
 	s = norm.NFC.String(s)
 	isForeign := strings.ContainsFunc(s, func(r rune) bool {
 		return unicode.In(r, unicode.Cyrillic, unicode.Greek) && foreignLetters[unicode.ToLower(r)] == 0
 	})
-	return norm.NFC.String(strings.Map(func(r rune) rune {
+
+	replaced := strings.Map(func(r rune) rune {
 		switch latin := foreignLetters[unicode.ToLower(r)]; {
 		case latin == 0 || isForeign:
 			return plainRune(r)
@@ -50,7 +53,8 @@ func Plain(s string) string {
 		default:
 			return latin
 		}
-	}, s))
+	}, s)
+	return norm.NFC.String(replaced)
 }
 
 // plainRune returns the usual character that looks like r, or -1 if r is invisible.
@@ -74,13 +78,16 @@ func plainRune(r rune) rune {
 // comparison. "Một cửa", "mot-cua" and "MOT CUA" fold to the same string.
 func Fold(s string) string {
 	return strings.Map(func(r rune) rune {
-		switch r = unicode.ToLower(plainRune(r)); {
+		r = unicode.ToLower(plainRune(r))
+		switch {
 		//i18n:keep vocabulary
 		case r == 'đ':
 			return 'd' // Unicode has no decomposition for it
 		case r > unicode.MaxASCII && foreignLetters[r] != 0:
 			return foreignLetters[r]
-		case unicode.IsLetter(r) && r != 'ʼ' || unicode.IsDigit(r): // that apostrophe counts as a letter
+		case r == 'ʼ':
+			return -1 // Unicode counts this apostrophe as a letter
+		case unicode.IsLetter(r) || unicode.IsDigit(r):
 			return r
 		}
 		return -1

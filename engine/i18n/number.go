@@ -17,20 +17,29 @@ var numberForms = map[Lang]*regexp.Regexp{
 // as programs write it, "1250.50". Thousands may be separated only in groups of three digits.
 // A number with several marks has only one reading, and is accepted in either language.
 func ParseNumber(s string, l Lang) (string, bool) {
-	s = strings.TrimSpace(Plain(s))
-	own, other := VI, EN
+	own := numberForms[VI]
+	other := numberForms[EN]
 	if l.Known() != VI { // a further language shows numbers as English does
-		own, other = EN, VI
+		own = numberForms[EN]
+		other = numberForms[VI]
 	}
-	parts := numberForms[own].FindStringSubmatch(s)
+
+	s = strings.TrimSpace(Plain(s))
+	parts := own.FindStringSubmatch(s)
 	if parts == nil && strings.Count(s, ".")+strings.Count(s, ",") > 1 {
-		parts = numberForms[other].FindStringSubmatch(s)
+		parts = other.FindStringSubmatch(s)
 	}
 	if parts == nil {
 		return "", false
 	}
+
+	sign := parts[1]
 	whole := strings.NewReplacer(".", "", ",", "", " ", "").Replace(parts[2])
-	return strings.TrimSuffix(parts[1]+cmp.Or(strings.TrimLeft(whole, "0"), "0")+"."+parts[3], "."), true
+	whole = cmp.Or(strings.TrimLeft(whole, "0"), "0")
+	if fraction := parts[3]; fraction != "" {
+		return sign + whole + "." + fraction, true
+	}
+	return sign + whole, true
 }
 
 // Number turns a number as programs write it, "1250.5", into "1.250,5" and "1,250.5".
@@ -41,10 +50,12 @@ func Number(s string) Text {
 		for i := len(digits) - 3; i > 0 && digits[i-1] != '-'; i -= 3 {
 			digits = digits[:i] + thousands + digits[i:]
 		}
+
 		if hasFraction {
 			digits += point + fraction
 		}
 		return digits
 	}
+
 	return Text{VI: write(".", ","), EN: write(",", ".")}
 }

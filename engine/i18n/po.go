@@ -65,6 +65,7 @@ func readPO(po string) ([]*entry, error) {
 			return nil, err
 		}
 	}
+
 	r.finishEntry()
 	if r.keyword != "" {
 		return nil, errorAt(r.keywordLine, "the entry has no msgstr")
@@ -93,10 +94,13 @@ func (r *poReader) readLine(line string) error {
 	case line[0] == '"' && r.value != nil:
 		return r.readString(line)
 	}
+
+	// Any other line is a keyword followed by a string.
 	end := strings.IndexAny(line, " \t\"")
 	if end < 0 {
 		end = len(line)
 	}
+
 	if err := r.readKeyword(line[:end]); err != nil {
 		return err
 	}
@@ -117,6 +121,7 @@ func (r *poReader) readKeyword(keyword string) error {
 	if keyword == "msgctxt" || keyword == "msgid" {
 		r.finishEntry()
 	}
+
 	e := r.entry
 	switch {
 	case keyword == "msgctxt" && r.keyword == "":
@@ -132,6 +137,7 @@ func (r *poReader) readKeyword(keyword string) error {
 	default:
 		return errorAt(r.line, "expected %s at the start of the line", r.expected())
 	}
+
 	r.keyword = keyword
 	r.keywordLine = r.line
 	return nil
@@ -148,16 +154,29 @@ func (r *poReader) expected() string {
 	return "msgstr[" + strconv.Itoa(len(r.entry.forms)) + "]"
 }
 
+// readString appends a quoted string to the value of the current keyword.
 func (r *poReader) readString(quoted string) error {
 	if !utf8.ValidString(quoted) {
 		return errorAt(r.line, "the text is not in UTF-8; save the file in that encoding")
 	}
-	s, err := strconv.Unquote(quoted)
-	if err != nil || quoted[0] != '"' || !utf8.ValidString(s) {
+
+	s, ok := unquotePO(quoted)
+	if !ok {
 		return errorAt(r.line, `expected a text in double quotes; inside it, write \" for a quote and \\ for a backslash`)
 	}
 	*r.value += s
 	return nil
+}
+
+// unquotePO returns the text of a string in double quotes, and whether it is valid.
+func unquotePO(quoted string) (string, bool) {
+	s, err := strconv.Unquote(quoted)
+	if err != nil {
+		return "", false
+	}
+
+	// Unquote also accepts single quotes and backquotes, and escapes that make invalid UTF-8.
+	return s, quoted[0] == '"' && utf8.ValidString(s)
 }
 
 // finishEntry begins a new entry if the current one has a msgstr.

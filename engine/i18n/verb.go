@@ -35,6 +35,8 @@ func verbsOf(format string) []verb {
 		if !found {
 			return verbs
 		}
+
+		// Among the options, "[n]" selects an argument, and "*" uses one up.
 		format = strings.TrimLeft(rest, "+-# .*[]"+digits)
 		options := rest[:len(rest)-len(format)]
 		for i, option := range options {
@@ -50,14 +52,21 @@ func verbsOf(format string) []verb {
 		if format == "" {
 			return append(verbs, verb{arg: arg})
 		}
-		if format[0] != '%' {
-			v := verb{arg: arg, letter: format[0], spaced: strings.Contains(options, " ")}
-			v.options = argumentIndex.ReplaceAllString(options, "")
-			v.quote = quoteOf(before, v.letter, format[1:])
-			verbs = append(verbs, v)
-			arg++
-		}
+
+		letter := format[0]
 		format = format[1:]
+		if letter == '%' {
+			continue // a literal percent sign
+		}
+
+		verbs = append(verbs, verb{
+			arg:     arg,
+			letter:  letter,
+			spaced:  strings.Contains(options, " "),
+			options: argumentIndex.ReplaceAllString(options, ""),
+			quote:   quoteOf(before, letter, format),
+		})
+		arg++
 	}
 }
 
@@ -96,7 +105,7 @@ func closesQuotations(translation, english string) bool {
 // isFormat reports whether a text takes arguments. In any other text, "%" is an ordinary character.
 func isFormat(text string) bool {
 	return slices.ContainsFunc(verbsOf(text), func(v verb) bool {
-		isLetter := 'a' <= v.letter && v.letter <= 'z' || 'A' <= v.letter && v.letter <= 'Z'
+		isLetter := ('a' <= v.letter && v.letter <= 'z') || ('A' <= v.letter && v.letter <= 'Z')
 		return isLetter && !v.spaced
 	})
 }
@@ -107,6 +116,7 @@ func fitsVerbs(translation, english string, isPlural bool) bool {
 	if !isFormat(english) {
 		return !isFormat(translation)
 	}
+
 	translated := verbsOf(translation)
 	originals := verbsOf(english)
 	for _, v := range translated {
@@ -114,8 +124,9 @@ func fitsVerbs(translation, english string, isPlural bool) bool {
 			return false
 		}
 	}
+
 	for _, original := range originals {
-		if isPlural && original.arg == 1 {
+		if isCount := isPlural && original.arg == 1; isCount {
 			continue
 		}
 		if !slices.ContainsFunc(translated, func(v verb) bool { return v.arg == original.arg }) {
@@ -131,13 +142,16 @@ func (v verb) mayReplace(original verb) bool {
 	if v.arg != original.arg || v.spaced != original.spaced {
 		return false
 	}
+
 	// A precision cuts an argument short, and any option changes what stands between quotation marks.
-	if v.options != original.options && (original.quote != 0 || strings.Contains(v.options, ".")) {
+	isQuoted := original.quote != 0
+	if v.options != original.options && (isQuoted || strings.Contains(v.options, ".")) {
 		return false
 	}
-	if original.quote != 0 && v.quote != original.quote && v.quote != '«' {
+	if isQuoted && v.quote != original.quote && v.quote != '«' {
 		return false
 	}
+
 	if original.letter == 's' || original.letter == 'q' {
 		return v.letter == 's' || v.letter == 'q' || v.letter == 'v'
 	}

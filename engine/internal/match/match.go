@@ -72,17 +72,20 @@ func (all *Candidates) AddProcedure(noun errs.Noun, m *procedure.Machine, gone b
 // error of [Candidates.Unknown] if none fits. noun is the word that the error uses for a candidate.
 func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 	folded := i18n.Fold(typed)
-	for _, fits := range []func(*Candidate) bool{
+	byPrecedence := []func(*Candidate) bool{
 		func(c *Candidate) bool { return c.ID == typed },
 		func(c *Candidate) bool { return !c.gone && c.hasName(folded) },
 		func(c *Candidate) bool { return c.hasName(folded) },
-	} {
+	}
+
+	for _, fits := range byPrecedence {
 		var matches Candidates
 		for i := range all {
-			if fits(&all[i]) && !slices.ContainsFunc(matches, func(c Candidate) bool { return c.ID == all[i].ID }) {
+			if fits(&all[i]) && !matches.hasID(all[i].ID) {
 				matches = append(matches, all[i])
 			}
 		}
+
 		if len(matches) == 1 {
 			return matches[0].ID, nil
 		}
@@ -92,6 +95,10 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 		}
 	}
 	return "", all.Unknown(noun, typed)
+}
+
+func (all Candidates) hasID(id string) bool {
+	return slices.ContainsFunc(all, func(c Candidate) bool { return c.ID == id })
 }
 
 // Unknown returns the ErrNotFound for a name that fits no candidate. Its hint lists up to [MaxSuggestions] of the
@@ -108,33 +115,48 @@ func (all Candidates) Unknown(noun errs.Noun, typed string) error {
 // differ, or if one name contains the other. If there are at most MaxSuggestions candidates, it returns all of
 // them.
 func (all Candidates) nearest(folded string) Candidates {
-	const contained, unrelated = 1 << 8, 1 << 10 // distances beyond any edit distance
-	distance := func(c Candidate) int {
-		best := unrelated
-		for _, name := range c.names() {
-			switch name = i18n.Fold(name); {
-			case name == "" || folded == "":
-			case i18n.IsNear(folded, name):
-				best = min(best, i18n.Distance(folded, name))
-			case len(folded) > 2 && strings.Contains(name, folded) || len(name) > 2 && strings.Contains(folded, name):
-				best = min(best, contained)
-			}
-		}
-		return best
-	}
 	var distinct Candidates
 	for _, c := range all {
-		if !slices.ContainsFunc(distinct, func(x Candidate) bool { return x.ID == c.ID }) {
+		if !distinct.hasID(c.ID) {
 			distinct = append(distinct, c)
 		}
 	}
+
 	slices.SortStableFunc(distinct, func(a, b Candidate) int {
-		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(cmp.Compare(a.distance(folded), b.distance(folded)), cmp.Compare(a.ID, b.ID))
 	})
 	if len(distinct) > MaxSuggestions {
-		distinct = slices.DeleteFunc(distinct, func(c Candidate) bool { return distance(c) == unrelated })
+		distinct = slices.DeleteFunc(distinct, func(c Candidate) bool { return c.distance(folded) == distanceUnrelated })
 	}
 	return distinct[:min(len(distinct), MaxSuggestions)]
+}
+
+// Distances beyond any edit distance.
+const (
+	distanceContained = 1 << 8 // one text contains the other
+	distanceUnrelated = 1 << 10
+)
+
+// distance returns how far a folded text is from the closest of the candidate's names.
+func (c *Candidate) distance(folded string) int {
+	// One or two letters occur in too many names to be a sign of anything.
+	contains := func(whole, part string) bool { return len(part) > 2 && strings.Contains(whole, part) }
+
+	best := distanceUnrelated
+	for _, name := range c.names() {
+		name = i18n.Fold(name)
+		if name == "" || folded == "" {
+			continue
+		}
+
+		switch {
+		case i18n.IsNear(folded, name):
+			best = min(best, i18n.Distance(folded, name))
+		case contains(name, folded) || contains(folded, name):
+			best = min(best, distanceContained)
+		}
+	}
+	return best
 }
 
 // List joins the labels of the first limit candidates with commas, and adds an ellipsis if there are more.

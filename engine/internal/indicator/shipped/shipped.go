@@ -25,22 +25,24 @@ var shippedFrameworks sync.Map
 // for. An empty name means "standard". Any other name gives an error. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
 	name = cmp.Or(name, "standard")
-	if f, ok := shippedFrameworks.Load(name); ok {
-		return f.(*finding.Framework), nil
+	if cached, ok := shippedFrameworks.Load(name); ok {
+		return cached.(*finding.Framework), nil
 	}
 	if name == "general" {
 		return general()
 	}
-	b, err := frameworkFiles.ReadFile(name + ".yaml")
+
+	text, err := frameworkFiles.ReadFile(name + ".yaml")
 	if err != nil {
 		return nil, err
 	}
-	f, err := Read(name+".yaml", b)
+	framework, err := Read(name+".yaml", text)
 	if err != nil {
-		return f, err
+		return framework, err
 	}
-	shippedFrameworks.Store(name, f)
-	return f, nil
+
+	shippedFrameworks.Store(name, framework)
+	return framework, nil
 }
 
 // vietnameseIndicators are the indicators of "standard" that check a case against a Vietnamese rule, or compute a
@@ -53,20 +55,25 @@ var vietnameseIndicators = []string{
 // general derives the framework "general" from "standard". It omits the Vietnamese indicators, the legal sources
 // and the manifestations.
 var general = sync.OnceValues(func() (*finding.Framework, error) {
-	b, _ := frameworkFiles.ReadFile("standard.yaml") // embedded: cannot fail
-	standard, err := Read("standard.yaml", b)
+	text, _ := frameworkFiles.ReadFile("standard.yaml") // embedded: cannot fail
+	standard, err := Read("standard.yaml", text)
 	if err != nil {
 		return nil, err
 	}
+
 	all := standard.Data()
-	d := indicator.Data{Name: "general", Edition: all.Edition, Title: all.Title, Levels: all.Levels}
-	for _, x := range all.Indicators {
-		if x.Source, x.Measures = nil, nil; !slices.Contains(vietnameseIndicators, x.ID) {
-			d.Indicators = append(d.Indicators, x)
+	data := indicator.Data{Name: "general", Edition: all.Edition, Title: all.Title, Levels: all.Levels}
+	for _, kept := range all.Indicators {
+		if slices.Contains(vietnameseIndicators, kept.ID) {
+			continue
 		}
+		kept.Source = nil
+		kept.Measures = nil
+		data.Indicators = append(data.Indicators, kept)
 	}
-	f, _ := finding.NewFramework(d) // a part of a framework has no faults
-	return f, nil
+
+	framework, _ := finding.NewFramework(data) // a part of a framework has no faults
+	return framework, nil
 })
 
 // Read parses and checks the YAML text of an indicator framework. file is used only in error messages. The error is
