@@ -168,8 +168,8 @@ func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calen
 	}
 
 	namesAnother := file.Calendar != base.Name
-	bringsNewer := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
-	if namesAnother || bringsNewer {
+	bringsUpdate := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
+	if namesAnother || bringsUpdate {
 		edition := CalendarEdition(*base)
 		note := i18n.T("calendar «%s» was adopted and stays in force; another calendar or edition must be adopted, too", edition)
 		warnings = append(warnings, file.Warning("calendar", note))

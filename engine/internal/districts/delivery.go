@@ -98,7 +98,7 @@ func (svc *Service) Send(ctx context.Context, name string, send func() error) er
 		return svc.pause(context.WithoutCancel(ctx), name, dest, unreachable.RetryAfter, err)
 	}
 
-	// Any other outcome of a probe ends the pause, even a rejection.
+	// Unless ctx has ended, any other outcome of a probe ends the pause, even a rejection.
 	if pause.Failures > 0 && ctx.Err() == nil {
 		dest.mu.Lock()
 		svc.setPause(ctx, name, dest, Pause{})

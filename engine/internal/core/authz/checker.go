@@ -271,7 +271,7 @@ func (c *Checker) OneDistrict(ctx context.Context) (string, error) {
 	}
 }
 
-// severalDistrictsError returns the error that asks the caller to name one of several districts, and lists the first.
+// severalDistrictsError returns the error that asks the caller to name one of several districts. It lists a few.
 func (c *Checker) severalDistrictsError(ctx context.Context, all []string) error {
 	var titles []i18n.Text
 	for _, name := range all[:min(len(all), match.MaxSuggestions)] {

@@ -112,7 +112,7 @@ func (f *Finder) casesByTypedKey(ctx context.Context, ref string, logs logLister
 
 // usesKeys reports whether anybody has tried to open a case with a key in the lineage of a district.
 func (f *Finder) usesKeys(ctx context.Context, district string) (bool, error) {
-	// The list of logs may be partial. Its error matters only if none of them has keys.
+	// For "", which means all districts, the list may be partial. Its error matters only if no listed log has keys.
 	logs, listErr := f.Today.Districts.LineageLogs(ctx, district)
 	for _, log := range logs {
 		hasKeys, err := kv.Keys.Has(ctx, f.Today.Store, log, "")
