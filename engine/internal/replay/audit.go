@@ -349,7 +349,7 @@ func (a *audit) readClock() error {
 	a.isCopy = !info.At.IsZero()
 	a.isAuditCopy = info.ForAudit
 
-	// The clock of a copy is always virtual. What counts is the clock of its original.
+	// A copy that is only read reports a virtual clock, which stands still. What counts is the clock of its original.
 	if a.isCopy {
 		a.isVirtual = info.Virtual
 	}

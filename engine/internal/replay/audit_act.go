@@ -309,8 +309,8 @@ func (ca *caseAudit) migrationActs() []act {
 // hasOtherLimits reports whether the choice between two versions can change the result of the case.
 func (ca *caseAudit) hasOtherLimits(before, after *procedure.Machine) bool {
 	// The limits of steps are not compared. They count for an open case, and in a procedure without clocks.
-	stepsCount := len(before.Clocks) == 0 || !ca.c.Ended()
-	if stepsCount {
+	stepLimitsMatter := len(before.Clocks) == 0 || !ca.c.Ended()
+	if stepLimitsMatter {
 		return true
 	}
 

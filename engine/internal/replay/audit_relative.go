@@ -113,7 +113,8 @@ func (ca *caseAudit) auditChildNumbers() error {
 			continue
 		}
 
-		// A child that is opened after a restore has the epoch's mark in its number, so that none is issued twice.
+		// A restore may have lost other children of this case. So that no number is issued twice, a child that is
+		// opened afterwards has the epoch's mark in its number.
 		isMarked := slices.ContainsFunc(ca.state.Epochs(), func(epoch register.Epoch) bool {
 			return row.Number == store.Number{Series: want.Series + epoch.ChildMark(ca.c.Opened), Count: want.Count}
 		})

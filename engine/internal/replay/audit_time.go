@@ -140,20 +140,20 @@ func (a *audit) brokenSealOver(position int64) *heldSeal {
 	return nil
 }
 
-// backdated completes d for an entry or record that the seal without does not cover, although it is dated before that
-// seal was received. covers selects the seals that have it. The first of those shows by when it had been entered.
-func (a *audit) backdated(d *view.Discrepancy, dated time.Time, without *heldSeal, covers func(*heldSeal) bool) error {
-	var with *heldSeal
+// backdated completes d for an entry or record that is dated before a seal was received, although that seal is lacking
+// it. covers selects the seals that have it. The first of those shows by when it had been entered.
+func (a *audit) backdated(d *view.Discrepancy, dated time.Time, lacking *heldSeal, covers func(*heldSeal) bool) error {
+	var covering *heldSeal
 	for i := range a.seals {
 		later := &a.seals[i]
-		if later.Received.After(without.Received) && covers(later) {
-			with = later
+		if later.Received.After(lacking.Received) && covers(later) {
+			covering = later
 			break
 		}
 	}
 
 	d.Message = i18n.T("it is dated %s, but was entered later", a.minute(dated))
-	return failed(view.CheckSealTime, a.sealDiscrepancy(d, without, without, with))
+	return failed(view.CheckSealTime, a.sealDiscrepancy(d, lacking, lacking, covering))
 }
 
 // auditTimes reports the first back-dated command, or else the first back-dated register record.
