@@ -14,6 +14,10 @@ type evidence struct {
 	level history.Level // of its parties
 }
 
+// handoverCheck looks at the last handover of a chain, and returns the finding that it proves, if any. With
+// withDesigned, the rounds that are part of the procedure's design count too.
+type handoverCheck func(periods chain, withDesigned bool) (f Finding, found bool)
+
 // eachHandover calls check for each handover at a level, with the chain up to the receiver, and collects what it
 // finds. If the search includes designed rounds and check finds nothing without them, it is called again.
 func (s *search) eachHandover(level history.Level, check handoverCheck) []evidence {
@@ -117,7 +121,3 @@ func (s *search) absorb(f, other Finding) Finding {
 	}
 	return f
 }
-
-// handoverCheck looks at the last handover of a chain, and returns the finding that it proves, if any. With
-// withDesigned, the rounds that are part of the procedure's design count too.
-type handoverCheck func(periods chain, withDesigned bool) (f Finding, found bool)

@@ -43,7 +43,7 @@ func (d clockStopped) find(s *search) {
 			suspensions = append(suspensions, e.Seq)
 			d.findPause(s, e, suspensions)
 		case e.Wait != "" && e.Wait != procedure.WaitsForApplicant && e.Wait != procedure.WaitsForProgram:
-			// Those two waits are left to improperSupplement and to findUnanswered.
+			// A wait for the applicant is left to improperSupplement, and one for a program to findUnanswered.
 			d.findPause(s, e, []int64{e.Seq})
 		}
 	}

@@ -353,7 +353,7 @@ func (s *Sum) charge(count *caseCount) {
 
 // countOpenStep counts the current step of an open case.
 func (s *Sum) countOpenStep(count *caseCount) {
-	// A case for which the unit waits is no step of its own, and is queued only if it is overdue.
+	// While the unit waits for somebody else, it has no open step. The case is then queued only if it is overdue.
 	if !isWorkState(count.Case) {
 		if count.Case.IsResultOverdue() {
 			s.enqueue(count)
