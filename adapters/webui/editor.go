@@ -88,25 +88,30 @@ const placeholderName, plainPlaceholderName = "thu-tuc-moi", "new-procedure"
 // editedFile returns the file being edited: the submitted text with the changes of its table, or
 // a copy of a published procedure (?from) as its next version, or a skeleton.
 // It unpacks a form in the URL into req.r.PostForm.
-func (req *request) editedFile() (_ engine.File, err error) {
-	switch q := req.r.URL.Query(); {
+func (req *request) editedFile() (engine.File, error) {
+	query := req.r.URL.Query()
+	var err error
+	switch {
 	case req.r.Method == http.MethodPost:
 		err = req.parseForm()
-	case q.Has(formParam):
-		req.r.PostForm, err = unpackForm(q.Get(formParam))
-	case q.Get("from") != "":
-		version, _ := strconv.Atoi(q.Get("version")) // 0 means the usual one
-		return req.nextVersion(q.Get("from"), version)
+	case query.Has(formParam):
+		req.r.PostForm, err = unpackForm(query.Get(formParam))
+	case query.Get("from") != "":
+		version, _ := strconv.Atoi(query.Get("version")) // 0 means the usual one
+		return req.nextVersion(query.Get("from"), version)
 	case req.lang.Known() != i18n.VI && !req.cal.Zone().IsVietnam():
 		return newProcedureFile(procedures.PlainSkeleton(plainPlaceholderName)), nil
 	default:
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil
 	}
 	if err != nil {
-		return newProcedureFile([]byte(req.r.PostForm.Get("text"))), err
+		return engine.File{}, err
 	}
-	err = req.applyCells(req.r.PostForm)
-	return newProcedureFile([]byte(req.r.PostForm.Get("text"))), err
+
+	if err := req.applyCells(req.r.PostForm); err != nil {
+		return engine.File{}, err
+	}
+	return newProcedureFile([]byte(req.r.PostForm.Get("text"))), nil
 }
 
 // nextVersion returns a copy of a published version, with the first number that is free.
@@ -151,6 +156,7 @@ func (req *request) redirectToGet() bool {
 	if len(to) > maxURLLength {
 		return false
 	}
+
 	http.Redirect(req.w, req.r, to, http.StatusSeeOther)
 	return true
 }
@@ -161,11 +167,15 @@ func packedURL(path string, form url.Values) string {
 
 // packForm compresses a form for use in a URL.
 func packForm(form url.Values) string {
-	var b strings.Builder
-	encoder := base64.NewEncoder(base64.RawURLEncoding, &b)
-	compressor, _ := flate.NewWriter(encoder, flate.BestCompression)                               // fails only for an invalid level
-	_ = errors.Join(json.NewEncoder(compressor).Encode(form), compressor.Close(), encoder.Close()) // writes to a Builder cannot fail
-	return b.String()
+	var packed strings.Builder
+	encoder := base64.NewEncoder(base64.RawURLEncoding, &packed)
+	compressor, _ := flate.NewWriter(encoder, flate.BestCompression) // fails only for an invalid level
+
+	// Writes to a Builder cannot fail.
+	_ = json.NewEncoder(compressor).Encode(form)
+	_ = compressor.Close()
+	_ = encoder.Close()
+	return packed.String()
 }
 
 func unpackForm(s string) (form url.Values, err error) {
@@ -177,11 +187,14 @@ func unpackForm(s string) (form url.Values, err error) {
 }
 
 func (req *request) showEditor() error {
-	f, err := req.editedFile()
-	if err != nil || req.redirectToGet() {
+	file, err := req.editedFile()
+	if err != nil {
 		return err
 	}
-	return req.renderEditor(f, nil)
+	if req.redirectToGet() {
+		return nil
+	}
+	return req.renderEditor(file, nil)
 }
 
 // checkFile renders the editor without redirecting. The script calls it while the user
@@ -194,89 +207,118 @@ func (req *request) checkFile() error {
 	return req.renderEditor(f, nil)
 }
 
-// renderEditor renders the editor with the linter's faults or, if there are any, with
-// found instead.
-func (req *request) renderEditor(f engine.File, notice *banner, found ...source.Fault) error {
-	doc, err := admin.For(req.client).Lint(req.ctx(), f)
+// renderEditor renders the editor with the faults in found or, if there are none, with those of the linter.
+// A notice that is not an error asks for the confirmation to publish.
+func (req *request) renderEditor(file engine.File, notice *banner, found ...source.Fault) error {
+	lint, err := admin.For(req.client).Lint(req.ctx(), file)
 	if err != nil {
 		return err
 	}
-	p := editorPage{
+
+	page := editorPage{
 		layout:      req.newLayout(req.say("Write a procedure"), "/editor"),
-		editorState: req.newEditorState(f), From: req.r.URL.Query().Get("from"),
-		Notice: notice, Confirming: notice != nil && !notice.IsError, CanPublish: req.can(auth.OpProcedurePublish, ""),
+		editorState: req.newEditorState(file),
+		From:        req.r.URL.Query().Get("from"),
+		Notice:      notice,
+		Confirming:  notice != nil && !notice.IsError,
+		CanPublish:  req.can(auth.OpProcedurePublish, ""),
 	}
-	if draft := doc.Files[0].Compiled; draft != nil {
-		p.Diagram = new(req.describeSteps(draft))
-		if p.Since, err = req.compareWithLast(f, draft); err != nil {
+	if draft := lint.Files[0].Compiled; draft != nil {
+		page.Diagram = new(req.describeSteps(draft))
+		if page.Since, err = req.compareWithLast(file, draft); err != nil {
 			return err
 		}
 	}
+
 	if len(found) > 0 {
-		doc = admin.NewLint(&source.Error{Faults: found})
+		lint = admin.NewLint(&source.Error{Faults: found})
 	}
-	p.Errors, p.Warnings = doc.Errors, doc.Warnings
-	for _, file := range doc.Files {
-		for _, x := range file.Faults {
+	page.addFaults(&lint, req.lang)
+
+	table := source.ReadTable(file.Text, req.lang)
+	page.CanShowTable = table != nil
+	if page.CanShowTable && page.View != fileView {
+		req.addTable(&page, table)
+	} else {
+		page.View = fileView // so that a mended file does not turn into a table while somebody types
+		for i := range strings.Count(page.Text, "\n") + 1 {
+			page.Lines = append(page.Lines, i+1)
+		}
+	}
+
+	if page.Templates, err = req.publishedProcedures(); err != nil {
+		return err
+	}
+
+	status := http.StatusOK
+	if req.withheld != nil {
+		status, page.Notice = req.rejection(req.withheld)
+	}
+	return req.render(status, "editor.html", page)
+}
+
+// addFaults adds the errors and warnings of the linter to the page.
+func (p *editorPage) addFaults(lint *admin.Lint, lang i18n.Lang) {
+	p.Errors = lint.Errors
+	p.Warnings = lint.Warnings
+
+	for _, file := range lint.Files {
+		for _, fault := range file.Faults {
 			p.Faults = append(p.Faults, faultLine{
-				Line: x.Line, Col: x.Col, Code: x.Code, Cause: x.Cause, Path: x.Path,
-				Message: sentence(x.Text.In(req.lang)), Warning: x.Warning,
+				Line:    fault.Line,
+				Col:     fault.Col,
+				Code:    fault.Code,
+				Cause:   fault.Cause,
+				Path:    fault.Path,
+				Message: sentence(fault.Text.In(lang)),
+				Warning: fault.Warning,
 			})
 		}
 	}
-	table := source.ReadTable(f.Text, req.lang)
-	if p.CanShowTable = table != nil; p.CanShowTable && p.View != fileView {
-		req.addTable(&p, table)
-	} else {
-		p.View = fileView // so that a mended file does not turn into a table while somebody types
-		for i := range strings.Count(p.Text, "\n") + 1 {
-			p.Lines = append(p.Lines, i+1)
-		}
-	}
-	if p.Templates, err = req.publishedProcedures(); err != nil {
-		return err
-	}
-	status := http.StatusOK
-	if req.withheld != nil {
-		status, p.Notice = req.rejection(req.withheld)
-	}
-	return req.render(status, "editor.html", p)
 }
 
-// compareWithLast returns nil if no version of the draft's procedure is published. The look back reads
-// many journals, so it is made only for a form that asks for it.
-func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinceLast, error) {
+// compareWithLast compares a draft with the published version that most districts run, or returns nil if there
+// is none. The look back, which estimates how past cases would have fared under the draft, reads many journals.
+// So it is made only for a form that asks for it.
+func (req *request) compareWithLast(file engine.File, draft *view.Procedure) (*sinceLast, error) {
 	last, err := req.versionOrUsual(draft.Procedure, 0)
 	if errors.Is(err, engine.ErrNotFound) {
 		return nil, nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return nil, err
 	}
-	since := &sinceLast{Version: last.Version, Changes: render.NewProcedureDiff(last, *draft, req.lang).Differences}
+
+	diff := render.NewProcedureDiff(last, *draft, req.lang)
+	since := &sinceLast{Version: last.Version, Changes: diff.Differences}
 	if !req.r.PostForm.Has("look") {
 		return since, nil
 	}
-	doc, err := admin.For(req.client.Within("")).LookBack(req.ctx(), f, admin.LookBackOptions{})
+
+	lookBack, err := admin.For(req.client.Within("")).LookBack(req.ctx(), file, admin.LookBackOptions{})
 	switch {
 	case errors.Is(err, engine.ErrDenied):
 		since.Headline = req.say("This preview shows how late cases were, so it requires the right to see reports.")
 		since.Notes = []string{req.say("Send the address of this page to a leader or an auditor: it holds the draft.")}
+		return since, nil
 	case isRefusal(err):
 		since.Headline = req.explain(err)
+		return since, nil
 	case err != nil:
 		return nil, err
-	default:
-		since.Headline = doc.Headline(req.lang)
-		since.Period = doc.Period(req.lang)
-		for _, m := range doc.RemovedMoves {
-			since.Notes = append(since.Notes, req.say("%d {case|cases} used “%s” at “%s”, which is removed.", m.Cases, m.Title, m.StateTitle))
-		}
-		if len(doc.Unknown) > 0 {
-			since.Notes = append(since.Notes, req.say("Limits of this estimate: ")+strings.Join(doc.Unknown, " "))
-		}
-		since.Notes = append(since.Notes, render.Text(doc.Missing, req.lang))
-		since.IsWorse = doc.WouldBeLate > doc.WereLate
 	}
+
+	since.Headline = lookBack.Headline(req.lang)
+	since.Period = lookBack.Period(req.lang)
+	since.IsWorse = lookBack.WouldBeLate > lookBack.WereLate
+	for _, move := range lookBack.RemovedMoves {
+		note := req.say("%d {case|cases} used “%s” at “%s”, which is removed.", move.Cases, move.Title, move.StateTitle)
+		since.Notes = append(since.Notes, note)
+	}
+	if len(lookBack.Unknown) > 0 {
+		since.Notes = append(since.Notes, req.say("Limits of this estimate: ")+strings.Join(lookBack.Unknown, " "))
+	}
+	since.Notes = append(since.Notes, render.Text(lookBack.Missing, req.lang))
 	return since, nil
 }
 
@@ -301,25 +343,41 @@ func isPlaceholderTitle(title string) bool {
 // placeholderFaults reports the parts of a file that still match the skeleton. The
 // linter allows them, so that an unfinished file can be tried, but they must not be
 // published.
-func placeholderFaults(f engine.File) (faults []source.Fault) {
-	d, positions, _ := source.Parse(f.Name, f.Text)
+func placeholderFaults(file engine.File) (faults []source.Fault) {
+	draft, positions, _ := source.Parse(file.Name, file.Text)
 	skeleton := placeholders()
 	plain := source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition
-	isBasis := func(basis []string) bool {
-		return slices.Contains(basis, source.UnnamedDecision) || slices.Equal(basis, skeleton.Legal.Basis) || slices.Equal(basis, plain.Legal.Basis)
+
+	isPlaceholderBasis := func(basis []string) bool {
+		return slices.Contains(basis, source.UnnamedDecision) ||
+			slices.Equal(basis, skeleton.Legal.Basis) ||
+			slices.Equal(basis, plain.Legal.Basis)
 	}
-	add := func(path string, same bool) {
-		if same {
-			faults = append(faults, source.Fault{File: f.Name, Line: positions.At(path).Line, Col: positions.At(path).Col, Fault: procedure.Fault{Path: path},
-				Message: i18n.T("this is still the template's placeholder; fill it in before you publish")})
+	report := func(path string) {
+		position := positions.At(path)
+		faults = append(faults, source.Fault{
+			File:    file.Name,
+			Line:    position.Line,
+			Col:     position.Col,
+			Fault:   procedure.Fault{Path: path},
+			Message: i18n.T("this is still the template's placeholder; fill it in before you publish"),
+		})
+	}
+
+	if draft.Name == skeleton.Name || draft.Name == plain.Name {
+		report("procedure")
+	}
+	if isPlaceholderTitle(draft.Title.VI) {
+		report("title")
+	}
+	if isPlaceholderBasis(draft.Legal.Basis) {
+		report("legal.basis")
+	}
+	for _, clock := range draft.Clocks {
+		_, isWritten := positions["clocks."+clock.Name] // and not added by a template
+		if isWritten && isPlaceholderBasis(clock.Basis) {
+			report("clocks." + clock.Name + ".basis")
 		}
-	}
-	add("procedure", d.Name == skeleton.Name || d.Name == plain.Name)
-	add("title", isPlaceholderTitle(d.Title.VI))
-	add("legal.basis", isBasis(d.Legal.Basis))
-	for _, k := range d.Clocks {
-		_, isWritten := positions["clocks."+k.Name] // and not added by a template
-		add("clocks."+k.Name+".basis", isWritten && isBasis(k.Basis))
 	}
 	return faults
 }
@@ -327,46 +385,52 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 // publishFile publishes the file to the shared catalogue after asking for confirmation, and leads
 // to the page that puts it in force.
 func (req *request) publishFile() error {
-	f, err := req.editedFile()
+	file, err := req.editedFile()
 	if err != nil {
 		return err
 	}
-	doc, err := admin.For(req.client).Lint(req.ctx(), f)
+	lint, err := admin.For(req.client).Lint(req.ctx(), file)
 	if err != nil {
 		return err
 	}
-	m := doc.Files[0].Compiled
-	if m == nil {
-		return req.renderEditor(f, nil) // the editor shows the errors
+
+	draft := lint.Files[0].Compiled
+	if draft == nil {
+		return req.renderEditor(file, nil) // the editor shows the errors
 	}
-	if faults := placeholderFaults(f); len(faults) > 0 {
-		return req.renderEditor(f, nil, faults...)
+	if faults := placeholderFaults(file); len(faults) > 0 {
+		return req.renderEditor(file, nil, faults...)
 	}
 	if !req.r.PostForm.Has("sure") {
-		return req.renderEditor(f, &banner{Text: req.say("Publish “%s”, version %d, to every district? A published version cannot be changed. The next page asks from when and where it is in force.", m.Title.In(req.lang), m.Version)})
+		question := req.say(
+			"Publish “%s”, version %d, to every district? A published version cannot be changed. The next page asks from when and where it is in force.",
+			draft.Title.In(req.lang), draft.Version)
+		return req.renderEditor(file, &banner{Text: question})
 	}
-	_, err = admin.For(req.client).Publish(req.ctx(), f)
+
+	_, err = admin.For(req.client).Publish(req.ctx(), file)
 	var sourceErr *source.Error
 	switch {
 	case errors.As(err, &sourceErr):
-		return req.renderEditor(f, nil, sourceErr.Faults...)
+		return req.renderEditor(file, nil, sourceErr.Faults...)
 	case isRefusal(err) || errors.Is(err, engine.ErrDenied):
-		req.withheld = err
-		return req.renderEditor(f, nil)
+		req.withheld = err // an error page would lose the text
+		return req.renderEditor(file, nil)
 	case err != nil:
 		return err
 	}
-	return req.redirect("/procedures/" + m.Procedure + "/adopt?version=" + strconv.Itoa(m.Version))
+	return req.redirect("/procedures/" + draft.Procedure + "/adopt?version=" + strconv.Itoa(draft.Version))
 }
 
 // downloadFile returns the edited file as an attachment.
 func (req *request) downloadFile() error {
-	f, err := req.editedFile()
+	file, err := req.editedFile()
 	if err != nil {
 		return err
 	}
+
 	req.w.Header().Set("Content-Type", "application/yaml; charset=utf-8")
-	req.w.Header().Set("Content-Disposition", "attachment; filename*=UTF-8''"+url.PathEscape(f.Name))
-	_, _ = req.w.Write(f.Text) // a failed write means that the client has gone
+	req.w.Header().Set("Content-Disposition", "attachment; filename*=UTF-8''"+url.PathEscape(file.Name))
+	_, _ = req.w.Write(file.Text) // a failed write means that the client has gone
 	return nil
 }

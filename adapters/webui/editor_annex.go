@@ -54,107 +54,181 @@ type annexActor struct {
 	IsConfirmed, IsRequired bool
 }
 
+// showAnnex shows the form for an annex and, once one is posted, what it contains and what its adoption would do.
 func (req *request) showAnnex() error {
 	if err := req.client.Can(req.ctx(), auth.OpProcedureLint, ""); err != nil {
 		return err
 	}
-	p := annexPage{layout: req.newLayout(req.say("Import an annex"), "/editor/annex"), CanPublish: req.can(auth.OpProcedurePublish, "")}
-	form := inputs{language: req.lang}
-	var err error
-	if req.r.Method == http.MethodPost {
-		err = req.parseUpload()
-		form.posted = req.r.PostForm
-	}
-	//i18n:keep sample
-	p.Decision = form.ask("decision", "text", req.say("Decision"), "").hint(req.say("number and date, like 15/QĐ-UBND ngày 05/01/2027"))
-	p.From = form.ask("from", "date", req.say("In force from"), "").hint(req.say("empty: at once"))
-	p.Level = form.choose("level", req.say("Level"), "", req.say("As each table shows"),
-		[]view.Choice{{Value: "commune", Title: req.say("Commune")}, {Value: "province", Title: req.say("Province")}})
-	//i18n:keep sample
-	p.Body = form.ask("body", "text", req.say("Body of the tables that name none"), "").hint(req.say("like Phòng Kinh tế"))
-	if err == nil && form.posted != nil {
-		err = req.readAnnex(&p, &form)
-	}
-	if err == nil && p.CanPublish && p.Report != nil {
-		err = req.adoptAnnex(&p, &form)
+
+	page := annexPage{
+		layout:     req.newLayout(req.say("Import an annex"), "/editor/annex"),
+		CanPublish: req.can(auth.OpProcedurePublish, ""),
 	}
 	status := http.StatusOK
+	err := req.processAnnexForm(&page)
 	switch {
 	case isRolloutRefusal(err):
-		status, p.Notice = req.rejection(err)
+		status, page.Notice = req.rejection(err)
 	case err != nil:
 		return err
-	case p.IsDone && p.Wards == 0:
-		return req.redirect(decisionURL(p.Report.Decision))
-	case !p.CanPublish && len(p.Drafts) == 1 && len(p.Report.Procedures)+len(p.Report.LeftOut) == 1:
-		if to := packedURL("/editor", url.Values{"text": {string(p.Drafts[0].Text)}}); len(to) <= maxURLLength {
-			return req.redirect(to)
+	case page.IsDone && page.Wards == 0: // published but not adopted, which the decision's page offers next
+		return req.redirect(decisionURL(page.Report.Decision))
+	case !page.CanPublish && page.isSingleDraft(): // nothing is left to do here, so go on to the editor
+		editorURL := packedURL("/editor", url.Values{"text": {string(page.Drafts[0].Text)}})
+		if len(editorURL) <= maxURLLength {
+			return req.redirect(editorURL)
 		}
 	}
-	p.Notice = cmp.Or(p.Notice, p.Stale)
-	return req.render(status, "editor_annex.html", p)
+
+	page.Notice = cmp.Or(page.Notice, page.Stale)
+	return req.render(status, "editor_annex.html", page)
+}
+
+// isSingleDraft reports whether the annex has only one table, and that table is a draft.
+func (p *annexPage) isSingleDraft() bool {
+	return len(p.Drafts) == 1 && len(p.Report.Procedures)+len(p.Report.LeftOut) == 1
+}
+
+// processAnnexForm adds the questions to the page, and acts on the answers if the form was posted.
+// The page has its questions even after an error, so that it can be shown with the refusal.
+func (req *request) processAnnexForm(page *annexPage) error {
+	form := inputs{language: req.lang}
+	var parseErr error
+	if req.r.Method == http.MethodPost {
+		parseErr = req.parseUpload()
+		form.posted = req.r.PostForm
+	}
+	req.askAboutAnnex(page, &form)
+	if parseErr != nil {
+		return parseErr
+	}
+	if form.posted == nil {
+		return nil
+	}
+
+	if err := req.readAnnex(page, &form); err != nil {
+		return err
+	}
+	if !page.CanPublish || page.Report == nil {
+		return nil
+	}
+	return req.adoptAnnex(page, &form)
+}
+
+// askAboutAnnex asks for what an annex may leave out.
+func (req *request) askAboutAnnex(page *annexPage, form *inputs) {
+	page.Decision = form.ask("decision", "text", req.say("Decision"), "")
+	//i18n:keep sample
+	page.Decision.hint(req.say("number and date, like 15/QĐ-UBND ngày 05/01/2027"))
+	page.From = form.ask("from", "date", req.say("In force from"), "").hint(req.say("empty: at once"))
+
+	levels := []view.Choice{
+		{Value: "commune", Title: req.say("Commune")},
+		{Value: "province", Title: req.say("Province")},
+	}
+	page.Level = form.choose("level", req.say("Level"), "", req.say("As each table shows"), levels)
+	page.Body = form.ask("body", "text", req.say("Body of the tables that name none"), "")
+	//i18n:keep sample
+	page.Body.hint(req.say("like Phòng Kinh tế"))
 }
 
 // readAnnex adds the tables and the new actors of the submitted annex to the page.
-func (req *request) readAnnex(p *annexPage, form *inputs) error {
-	content, err := req.submittedAnnex(p)
+func (req *request) readAnnex(page *annexPage, form *inputs) error {
+	content, err := req.submittedAnnex(page)
 	if err != nil {
 		return err
 	}
-	o := annex.Options{
-		Lang: req.lang, Decision: p.Decision.Value(), From: p.From.date(), Level: p.Level.Value(), Body: p.Body.Value(),
-		Bodies: map[int]string{}, Answers: map[string]annex.Answer{},
-	}
-	for name := range form.posted {
-		value := strings.TrimSpace(i18n.Normalise(form.posted.Get(name)))
-		if key, isAnswer := strings.CutPrefix(name, "owner."); isAnswer {
-			o.Answers[key] = annex.Answer{Owner: value, IsOutside: form.posted.Has("outside." + key)}
-		} else if id, err := strconv.Atoi(strings.TrimPrefix(name, "body.")); err == nil {
-			o.Bodies[id] = value
-		}
-	}
+
+	options := req.annexOptions(page, form.posted)
 	coverage, err := admin.For(req.client).Coverage(req.ctx())
 	if err != nil {
 		return err
 	}
-	if o.Catalogue, err = annex.LoadCatalogue(req.ctx(), coverage, req.client.Procedure); err != nil {
+	if options.Catalogue, err = annex.LoadCatalogue(req.ctx(), coverage, req.client.Procedure); err != nil {
 		return err
 	}
-	if p.Report, err = annex.Read(content, o); err != nil {
+
+	if page.Report, err = annex.Read(content, options); err != nil {
 		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err)}
 	}
-	p.Content = base64.RawURLEncoding.EncodeToString(content)
-	p.Decision.Values = []string{p.Report.Decision}
+	page.Content = base64.RawURLEncoding.EncodeToString(content)
+	page.Decision.Values = []string{page.Report.Decision}
+
+	if err := req.addAnnexDrafts(page, form, options.Bodies); err != nil {
+		return err
+	}
+	isTaken := func(table int) bool { return page.Take.Has(strconv.Itoa(table)) }
+	for _, actor := range page.Report.Actors {
+		page.Actors = append(page.Actors, annexActor{
+			Actor:       actor,
+			IsConfirmed: form.posted.Has("right." + actor.Key),
+			IsRequired:  page.CanPublish && slices.ContainsFunc(actor.Tables, isTaken),
+		})
+	}
+
+	if len(page.Report.LeftOut) == 0 {
+		page.Pasted = "" // there is nothing to correct in it
+	}
+	return nil
+}
+
+// annexOptions returns the answers of the posted form as options for reading the annex, without the catalogue.
+func (req *request) annexOptions(page *annexPage, posted url.Values) annex.Options {
+	options := annex.Options{
+		Lang:     req.lang,
+		Decision: page.Decision.Value(),
+		From:     page.From.date(),
+		Level:    page.Level.Value(),
+		Body:     page.Body.Value(),
+		Bodies:   map[int]string{},
+		Answers:  map[string]annex.Answer{},
+	}
+
+	// An earlier preview has added an input for each new actor, and for the bodies of single tables.
+	for name := range posted {
+		value := strings.TrimSpace(i18n.Normalise(posted.Get(name)))
+		if actor, isAnswer := strings.CutPrefix(name, "owner."); isAnswer {
+			options.Answers[actor] = annex.Answer{Owner: value, IsOutside: posted.Has("outside." + actor)}
+		} else if table, err := strconv.Atoi(strings.TrimPrefix(name, "body.")); err == nil {
+			options.Bodies[table] = value
+		}
+	}
+	return options
+}
+
+// addAnnexDrafts counts the tables of the report, and asks which of the new and amending ones to take.
+// bodies has the bodies that the user has entered, by the index of their table.
+func (req *request) addAnnexDrafts(page *annexPage, form *inputs, bodies map[int]string) error {
 	var choices []view.Choice
-	var sound []string // the tables in which nothing was guessed
-	for _, table := range p.Report.Procedures {
-		d := annexDraft{Procedure: table, ID: strconv.Itoa(table.Index), Body: o.Bodies[table.Index]}
-		switch {
-		case d.IsUnchanged:
-			p.Unchanged++
-			p.Remarks = slices.Compact(append(p.Remarks, d.Problems...))
+	var sound []string // the tables in which nothing was guessed, which are ticked at first
+	for _, table := range page.Report.Procedures {
+		if table.IsUnchanged {
+			page.Unchanged++
+			page.Remarks = slices.Compact(append(page.Remarks, table.Problems...))
 			continue
-		case d.Amends == 0:
-			p.New++
-		default:
-			p.Amended++
-			if d.Changes, err = req.changesOf(&table); err != nil {
+		}
+
+		draft := annexDraft{Procedure: table, ID: strconv.Itoa(table.Index), Body: bodies[table.Index]}
+		if table.Amends == 0 {
+			page.New++
+		} else {
+			page.Amended++
+			changes, err := req.changesOf(&table)
+			if err != nil {
 				return err
 			}
+			draft.Changes = changes
 		}
-		if p.Drafts, choices = append(p.Drafts, d), append(choices, view.Choice{Value: d.ID}); len(d.Problems)+len(d.Lost) == 0 {
-			sound = append(sound, d.ID)
+
+		page.Drafts = append(page.Drafts, draft)
+		choices = append(choices, view.Choice{Value: draft.ID})
+		if len(table.Problems) == 0 && len(table.Lost) == 0 {
+			sound = append(sound, draft.ID)
 		}
 	}
-	p.Take = form.tick("take", "", sound, choices)
-	p.Unticked = len(p.Drafts) - len(p.Take.Values)
-	for _, w := range p.Report.Actors {
-		isTaken := func(index int) bool { return p.Take.Has(strconv.Itoa(index)) }
-		p.Actors = append(p.Actors, annexActor{w, form.posted.Has("right." + w.Key), p.CanPublish && slices.ContainsFunc(w.Tables, isTaken)})
-	}
-	if len(p.Report.LeftOut) == 0 {
-		p.Pasted = "" // there is nothing to correct in it
-	}
+
+	page.Take = form.tick("take", "", sound, choices)
+	page.Unticked = len(page.Drafts) - len(page.Take.Values)
 	return nil
 }
 
@@ -164,64 +238,96 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 	if err != nil {
 		return nil, err
 	}
-	doc, err := admin.For(req.client).Lint(req.ctx(), engine.File{Name: table.Name + ".yaml", Text: table.Text})
-	if err != nil || doc.Files[0].Compiled == nil {
+
+	lint, err := admin.For(req.client).Lint(req.ctx(), engine.File{Name: table.Name + ".yaml", Text: table.Text})
+	if err != nil {
 		return nil, err
 	}
+	amended := lint.Files[0].Compiled
+	if amended == nil {
+		return nil, nil
+	}
+
+	diff := render.NewProcedureDiff(old, *amended, req.lang)
 	isOfDecision := func(d render.Difference) bool {
 		return strings.HasPrefix(d.Path, "legal.") || strings.HasSuffix(d.Path, ".basis")
 	}
-	return slices.DeleteFunc(render.NewProcedureDiff(old, *doc.Files[0].Compiled, req.lang).Differences, isOfDecision), nil
+	return slices.DeleteFunc(diff.Differences, isOfDecision), nil
 }
 
-// adoptAnnex previews the adoption of the ticked tables. If the form confirms that preview, it publishes and adopts them.
-// The form may also ask only to publish them, for a decision that goes to chosen districts or has to wait for some.
-func (req *request) adoptAnnex(p *annexPage, form *inputs) error {
-	var a admin.Adoption
-	for _, table := range p.Report.Procedures {
+// adoptAnnex previews the adoption of the ticked tables. If the form confirms that preview, it publishes and adopts
+// them. The form may also ask only to publish them, for a decision that goes to chosen districts or has to wait
+// for some.
+func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
+	var adoption admin.Adoption
+	for _, table := range page.Report.Procedures {
 		// An unchanged table has a text if this decision has published it, and its adoption may have been broken off.
-		if table.IsUnchanged && table.Text != nil || p.Take.Has(strconv.Itoa(table.Index)) {
-			a.Files = append(a.Files, engine.File{Name: table.Name + ".yaml", Text: table.Text})
+		isPublishedByDecision := table.IsUnchanged && table.Text != nil
+		if isPublishedByDecision || page.Take.Has(strconv.Itoa(table.Index)) {
+			adoption.Files = append(adoption.Files, engine.File{Name: table.Name + ".yaml", Text: table.Text})
 		}
 	}
-	if p.HasFiles = a.Files != nil; !p.HasFiles {
+	page.HasFiles = adoption.Files != nil
+	if !page.HasFiles {
 		return nil
 	}
+
+	// A preview may have gaps. The answers must be complete only when something is to be recorded.
+	page.Decision.IsRequired = true
 	var incomplete error
-	if p.Decision.IsRequired = true; form.posted.Has("sure") || form.posted.Has("publish") {
-		p.Decision.required()
-		if incomplete = form.check(); slices.ContainsFunc(p.Actors, func(w annexActor) bool { return w.IsRequired && !w.IsConfirmed }) {
-			incomplete = badRequest(nil, "nothing is recorded yet: confirm each new wording")
+	if form.posted.Has("sure") || form.posted.Has("publish") {
+		incomplete = page.checkAnswers(form)
+	}
+
+	switch {
+	case incomplete != nil || req.withheld != nil:
+		form.posted.Del("sure") // so that rollOut only previews
+	case form.posted.Get("publish") != "":
+		if _, err := admin.For(req.client).Publish(req.ctx(), adoption.Files...); err != nil {
+			return err
 		}
+		page.IsDone = true
+		return nil
 	}
-	if incomplete != nil || req.withheld != nil {
-		form.posted.Del("sure")
-	} else if form.posted.Get("publish") != "" {
-		_, err := admin.For(req.client).Publish(req.ctx(), a.Files...)
-		p.IsDone = err == nil
-		return err
+
+	// An incomplete form is shown again with its preview.
+	err := req.rollOut(&page.rolloutPart, form, adoption)
+	return cmp.Or(incomplete, err)
+}
+
+// checkAnswers marks a missing decision, and returns an ErrInvalid unless the form is complete.
+func (p *annexPage) checkAnswers(form *inputs) error {
+	p.Decision.required()
+	isUnconfirmed := func(actor annexActor) bool { return actor.IsRequired && !actor.IsConfirmed }
+	if slices.ContainsFunc(p.Actors, isUnconfirmed) {
+		return badRequest(nil, "nothing is recorded yet: confirm each new wording")
 	}
-	return cmp.Or(incomplete, req.rollOut(&p.rolloutPart, form, a))
+	return form.check()
 }
 
 // submittedAnnex returns the uploaded file, the pasted text, or the annex of an earlier preview. It stores nothing.
-func (req *request) submittedAnnex(p *annexPage) (content []byte, err error) {
+func (req *request) submittedAnnex(page *annexPage) (content []byte, err error) {
 	if carried := req.r.PostFormValue("content"); carried != "" {
-		if content, err = base64.RawURLEncoding.DecodeString(carried); err != nil {
-			err = unreadableForm(err)
+		content, err = base64.RawURLEncoding.DecodeString(carried)
+		if err != nil {
+			return nil, unreadableForm(err)
 		}
-		return content, err
+		return content, nil
 	}
-	p.Pasted = req.r.PostFormValue("pasted")
+
+	page.Pasted = req.r.PostFormValue("pasted")
+	isPasted := strings.TrimSpace(page.Pasted) != ""
 	file, _, err := req.r.FormFile("annex")
-	switch isPasted := strings.TrimSpace(p.Pasted) != ""; {
-	case err != nil && isPasted:
-		return []byte(p.Pasted), nil
-	case err != nil:
+	if err != nil { // the form has no file
+		if isPasted {
+			return []byte(page.Pasted), nil
+		}
 		return nil, badRequest(nil, "paste a table or choose a file")
-	case isPasted:
+	}
+	if isPasted {
 		return nil, badRequest(nil, "there is both pasted text and a file; send one at a time")
 	}
+
 	content, err = io.ReadAll(file)
 	return content, errors.Join(err, file.Close())
 }

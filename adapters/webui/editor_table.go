@@ -38,63 +38,92 @@ const cellPrefix = "cell."
 
 // cellNames are the cells that a fault can lead to, by their path in the file.
 var cellNames = map[string]i18n.Text{
-	"title": i18n.T("Title"), "code": i18n.T("National codes"), "within": i18n.T("Total time"),
-	"legal": i18n.T("Legal basis"), "fee": i18n.T("Fee"), "procedure": i18n.T("Name in the catalogue"),
-	"version": i18n.T("Version"), "steps": i18n.T("Steps"), "documents": i18n.T("Documents"), "data": i18n.T("Fields"),
+	"title":     i18n.T("Title"),
+	"code":      i18n.T("National codes"),
+	"within":    i18n.T("Total time"),
+	"legal":     i18n.T("Legal basis"),
+	"fee":       i18n.T("Fee"),
+	"procedure": i18n.T("Name in the catalogue"),
+	"version":   i18n.T("Version"),
+	"steps":     i18n.T("Steps"),
+	"documents": i18n.T("Documents"),
+	"data":      i18n.T("Fields"),
 }
 
-var stepCellNames = map[string]i18n.Text{"owner": i18n.T("actor::Who"), "within": i18n.T("Time"), "duty": i18n.T("Duty")}
+var stepCellNames = map[string]i18n.Text{
+	"owner":  i18n.T("actor::Who"),
+	"within": i18n.T("Time"),
+	"duty":   i18n.T("Duty"),
+}
 
 var fieldTypes = []struct {
 	name  procedure.Type
 	title i18n.Text
 }{
-	{procedure.String, i18n.T("Text")}, {procedure.Integer, i18n.T("Whole number")}, {procedure.Decimal, i18n.T("Decimal")},
-	{procedure.Money, i18n.T("Money")}, {procedure.Date, i18n.T("Date")}, {procedure.Instant, i18n.T("Date and time")},
-	{procedure.Boolean, i18n.T("Yes or no")}, {procedure.PersonalNumber, i18n.T("Personal number")},
+	{procedure.String, i18n.T("Text")},
+	{procedure.Integer, i18n.T("Whole number")},
+	{procedure.Decimal, i18n.T("Decimal")},
+	{procedure.Money, i18n.T("Money")},
+	{procedure.Date, i18n.T("Date")},
+	{procedure.Instant, i18n.T("Date and time")},
+	{procedure.Boolean, i18n.T("Yes or no")},
+	{procedure.PersonalNumber, i18n.T("Personal number")},
 }
 
 // addTable shows the file as a table, with an empty row where a step is being added and after the
-// papers and the fields, and leads each fault to its cell.
-func (req *request) addTable(p *editorPage, table *source.Table) {
-	t := &editorTable{Table: table, Invalid: map[string]bool{}}
-	for i, s := range table.Steps {
-		t.Rows = append(t.Rows, stepRow{s, i + 1})
-		if s.Decides && table.Decider != "" {
-			t.Decides = i + 1
+// documents and the fields, and leads each fault to its cell.
+func (req *request) addTable(page *editorPage, cells *source.Table) {
+	table := &editorTable{Table: cells, Invalid: map[string]bool{}}
+	for i, step := range cells.Steps {
+		table.Rows = append(table.Rows, stepRow{TableStep: step, Number: i + 1})
+		if step.Decides && cells.Decider != "" {
+			table.Decides = i + 1
 		}
 	}
-	if after, err := strconv.Atoi(req.r.PostForm.Get("add")); err == nil || len(t.Rows) == 0 {
-		if after <= 0 || after > len(t.Rows) {
-			after = len(t.Rows)
-			if after > 0 && t.Rows[after-1].Name == "collect" { // the hand-over stays last
-				after--
-			}
+
+	if after, err := strconv.Atoi(req.r.PostForm.Get("add")); err == nil {
+		table.insertEmptyStep(after)
+	} else if len(table.Rows) == 0 {
+		table.insertEmptyStep(0)
+	}
+	table.Documents = append(table.Documents, source.TableItem{})
+	table.Fields = append(table.Fields, source.TableItem{Type: string(procedure.String), IsPersonal: true})
+	for _, fieldType := range fieldTypes {
+		table.Types = append(table.Types, view.Choice{Value: string(fieldType.name), Title: fieldType.title.In(req.lang)})
+	}
+
+	if sum, order, ok := cells.Sum(); ok {
+		table.Sum = sum.In(req.lang)
+		table.Order = order
+	}
+	if table.Order > 0 {
+		// Warning C35 is that the steps take longer than the total. The headline says so too,
+		// without the names of states.
+		before := len(page.Faults)
+		page.Faults = slices.DeleteFunc(page.Faults, func(f faultLine) bool { return f.Code == "C35" })
+		page.Warnings -= before - len(page.Faults)
+	}
+
+	if table.Decides == 0 {
+		req.askForDecidingStep(page)
+	}
+	for i := range page.Faults {
+		fault := &page.Faults[i]
+		fault.Cell, fault.Place = table.locate(fault.Path, req.lang)
+		table.Invalid[fault.Cell] = table.Invalid[fault.Cell] || !fault.Warning
+	}
+	page.Table = table
+}
+
+// insertEmptyStep adds an empty row after the step with a given number or, if there is no such step, at the end.
+func (t *editorTable) insertEmptyStep(after int) {
+	if after <= 0 || after > len(t.Rows) {
+		after = len(t.Rows)
+		if after > 0 && t.Rows[after-1].Name == "collect" { // the hand-over stays last
+			after--
 		}
-		t.Rows = slices.Insert(t.Rows, after, stepRow{})
 	}
-	t.Documents = append(t.Documents, source.TableItem{})
-	t.Fields = append(t.Fields, source.TableItem{Type: string(procedure.String), IsPersonal: true})
-	for _, x := range fieldTypes {
-		t.Types = append(t.Types, view.Choice{Value: string(x.name), Title: x.title.In(req.lang)})
-	}
-	if sum, order, ok := table.Sum(); ok {
-		t.Sum, t.Order = sum.In(req.lang), order
-	}
-	if t.Order > 0 { // the headline says it, without the names of states
-		all := len(p.Faults)
-		p.Faults = slices.DeleteFunc(p.Faults, func(f faultLine) bool { return f.Code == "C35" })
-		p.Warnings -= all - len(p.Faults)
-	}
-	if t.Decides == 0 {
-		req.askForDecidingStep(p)
-	}
-	for i := range p.Faults {
-		f := &p.Faults[i]
-		f.Cell, f.Place = t.locate(f.Path, req.lang)
-		t.Invalid[f.Cell] = t.Invalid[f.Cell] || !f.Warning
-	}
-	p.Table = t
+	t.Rows = slices.Insert(t.Rows, after, stepRow{})
 }
 
 // askForDecidingStep rewords the faults that tell the author of a file to write the key decides.
@@ -109,13 +138,15 @@ func (req *request) askForDecidingStep(p *editorPage) {
 
 // locate returns the id and the name of the cell that a path of the file lies in, or "" for both.
 func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
+	// The path of a step's cell is steps.NAME.COLUMN. Pad a shorter path, so that it has three keys too.
 	keys := append(strings.Split(path, "."), "", "")
-	i := slices.IndexFunc(t.Steps, func(s source.TableStep) bool { return keys[0] == "steps" && s.Name == keys[1] })
-	if name, isCell := cellNames[keys[0]]; isCell && i < 0 {
+	step := slices.IndexFunc(t.Steps, func(s source.TableStep) bool { return keys[0] == "steps" && s.Name == keys[1] })
+
+	if name, isCell := cellNames[keys[0]]; isCell && step < 0 {
 		return "c-" + keys[0], name.In(lang)
 	}
-	if name, isCell := stepCellNames[keys[2]]; isCell && i >= 0 {
-		return fmt.Sprint("c-", keys[2], i+1), say(lang, "%s, step %d", name.In(lang), i+1)
+	if name, isCell := stepCellNames[keys[2]]; isCell && step >= 0 {
+		return fmt.Sprint("c-", keys[2], step+1), say(lang, "%s, step %d", name.In(lang), step+1)
 	}
 	return "", ""
 }
@@ -127,57 +158,96 @@ func (t *editorTable) IsOwnType(x source.TableItem) bool {
 
 // applyCells writes the cells of a submitted table into the text of its form, and removes them.
 func (req *request) applyCells(form url.Values) error {
-	if !form.Has(cellPrefix + "title") {
+	if !form.Has(cellPrefix + "title") { // the form shows the file, not the table
 		return nil
 	}
-	t := source.ReadTable([]byte(form.Get("text")), req.lang)
-	if t == nil {
+	table := source.ReadTable([]byte(form.Get("text")), req.lang)
+	if table == nil {
 		return unreadableForm(nil)
 	}
-	cell := func(key string, row int) string {
-		if column := form[cellPrefix+key]; row < len(column) {
-			return column[row]
-		}
-		return ""
+
+	cells := postedCells(form)
+	table.Name = cells.text("procedure", 0)
+	table.Version = cells.text("version", 0)
+	table.Title = cells.text("title", 0)
+	table.Total = cells.text("within", 0)
+	table.Fee = cells.text("fee", 0)
+	table.Codes = strings.FieldsFunc(cells.text("code", 0), func(r rune) bool { return r == ',' || r == ';' })
+	table.Online = cells.isTicked("online", 0)
+	table.Basis = strings.Split(cells.text("basis", 0), "\n")
+	table.Unverified = strings.Split(cells.text("unverified", 0), "\n")
+
+	table.Documents = cells.items("documents")
+	table.Fields = cells.items("data")
+	table.Steps = cells.steps()
+
+	// A new procedure is named after its title, as soon as it has one of its own.
+	if table.Name == placeholderName && !isPlaceholderTitle(table.Title) {
+		table.Name = cmp.Or(annex.NameOf(table.Title), table.Name)
 	}
-	isTicked := func(key string, row int) bool { return slices.Contains(form[cellPrefix+key], strconv.Itoa(row)) }
-	items := func(key string) (list []source.TableItem) {
-		for i, name := range firstN(form[cellPrefix+key], maxFormParts) {
-			list = append(list, source.TableItem{
-				Name: name, Title: cell(key+".title", i), Type: cell(key+".type", i),
-				IsOptional: isTicked(key+".optional", i), IsPersonal: isTicked(key+".personal", i),
-			})
-		}
-		return list
+
+	maps.DeleteFunc(form, func(name string, _ []string) bool { return strings.HasPrefix(name, cellPrefix) })
+	form.Set("text", string(table.File(annex.RoleOf)))
+	return nil
+}
+
+// postedCells is the form of a submitted table. The inputs of a column share one name, so the index of a value
+// is its row.
+type postedCells url.Values
+
+// text returns the content of a cell, or "" if the form lacks it.
+func (c postedCells) text(key string, row int) string {
+	if column := c[cellPrefix+key]; row < len(column) {
+		return column[row]
 	}
-	t.Name = cell("procedure", 0)
-	t.Version = cell("version", 0)
-	t.Title = cell("title", 0)
-	t.Total = cell("within", 0)
-	t.Fee = cell("fee", 0)
-	t.Codes = strings.FieldsFunc(cell("code", 0), func(r rune) bool { return r == ',' || r == ';' })
-	t.Online = isTicked("online", 0)
-	t.Basis = strings.Split(cell("basis", 0), "\n")
-	t.Unverified = strings.Split(cell("unverified", 0), "\n")
-	t.Documents = items("documents")
-	t.Fields = items("data")
-	t.Steps = nil
-	for i, name := range firstN(form[cellPrefix+"steps"], maxFormParts/4) {
-		t.Steps = append(t.Steps, source.TableStep{
-			Name: name, Who: cell("steps.owner", i), Within: cell("steps.within", i), Duty: cell("steps.duty", i),
-			Decides: isTicked("steps.decides", i),
+	return ""
+}
+
+// isTicked reports whether a row's box is ticked. A browser sends only ticked boxes, so their values name their rows.
+func (c postedCells) isTicked(key string, row int) bool {
+	return slices.Contains(c[cellPrefix+key], strconv.Itoa(row))
+}
+
+// items returns the rows of the documents or of the fields.
+func (c postedCells) items(key string) (items []source.TableItem) {
+	for i, name := range firstN(c[cellPrefix+key], maxFormParts) {
+		items = append(items, source.TableItem{
+			Name:       name,
+			Title:      c.text(key+".title", i),
+			Type:       c.text(key+".type", i),
+			IsOptional: c.isTicked(key+".optional", i),
+			IsPersonal: c.isTicked(key+".personal", i),
 		})
 	}
-	if i, err := strconv.Atoi(cell("remove", 0)); err == nil && i >= 0 && i < len(t.Steps) {
-		t.Steps = slices.Delete(t.Steps, i, i+1)
+	return items
+}
+
+// steps returns the rows of the steps, after removing one or moving one up if the user has pressed that button.
+func (c postedCells) steps() (steps []source.TableStep) {
+	for i, name := range firstN(c[cellPrefix+"steps"], maxFormParts/4) {
+		steps = append(steps, source.TableStep{
+			Name:    name,
+			Who:     c.text("steps.owner", i),
+			Within:  c.text("steps.within", i),
+			Duty:    c.text("steps.duty", i),
+			Decides: c.isTicked("steps.decides", i),
+		})
 	}
-	if i, err := strconv.Atoi(cell("up", 0)); err == nil && i > 0 && i < len(t.Steps) {
-		t.Steps[i-1], t.Steps[i] = t.Steps[i], t.Steps[i-1]
+
+	if i := c.pressedRow("remove"); i >= 0 && i < len(steps) {
+		steps = slices.Delete(steps, i, i+1)
 	}
-	if t.Name == placeholderName && !isPlaceholderTitle(t.Title) {
-		t.Name = cmp.Or(annex.NameOf(t.Title), t.Name)
+	if i := c.pressedRow("up"); i > 0 && i < len(steps) {
+		steps[i-1], steps[i] = steps[i], steps[i-1]
 	}
-	maps.DeleteFunc(form, func(name string, _ []string) bool { return strings.HasPrefix(name, cellPrefix) })
-	form.Set("text", string(t.File(annex.RoleOf)))
-	return nil
+	return steps
+}
+
+// pressedRow returns the row in which a button was pressed, or -1.
+func (c postedCells) pressedRow(button string) int {
+	row, err := strconv.Atoi(c.text(button, 0))
+	if err != nil {
+		return -1
+	}
+	return row
 }

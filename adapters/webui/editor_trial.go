@@ -50,89 +50,123 @@ type trialRun struct {
 	steps   []string        // the steps applied so far, URL-encoded
 }
 
+// runTrial replays the trial run of a form in a temporary engine, and shows where its case stands.
 func (req *request) runTrial() error {
-	f, err := req.editedFile()
-	if err != nil || req.redirectToGet() {
+	file, err := req.editedFile()
+	if err != nil {
 		return err
 	}
+	if req.redirectToGet() {
+		return nil
+	}
+
 	ctx, cancel := context.WithTimeout(req.ctx(), trialTimeout)
 	defer cancel()
-	trial, err := admin.For(req.client).Trial(ctx, memory.New(memory.Config{Virtual: true}), f)
+	trial, err := admin.For(req.client).Trial(ctx, memory.New(memory.Config{Virtual: true}), file)
 	if errors.Is(err, engine.ErrInvalid) {
-		return req.renderEditor(f, nil) // the editor shows the errors
+		return req.renderEditor(file, nil) // the editor shows the errors
 	}
 	if err != nil {
 		return err
 	}
-	t := &trialRun{request: new(*req), trial: trial}
-	t.client = trial.Operator().In(req.lang).Within(req.user.District)
-	t.r = req.r.WithContext(ctx)
-	t.current.District = req.user.District
-	t.current.Procedure = strings.TrimSuffix(f.Name, ".yaml")
-	p, err := t.advance(req.r.PostForm)
+
+	// The run changes the client, the user and the time of its request, so it gets a copy.
+	run := &trialRun{request: new(*req), trial: trial}
+	run.client = trial.Operator().In(req.lang).Within(req.user.District)
+	run.r = req.r.WithContext(ctx)
+	run.current.District = req.user.District
+	run.current.Procedure = strings.TrimSuffix(file.Name, ".yaml")
+	page, err := run.advance(req.r.PostForm)
 	if err != nil {
 		return err
 	}
-	p.layout = req.newLayout(req.say("Trial run"), "/editor")
-	p.editorState = req.newEditorState(f)
-	p.Steps = t.steps // only those that could still be replayed
-	return req.render(http.StatusOK, "editor_trial.html", p)
+
+	page.layout = req.newLayout(req.say("Trial run"), "/editor")
+	page.editorState = req.newEditorState(file)
+	page.Steps = run.steps // only those that could still be replayed
+	return req.render(http.StatusOK, "editor_trial.html", page)
 }
 
 // advance replays the earlier steps of a form, then applies the new one.
-func (t *trialRun) advance(form url.Values) (p trialPage, err error) {
+func (t *trialRun) advance(form url.Values) (trialPage, error) {
 	steps := form["step"]
 	if form.Has("back") && len(steps) > 0 {
 		steps = steps[:len(steps)-1]
 	}
-	if len(steps) >= maxTrialSteps {
-		return p, badRequest(nil, "the trial run is too long; start again")
+	notice, err := t.replay(steps)
+	if err != nil {
+		return trialPage{}, err
 	}
-	var notice *banner
-	for i, s := range steps {
-		step, err := url.ParseQuery(s)
-		if err != nil {
-			return p, badRequest(err, "the submitted form is invalid; start again")
-		}
-		err = t.applyStep(step)
-		if reason, err := t.explainStep(err, nil); err != nil {
-			return p, err
-		} else if reason != "" {
-			notice = &banner{IsError: true, Text: t.say("Step %d is no longer possible: %s", i+1, reason)}
-			break
+	isFullyReplayed := notice == nil
+
+	if number := cmp.Or(form.Get("see"), form.Get("case")); number != "" && isFullyReplayed {
+		// The case is not found if its opening was undone.
+		if err := t.selectCase(number); err != nil && !errors.Is(err, engine.ErrNotFound) {
+			return trialPage{}, err
 		}
 	}
-	if number := cmp.Or(form.Get("see"), form.Get("case")); number != "" && notice == nil {
-		if err := t.selectCase(number); err != nil && !errors.Is(err, engine.ErrNotFound) { // not found: the opening was undone
-			return p, err
-		}
-	}
-	replayed, open := len(t.steps), (*moveForm)(nil)
-	if notice == nil && !form.Has("back") && !form.Has("see") {
+
+	replayed := len(t.steps)
+	onlyNavigates := form.Has("back") || form.Has("see")
+	var open *moveForm
+	if isFullyReplayed && !onlyNavigates {
 		if open, notice, err = t.submit(form); err != nil {
-			return p, err
+			return trialPage{}, err
 		}
 	}
-	if len(t.steps) > replayed || form.Has("back") || form.Has("see") {
-		form = nil // suggest a new actor and time
+
+	hasAdvanced := len(t.steps) > replayed
+	if hasAdvanced || onlyNavigates {
+		return t.buildPage(notice, open, "", "") // suggest a new actor and time
 	}
 	return t.buildPage(notice, open, form.Get("actor"), form.Get("at"))
+}
+
+// replay applies earlier steps. The file may have been edited since, so it stops at the first step that is no
+// longer possible, and returns a banner that says so.
+func (t *trialRun) replay(steps []string) (*banner, error) {
+	if len(steps) >= maxTrialSteps {
+		return nil, badRequest(nil, "the trial run is too long; start again")
+	}
+
+	for i, encoded := range steps {
+		step, err := url.ParseQuery(encoded)
+		if err != nil {
+			return nil, badRequest(err, "the submitted form is invalid; start again")
+		}
+
+		stepErr := t.applyStep(step)
+		reason, err := t.explainStep(stepErr, nil)
+		if err != nil {
+			return nil, err
+		}
+		if reason != "" {
+			return &banner{IsError: true, Text: t.say("Step %d is no longer possible: %s", i+1, reason)}, nil
+		}
+	}
+	return nil, nil
 }
 
 // submit applies the new step of a form. If the move needs input first, it returns the
 // form to open instead.
 func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err error) {
+	// The button of a move sends "do", and the one that lets time pass sends "wait". Otherwise the step
+	// can only come from a form that is open already, with its input.
 	step := url.Values{}
 	event := form.Get("do")
 	if event == "" && !form.Has("wait") {
-		if event = cmp.Or(form.Get("sure"), form.Get("open")); event == "" {
+		event = cmp.Or(form.Get("sure"), form.Get("open"))
+		if event == "" {
 			return nil, nil, nil
 		}
 		step = commandFields(form)
 	}
-	for name, value := range map[string]string{"do": event, "actor": form.Get("actor"), "at": form.Get("at"), "case": t.current.Number} {
-		step.Set(name, value)
-	}
+
+	step.Set("do", event)
+	step.Set("actor", form.Get("actor"))
+	step.Set("at", form.Get("at"))
+	step.Set("case", t.current.Number)
+
 	if event != "" {
 		t.user.Officer = form.Get("actor")
 		if open, err = t.buildForm(event, step); err != nil {
@@ -142,28 +176,38 @@ func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err 
 			return open, nil, nil
 		}
 	}
-	reason, err := t.explainStep(t.applyStep(step), open)
-	if reason == "" {
+
+	stepErr := t.applyStep(step)
+	reason, err := t.explainStep(stepErr, open)
+	if err != nil {
 		return nil, nil, err
 	}
-	return open, &banner{IsError: true, Text: reason}, nil
+	if reason != "" {
+		return open, &banner{IsError: true, Text: reason}, nil
+	}
+	return nil, nil, nil
 }
 
 // buildForm returns the form of an event. Checkboxes replace its file uploads.
 func (t *trialRun) buildForm(event string, given url.Values) (*moveForm, error) {
-	f := &moveForm{moveButton: moveButton{Event: event}}
-	if err := t.loadForm(f, t.current.ID, t.current.Procedure, given); err != nil {
+	form := &moveForm{moveButton: moveButton{Event: event}}
+	if err := t.loadForm(form, t.current.ID, t.current.Procedure, given); err != nil {
 		return nil, err
 	}
-	for i := range f.Fields {
-		if x := &f.Fields[i]; x.Input == "file" {
-			x.Input, x.Choices = "many", []view.Choice{{Value: "1", Title: t.say("submitted")}}
-			if !x.Optional && len(commandFields(given)) == 0 {
-				x.Given = []string{"1"}
-			}
+
+	isUntouched := len(commandFields(given)) == 0
+	for i := range form.Fields {
+		field := &form.Fields[i]
+		if field.Input != "file" {
+			continue
+		}
+		field.Input = "many"
+		field.Choices = []view.Choice{{Value: "1", Title: t.say("submitted")}}
+		if isUntouched && !field.Optional {
+			field.Given = []string{"1"}
 		}
 	}
-	return f, nil
+	return form, nil
 }
 
 // applyStep advances the clock to the time of a step and executes its move, if it has
@@ -174,6 +218,7 @@ func (t *trialRun) applyStep(step url.Values) error {
 			return err
 		}
 	}
+
 	now, err := t.trial.Now(t.ctx())
 	if err != nil {
 		return err
@@ -183,49 +228,68 @@ func (t *trialRun) applyStep(step url.Values) error {
 			return err
 		}
 	}
+
 	if event := step.Get("do"); event != "" {
 		if err := t.execute(event, step); err != nil {
 			return err
 		}
 	}
+
 	t.steps = append(t.steps, step.Encode())
-	return t.selectCase(t.current.Number)
+	return t.selectCase(t.current.Number) // to see what the step has changed
 }
 
 // execute runs the command of a step, and then the work it triggers, such as opening
 // child cases.
 func (t *trialRun) execute(event string, step url.Values) error {
-	o := engine.Opening{Command: engine.Command{Actor: step.Get("actor"), Documents: map[string]string{}}}
-	readFields(&o.Command, step)
-	for _, name := range slices.Sorted(maps.Keys(step)) { // sorted, because each paper consumes randomness that later ids depend on
-		if field, ok := strings.CutPrefix(name, documentPrefix); ok {
-			attachment, err := t.client.Upload(t.ctx(), strings.NewReader(name))
-			if err != nil {
-				return err
-			}
-			o.Documents[field] = attachment.ID
-		}
+	documents, err := t.uploadStandIns(step)
+	if err != nil {
+		return err
 	}
-	if t.current.ID == "" {
-		o.Procedure = t.current.Procedure
-		opened, err := t.client.OpenCase(t.ctx(), o)
+	cmd := engine.Command{Actor: step.Get("actor"), Documents: documents}
+	readFields(&cmd, step)
+
+	if isOpening := t.current.ID == ""; isOpening {
+		opened, err := t.client.OpenCase(t.ctx(), engine.Opening{Procedure: t.current.Procedure, Command: cmd})
 		if err != nil {
 			return err
 		}
 		t.current.Number = opened.Number
 		return t.trial.RunOnce(t.ctx())
 	}
-	if o.Event = event; o.Actor == engine.Program { // the user plays the program, and has the case before them
+
+	cmd.Event = event
+	if cmd.Actor == engine.Program {
+		// A program must say which state of the case it saw. The user plays it, and has the case before them.
 		current, err := t.client.Case(t.ctx(), t.current.ID)
 		if err != nil {
 			return err
 		}
-		o.Base = current.Base
+		cmd.Base = current.Base
 	}
-	if _, err := t.client.Do(t.ctx(), t.current.ID, o.Command); err != nil {
+
+	if _, err := t.client.Do(t.ctx(), t.current.ID, cmd); err != nil {
 		return err
 	}
 	return t.trial.RunOnce(t.ctx())
+}
+
+// uploadStandIns uploads a dummy file for each document that a step has ticked, and returns their ids by document.
+func (t *trialRun) uploadStandIns(step url.Values) (map[string]string, error) {
+	// Each upload consumes randomness that later ids depend on, so every replay must use the same order.
+	documents := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(step)) {
+		document, isDocument := strings.CutPrefix(name, documentPrefix)
+		if !isDocument {
+			continue
+		}
+		attachment, err := t.client.Upload(t.ctx(), strings.NewReader(name))
+		if err != nil {
+			return nil, err
+		}
+		documents[document] = attachment.ID
+	}
+	return documents, nil
 }
 
 // selectCase loads a case of the trial as the current one.
@@ -233,10 +297,12 @@ func (t *trialRun) selectCase(number string) error {
 	if number == "" {
 		return nil
 	}
+
 	c, err := t.client.Within("").Case(t.ctx(), number) // a child case can be in another district
 	if err != nil {
 		return err
 	}
+
 	t.current = c
 	t.now = c.AsOf.At
 	t.client = t.client.Within(c.District)
@@ -263,107 +329,128 @@ func (t *trialRun) explainStep(err error, f *moveForm) (string, error) {
 
 // buildPage returns the page for the current case. It suggests the next actor and time
 // unless the user has chosen them.
-func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (p trialPage, err error) {
+func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (page trialPage, err error) {
 	district, err := t.client.District(t.ctx())
 	if err != nil {
-		return p, err
+		return page, err
 	}
-	doc, err := t.client.Procedure(t.ctx(), t.current.Procedure, cmp.Or(t.current.Version, district.Runs(t.current.Procedure).Version))
+	version := cmp.Or(t.current.Version, district.Runs(t.current.Procedure).Version)
+	doc, err := t.client.Procedure(t.ctx(), t.current.Procedure, version)
 	if err != nil {
-		return p, err
+		return page, err
 	}
-	m := doc.Machine
-	if t.current.ID == "" && slices.Equal(m.Open.By, []string{procedure.ByParent}) {
-		message := t.say(
-			"Only another case can open a case of this kind; try that case's procedure instead.")
-		p.Name = m.Title.In(t.lang)
-		p.Notice = &banner{Text: message}
-		return p, nil
+	machine := doc.Machine
+
+	isOpened := t.current.ID != ""
+	if !isOpened && slices.Equal(machine.Open.By, []string{procedure.ByParent}) {
+		page.Name = machine.Title.In(t.lang)
+		page.Notice = &banner{
+			Text: t.say("Only another case can open a case of this kind; try that case's procedure instead."),
+		}
+		return page, nil
 	}
+
 	if t.current.Outcome == nil {
-		p.People = t.actors(m, &district)
-		guess, canAdvance, err := t.suggestActor(p.People)
+		page.People = t.actors(machine, &district)
+		suggested, canAdvance, err := t.suggestActor(page.People)
 		if err != nil {
-			return p, err
+			return page, err
 		}
-		if !hasChoice(p.People, actor) {
-			actor = guess
+		if !hasChoice(page.People, actor) {
+			actor = suggested
 		}
+		t.user.Officer = actor
 		hasOpenChild := slices.ContainsFunc(t.current.Children, func(c view.Child) bool { return c.Outcome == nil })
-		p.Idle, t.user.Officer = !canAdvance && !hasOpenChild, actor
+		page.Idle = !canAdvance && !hasOpenChild
 	}
-	if t.current.ID != "" {
-		if err := t.addCase(&p); err != nil {
-			return p, err
+
+	// addCase replaces the whole embedded casePage, so its Form, Name and Notice are set afterwards.
+	if isOpened {
+		if err := t.addCase(&page); err != nil {
+			return page, err
 		}
-		p.Form = open
-		p.Since = t.cal.Local(t.now).Format(dateTimeLocal)
-	} else if p.Form = open; open == nil {
-		if p.Form, err = t.buildForm(procedure.OpenEvent, url.Values{}); err != nil {
-			return p, err
+		page.Since = t.cal.Local(t.now).Format(dateTimeLocal)
+	} else if open == nil {
+		if open, err = t.buildForm(procedure.OpenEvent, url.Values{}); err != nil {
+			return page, err
 		}
 	}
-	p.Name = m.Title.In(t.lang)
-	p.Notice = notice
-	p.Case = t.current.Number
-	p.Actor = actor
-	p.At = cmp.Or(at, t.cal.Local(t.suggestTime(p.Idle)).Format(dateTimeLocal))
-	return p, nil
+
+	page.Form = open
+	page.Name = machine.Title.In(t.lang)
+	page.Notice = notice
+	page.Case = t.current.Number
+	page.Actor = actor
+	suggestedAt := t.cal.Local(t.suggestTime(page.Idle))
+	page.At = cmp.Or(at, suggestedAt.Format(dateTimeLocal))
+	return page, nil
 }
 
 // addCase adds the current case to the page, with the moves of the current actor.
-func (t *trialRun) addCase(p *trialPage) error {
-	p.casePage = t.newCasePage(&t.current)
-	p.JournalURL = ""
-	p.Journal = t.newJournal(&t.current)
-	for i := range p.Findings {
-		p.Findings[i].Step = nil
+func (t *trialRun) addCase(page *trialPage) error {
+	page.casePage = t.newCasePage(&t.current)
+	page.Journal = t.newJournal(&t.current)
+
+	// The cases of a trial have no addresses, so remove everything that would lead to one.
+	page.JournalURL = ""
+	for i := range page.Findings {
+		page.Findings[i].Step = nil
 	}
-	for _, row := range p.Journal.Rows {
+	for _, row := range page.Journal.Rows {
 		for i := range row.Documents {
-			row.Documents[i].URL = "" // the cases of a trial have no addresses
+			row.Documents[i].URL = ""
 		}
 	}
-	for i := range p.Documents {
-		p.Documents[i].Files = nil
+	for i := range page.Documents {
+		page.Documents[i].Files = nil
 	}
-	p.Picture = t.drawPicture(&t.current, "")
+
+	page.Picture = t.drawPicture(&t.current, "")
+
 	options, err := t.optionsOf(t.user.Officer)
-	for i := range options {
-		if option := &options[i]; option.Possible {
-			m := newMoveButton(&t.current.Case, option)
-			m.Primary = len(p.Moves) == 0 && option.Onward
-			p.Moves = append(p.Moves, m)
-		} else {
-			p.Refused = append(p.Refused, *option)
-		}
+	if err != nil {
+		return err
 	}
-	return err
+	for i := range options {
+		option := &options[i]
+		if !option.Possible {
+			page.Refused = append(page.Refused, *option)
+			continue
+		}
+		button := newMoveButton(&t.current.Case, option)
+		button.Primary = len(page.Moves) == 0 && option.Onward
+		page.Moves = append(page.Moves, button)
+	}
+	return nil
 }
 
 // optionsOf returns what an actor can do to the current case, or how they can open it.
 func (t *trialRun) optionsOf(actor string) ([]view.Option, error) {
-	doc, err := t.client.Options(t.ctx(), t.current.ID, engine.Opening{Procedure: t.current.Procedure, Command: engine.Command{Actor: actor}})
+	opening := engine.Opening{Procedure: t.current.Procedure, Command: engine.Command{Actor: actor}}
+	doc, err := t.client.Options(t.ctx(), t.current.ID, opening)
 	return doc.Options, err
 }
 
 // suggestTime proposes a time for the next step: within the time limit or, if only time
 // can advance the case, just after it.
 func (t *trialRun) suggestTime(idle bool) time.Time {
-	cal, due := t.cal, deref(t.current.StepDue)
 	if t.current.ID == "" {
-		return cal.NextOpen(t.now)
+		return t.cal.NextOpen(t.now)
 	}
+	due := deref(t.current.StepDue)
 	if idle && due.After(t.now) {
 		return due.Add(time.Minute)
 	}
+
+	// Take the longest of these delays that does not make the step late.
+	hasLimitAhead := !due.IsZero() && !due.Before(t.now)
 	at := t.now.Add(time.Minute)
 	for _, minutes := range []int64{5, 15, 60} {
-		later, _, err := cal.Due(calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, t.now, nil)
+		later, _, err := t.cal.Due(calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, t.now, nil)
 		if err != nil {
 			continue
 		}
-		if due.IsZero() || due.Before(t.now) || later.Before(due) {
+		if !hasLimitAhead || later.Before(due) {
 			at = later
 		}
 	}
@@ -371,22 +458,24 @@ func (t *trialRun) suggestTime(idle bool) time.Time {
 }
 
 // actors returns everyone in a district who has a role in the procedure, and the applicant.
-func (t *trialRun) actors(m *procedure.Machine, d *view.District) (list []view.Choice) {
-	for _, role := range m.Roles {
-		for _, id := range d.Runs(m.Name).Roles[role.Name] {
-			i := slices.IndexFunc(d.Units, func(u view.Unit) bool { return u.ID == id })
+func (t *trialRun) actors(machine *procedure.Machine, district *view.District) (list []view.Choice) {
+	for _, role := range machine.Roles {
+		for _, id := range district.Runs(machine.Name).Roles[role.Name] {
+			i := slices.IndexFunc(district.Units, func(u view.Unit) bool { return u.ID == id })
 			if i < 0 { // a unit of another district
 				continue
 			}
-			unit := &d.Units[i]
+
+			unit := &district.Units[i]
 			for _, officer := range slices.Sorted(maps.Keys(unit.Officers)) {
-				isListed := hasChoice(list, officer)
-				if !isListed && slices.Contains(unit.Officers[officer], role.Name) {
-					list = append(list, view.Choice{Value: officer, Title: d.OfficerName(officer) + ", " + unit.Title})
+				hasRole := slices.Contains(unit.Officers[officer], role.Name)
+				if hasRole && !hasChoice(list, officer) {
+					list = append(list, view.Choice{Value: officer, Title: district.OfficerName(officer) + ", " + unit.Title})
 				}
 			}
 		}
 	}
+
 	return append(list, view.Choice{Value: engine.Applicant, Title: t.say("The applicant")})
 }
 
@@ -394,17 +483,20 @@ func (t *trialRun) actors(m *procedure.Machine, d *view.District) (list []view.C
 // the first person who can. canAdvance is false if nobody can.
 func (t *trialRun) suggestActor(people []view.Choice) (who string, canAdvance bool, err error) {
 	holder := deref(deref(t.current.Holder).Officer)
-	for _, c := range append([]view.Choice{{Value: holder}}, people...) {
-		if c.Value == "" {
+	candidates := append([]view.Choice{{Value: holder}}, people...)
+
+	for _, candidate := range candidates {
+		if candidate.Value == "" { // no officer holds the case
 			continue
 		}
-		options, err := t.optionsOf(c.Value)
+		options, err := t.optionsOf(candidate.Value)
 		if err != nil {
 			return "", false, err
 		}
-		if slices.ContainsFunc(options, func(n view.Option) bool { return n.Possible && n.Onward }) {
-			return c.Value, true, nil
+		if slices.ContainsFunc(options, func(option view.Option) bool { return option.Possible && option.Onward }) {
+			return candidate.Value, true, nil
 		}
 	}
+
 	return cmp.Or(holder, people[0].Value), false, nil
 }

@@ -34,22 +34,24 @@ func (req *request) showCatalogue() error {
 	if err != nil {
 		return err
 	}
-	p := cataloguePage{layout: req.newLayout(req.say("Procedures"), "/procedures")}
-	usual := doc.Usual()
+
+	page := cataloguePage{layout: req.newLayout(req.say("Procedures"), "/procedures")}
+	others := doc.Usual()
 	for _, v := range doc.Procedures {
 		if slices.Contains(v.Districts, req.home.District) {
-			p.Own = append(p.Own, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
-			delete(usual, v.Procedure)
+			page.Own = append(page.Own, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
+			delete(others, v.Procedure)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(usual)) {
-		v := usual[name]
-		p.Others = append(p.Others, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
+	for _, name := range slices.Sorted(maps.Keys(others)) {
+		v := others[name]
+		page.Others = append(page.Others, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
 	}
-	for _, list := range [][]catalogueRow{p.Own, p.Others} {
-		slices.SortFunc(list, func(a, b catalogueRow) int { return compareTitles(a.Title, b.Title) })
-	}
-	return req.render(http.StatusOK, "catalogue.html", p)
+
+	byTitle := func(a, b catalogueRow) int { return compareTitles(a.Title, b.Title) }
+	slices.SortFunc(page.Own, byTitle)
+	slices.SortFunc(page.Others, byTitle)
+	return req.render(http.StatusOK, "catalogue.html", page)
 }
 
 // versionOrUsual returns a version of a procedure or, for 0, the one that most districts run.
@@ -88,61 +90,75 @@ type districtUse struct {
 	Version                    int
 }
 
+// showProcedure shows the version in the URL, or else the district's version, or else the usual one.
 func (req *request) showProcedure() error {
 	name := req.r.PathValue("name")
-	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 means the district's version, or else the usual one
+	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 names none
 	doc, err := req.versionOrUsual(name, cmp.Or(version, req.home.Runs(name).Version))
 	if err != nil {
 		return err
 	}
-	m := doc.Machine
-	p := procedurePage{
-		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(&doc),
-		ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, RulesHash: m.RulesHash[:8],
-		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified, CanAdopt: req.can(auth.OpProcedureAdopt, req.user.District),
+
+	machine := doc.Machine
+	page := procedurePage{
+		layout:         req.newLayout(machine.Title.In(req.lang), "/procedures"),
+		procedureSteps: req.describeSteps(&doc),
+		ID:             machine.Name,
+		Code:           cmp.Or(machine.Code, machine.Name),
+		Version:        machine.Version,
+		RulesHash:      machine.RulesHash[:8],
+		Basis:          machine.Legal.Basis,
+		Unverified:     machine.Legal.Unverified,
+		CanAdopt:       req.can(auth.OpProcedureAdopt, req.user.District),
 	}
-	for _, k := range doc.Clocks {
-		p.Clocks = append(p.Clocks, clockRule{k.Title.In(req.lang), k.Allowance.In(req.lang)})
+	for _, clock := range doc.Clocks {
+		page.Clocks = append(page.Clocks, clockRule{clock.Title.In(req.lang), clock.Allowance.In(req.lang)})
 	}
-	for _, f := range doc.Documents {
-		p.Documents = append(p.Documents, f.Title.In(req.lang))
+	for _, document := range doc.Documents {
+		page.Documents = append(page.Documents, document.Title.In(req.lang))
 	}
+
 	all, err := req.client.Procedures(req.ctx())
 	if err != nil {
 		return err
 	}
-	for _, v := range all.Procedures {
-		if v.Procedure != m.Name {
+	for _, published := range all.Procedures {
+		if published.Procedure != machine.Name {
 			continue
 		}
-		for _, a := range v.Adoptions {
-			req.addDistrictUse(&p, v.Version, a)
+		for _, adoption := range published.Adoptions {
+			req.addDistrictUse(&page, published.Version, adoption)
 		}
 	}
-	return req.render(http.StatusOK, "procedure.html", p)
+
+	return req.render(http.StatusOK, "procedure.html", page)
 }
 
 // addDistrictUse adds a district that runs a version, with the date of adoption and the
 // limits it has tightened. A tightened limit of a state is shown at that state.
-func (req *request) addDistrictUse(p *procedurePage, version int, a view.Adoption) {
-	use := districtUse{District: a.DistrictTitle}
-	if !a.Since.IsZero() {
-		use.Since = req.cal.Zone().Format(a.Since, "{date}")
+func (req *request) addDistrictUse(page *procedurePage, version int, adoption view.Adoption) {
+	use := districtUse{District: adoption.DistrictTitle}
+	if !adoption.Since.IsZero() {
+		use.Since = req.cal.Zone().Format(adoption.Since, "{date}")
 	}
-	if version != p.Version {
+
+	if version != page.Version { // its limits belong to a version that the page does not show
 		use.Version = version
-		p.Runs = append(p.Runs, use)
+		page.Runs = append(page.Runs, use)
 		return
 	}
-	for _, name := range slices.Sorted(maps.Keys(a.Tightened)) {
-		tightened := strings.Join(a.Tightened[name], req.say(" or "))
-		if i := slices.IndexFunc(p.Rows, func(s stateRow) bool { return s.Name == name }); i >= 0 {
-			p.Rows[i].Tightened = append(p.Rows[i].Tightened, req.say("Shortened in %s: %s", use.District, tightened))
-		} else {
-			use.Tightened = tightened
+
+	for _, name := range slices.Sorted(maps.Keys(adoption.Tightened)) {
+		limits := strings.Join(adoption.Tightened[name], req.say(" or "))
+		i := slices.IndexFunc(page.Rows, func(row stateRow) bool { return row.Name == name })
+		if i < 0 {
+			use.Tightened = limits
+			continue
 		}
+		row := &page.Rows[i]
+		row.Tightened = append(row.Tightened, req.say("Shortened in %s: %s", use.District, limits))
 	}
-	p.Runs = append(p.Runs, use)
+	page.Runs = append(page.Runs, use)
 }
 
 // procedureSteps shows the states of a procedure: a diagram with the rules beside it.
@@ -192,71 +208,101 @@ func (req *request) withinSameDay(limit calendar.Limit) string {
 
 // describeSteps draws a procedure and describes each of its states.
 func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
-	m, d := doc.Machine, doc.Definition
-	g := newDiagram(m, d)
-	p := procedureSteps{Name: m.Title.In(req.lang)}
-	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
-		p.Within = doc.Clocks[0].Allowance.In(req.lang)
-		if limit := m.Clocks[0].Within.Limits[0].Limit; limit.Unit == calendar.SameDay {
-			p.Within = req.withinSameDay(limit.Limit)
-		}
-		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
-			p.Within = view.Uncapitalise(date.In(req.lang))
-			p.Dated = true
-		}
-	}
-	describer := moveDescriber{request: req, diagram: g, doc: doc}
-	narrow := g.withGeometry(phoneGeometry)
-	for i := range g.rows {
-		s := g.state(i)
-		row := stateRow{Name: s.Name, Number: g.rows[i].number, Title: s.Duty.In(req.lang), Owner: describer.roleTitle(s.Owner)}
-		at := slices.IndexFunc(doc.States, func(o view.State) bool { return o.Name == s.Name })
-		row.Decides = s.Name == d.Decides
-		row.ShortTitle = cmp.Or(s.Title, s.Duty).In(req.lang)
-		if a := doc.States[at].Allowance; a != nil {
-			row.Limit = a.In(req.lang)
-			row.LimitInMargin = g.rows[i].onMainPath && utf8.RuneCountInString(row.Limit) <= 18
-		}
-		switch s.WaitsFor {
-		case procedure.WaitsForApplicant:
-			row.Waits = req.say("Waits for the applicant")
-		case procedure.WaitsForDate:
-			row.Waits = req.say("Waits for a date")
-		case procedure.WaitsForProgram:
-			row.Waits = req.say("Waits for a program")
-		case procedure.WaitsForAgency, procedure.WaitsForChild:
-			row.Waits = req.say("Waits for another office")
-		}
-		for _, def := range g.stateDef(s.Name).Moves {
-			if mv := s.Move(def.Event); mv != nil {
-				row.Moves = append(row.Moves, describer.describe(i, mv))
-			}
-		}
-		row.WideDiagram, row.NarrowDiagram = g.drawRow(i), narrow.drawRow(i)
-		p.Rows = append(p.Rows, row)
-		if g.rows[i].onMainPath {
-			p.Steps++
+	wide := newDiagram(doc.Machine, doc.Definition)
+	narrow := wide.withGeometry(phoneGeometry)
+	describer := moveDescriber{request: req, diagram: wide, doc: doc}
+
+	steps := procedureSteps{Name: doc.Machine.Title.In(req.lang)}
+	steps.Within, steps.Dated = req.describeOverallLimit(doc)
+
+	for i := range wide.rows {
+		row := describer.describeState(i)
+		row.WideDiagram = wide.drawRow(i)
+		row.NarrowDiagram = narrow.drawRow(i)
+		steps.Rows = append(steps.Rows, row)
+		if wide.rows[i].onMainPath {
+			steps.Steps++
 		}
 	}
-	for _, def := range d.Everywhere {
-		p.CommonMoves = append(p.CommonMoves, describer.describeCommon(def.Event))
+	for _, def := range doc.Definition.Everywhere {
+		steps.CommonMoves = append(steps.CommonMoves, describer.describeCommon(def.Event))
 	}
-	p.Result = g.result.Title.In(req.lang)
-	p.WideEnd = g.drawEnd()
-	p.NarrowEnd = narrow.drawEnd()
-	for _, s := range g.m.States {
-		if s.Final() && s != g.result {
-			p.OtherEnds = append(p.OtherEnds, view.Uncapitalise(s.Title.In(req.lang)))
+
+	steps.Result = wide.result.Title.In(req.lang)
+	steps.WideEnd = wide.drawEnd()
+	steps.NarrowEnd = narrow.drawEnd()
+	for _, state := range doc.Machine.States {
+		if state.Final() && state != wide.result {
+			steps.OtherEnds = append(steps.OtherEnds, view.Uncapitalise(state.Title.In(req.lang)))
 		}
 	}
-	return p
+	return steps
 }
 
-// moveDescriber describes moves in the user's language.
+// describeOverallLimit words the time limit of the whole case, or returns "" unless there is exactly one.
+// If that limit is a date field of the case, the text is the field's title and isDate is true.
+func (req *request) describeOverallLimit(doc *view.Procedure) (text string, isDate bool) {
+	if len(doc.Clocks) != 1 || len(doc.Clocks[0].Within) != 1 {
+		return "", false
+	}
+
+	only := doc.Machine.Clocks[0].Within.Limits[0]
+	switch {
+	case !only.UntilTitle.IsZero():
+		return view.Uncapitalise(only.UntilTitle.In(req.lang)), true
+	case only.Limit.Unit == calendar.SameDay:
+		return req.withinSameDay(only.Limit.Limit), false
+	}
+	return doc.Clocks[0].Allowance.In(req.lang), false
+}
+
+// maxMarginLetters is the length of the longest time limit that is shown in the margin of the diagram.
+const maxMarginLetters = 18
+
+// moveDescriber describes states and their moves in the user's language.
 type moveDescriber struct {
 	*request
 	diagram *diagram
 	doc     *view.Procedure
+}
+
+// describeState returns the rules of the state in a row of the diagram, without the drawings.
+func (d *moveDescriber) describeState(index int) stateRow {
+	state := d.diagram.state(index)
+	place := d.diagram.rows[index]
+	row := stateRow{
+		Name:       state.Name,
+		Number:     place.number,
+		Title:      state.Duty.In(d.lang),
+		ShortTitle: cmp.Or(state.Title, state.Duty).In(d.lang),
+		Owner:      d.roleTitle(state.Owner),
+		Decides:    state.Name == d.doc.Definition.Decides,
+	}
+
+	i := slices.IndexFunc(d.doc.States, func(s view.State) bool { return s.Name == state.Name })
+	if allowance := d.doc.States[i].Allowance; allowance != nil {
+		row.Limit = allowance.In(d.lang)
+		row.LimitInMargin = place.onMainPath && utf8.RuneCountInString(row.Limit) <= maxMarginLetters
+	}
+
+	switch state.WaitsFor {
+	case procedure.WaitsForApplicant:
+		row.Waits = d.say("Waits for the applicant")
+	case procedure.WaitsForDate:
+		row.Waits = d.say("Waits for a date")
+	case procedure.WaitsForProgram:
+		row.Waits = d.say("Waits for a program")
+	case procedure.WaitsForAgency, procedure.WaitsForChild:
+		row.Waits = d.say("Waits for another office")
+	}
+
+	// The definition has only the state's own moves. Those of all states are described once, by describeCommon.
+	for _, def := range d.diagram.stateDef(state.Name).Moves {
+		if move := state.Move(def.Event); move != nil {
+			row.Moves = append(row.Moves, d.describe(index, move))
+		}
+	}
+	return row
 }
 
 func (d *moveDescriber) roleTitle(name string) string {
@@ -274,12 +320,14 @@ func (d *moveDescriber) roleTitle(name string) string {
 func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
 	var except []string
 	for i := range d.diagram.rows {
-		if mv := d.diagram.state(i).Move(event); mv == nil {
+		move := d.diagram.state(i).Move(event)
+		if move == nil {
 			except = append(except, d.diagram.rows[i].number)
-		} else if rule.Title == "" {
-			rule = d.describe(i, mv)
+		} else if rule.Title == "" { // the first state that has the move stands for all
+			rule = d.describe(i, move)
 		}
 	}
+
 	if len(except) > 0 {
 		rule.Text += d.say("; except at step ") + strings.Join(except, ", ")
 	}
@@ -287,66 +335,111 @@ func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
 }
 
 // describe says where a move from the given row leads, what it needs and who makes it.
-func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
-	r := moveRule{Title: mv.Title.In(d.lang)}
-	var parts, targets, attachments, values []string
-	add := func(list *[]string, s string) {
-		if s != "" && !slices.Contains(*list, s) {
-			*list = append(*list, s)
-		}
+func (d *moveDescriber) describe(row int, move *procedure.Move) moveRule {
+	var parts []string
+	targets, onMainPath := d.describeTargets(row, move)
+	if len(targets) > 0 {
+		parts = append(parts, strings.Join(targets, ", "))
 	}
-	needs := slices.Clone(mv.Needs)
-	for _, b := range mv.Branches {
-		needs = append(needs, b.Needs...)
-		s := d.diagram.m.State(b.To)
-		switch at := d.diagram.rowOf(b.To); {
-		case s == nil:
-		case s.Final():
-			add(&targets, d.say("ends: %s", view.Uncapitalise(s.Title.In(d.lang))))
-			r.OnMainPath = r.OnMainPath || s == d.diagram.result
-		case at > row:
-			add(&targets, d.say("on to step %s", d.diagram.rows[at].number))
-			r.OnMainPath = r.OnMainPath || d.diagram.rows[row].onMainPath && d.diagram.nextOnMainPath(row) == at
-		case at >= 0 && at < row:
-			add(&targets, d.say("back to step %s", d.diagram.rows[at].number))
-		}
-	}
-	for _, n := range needs {
-		title := map[string]string{
-			procedure.NeedReason: d.say("the reason"),
-			procedure.NeedLacks:  d.say("the missing documents"),
-		}[n.Name]
-		list := &values
-		if f := d.diagram.m.Field(n.Name); f != nil {
-			title = view.Uncapitalise(f.Title.In(d.lang))
-		} else if i := slices.IndexFunc(d.doc.Documents, func(doc view.ProcedureDocument) bool { return doc.Name == n.Name }); i >= 0 {
-			title = view.Uncapitalise(d.doc.Documents[i].Title.In(d.lang))
-			list = &attachments
-		}
-		if n.Optional {
-			title += d.say(" if any")
-		}
-		add(list, title)
-	}
-	add(&parts, strings.Join(targets, ", "))
-	if len(attachments) > 0 {
-		parts = append(parts, d.say("with ")+strings.Join(attachments, ", "))
+
+	documents, values := d.describeNeeds(move)
+	if len(documents) > 0 {
+		parts = append(parts, d.say("with ")+strings.Join(documents, ", "))
 	}
 	if len(values) > 0 {
 		parts = append(parts, d.say("stating ")+strings.Join(values, ", "))
 	}
-	if mv.AtMost > 0 {
-		parts = append(parts, d.say("at most %d {time|times}", mv.AtMost))
+	if move.AtMost > 0 {
+		parts = append(parts, d.say("at most %d {time|times}", move.AtMost))
 	}
-	if mv.Automatic() {
+
+	switch {
+	case move.Automatic():
 		parts = append(parts, d.say("automatic"))
-	} else if !slices.Contains(mv.By, procedure.ByHolder) {
-		var by []string
-		for _, name := range mv.By {
-			add(&by, d.roleTitle(name))
+	case !slices.Contains(move.By, procedure.ByHolder): // the row already names the holder's role
+		var roles []string
+		for _, name := range move.By {
+			roles = appendPhrase(roles, d.roleTitle(name))
 		}
-		parts = append(parts, d.say("by ")+strings.Join(by, d.say(" or ")))
+		parts = append(parts, d.say("by ")+strings.Join(roles, d.say(" or ")))
 	}
-	r.Text = strings.Join(parts, "; ")
-	return r
+
+	return moveRule{Title: move.Title.In(d.lang), Text: strings.Join(parts, "; "), OnMainPath: onMainPath}
+}
+
+// describeTargets says where the branches of a move from a row lead, and reports whether one of them follows the
+// main path. It leaves out a branch that stays in the row.
+func (d *moveDescriber) describeTargets(row int, move *procedure.Move) (targets []string, onMainPath bool) {
+	rows := d.diagram.rows
+	for _, branch := range move.Branches {
+		target := d.diagram.m.State(branch.To)
+		if target == nil {
+			continue
+		}
+
+		switch targetRow := d.diagram.rowOf(branch.To); {
+		case target.Final():
+			targets = appendPhrase(targets, d.say("ends: %s", view.Uncapitalise(target.Title.In(d.lang))))
+			if target == d.diagram.result {
+				onMainPath = true
+			}
+		case targetRow > row:
+			targets = appendPhrase(targets, d.say("on to step %s", rows[targetRow].number))
+			if rows[row].onMainPath && d.diagram.nextOnMainPath(row) == targetRow {
+				onMainPath = true
+			}
+		case targetRow >= 0 && targetRow < row:
+			targets = appendPhrase(targets, d.say("back to step %s", rows[targetRow].number))
+		}
+	}
+	return targets, onMainPath
+}
+
+// describeNeeds names the documents and the values that a move or any of its branches needs.
+func (d *moveDescriber) describeNeeds(move *procedure.Move) (documents, values []string) {
+	needs := slices.Clone(move.Needs)
+	for _, branch := range move.Branches {
+		needs = append(needs, branch.Needs...)
+	}
+
+	for _, need := range needs {
+		title, isDocument := d.needTitle(need.Name)
+		if need.Optional {
+			title += d.say(" if any")
+		}
+		if isDocument {
+			documents = appendPhrase(documents, title)
+		} else {
+			values = appendPhrase(values, title)
+		}
+	}
+	return documents, values
+}
+
+// needTitle returns the title of a field, a document or a built-in need, for use inside a sentence.
+func (d *moveDescriber) needTitle(name string) (title string, isDocument bool) {
+	if field := d.diagram.m.Field(name); field != nil {
+		return view.Uncapitalise(field.Title.In(d.lang)), false
+	}
+	for _, document := range d.doc.Documents {
+		if document.Name == name {
+			return view.Uncapitalise(document.Title.In(d.lang)), true
+		}
+	}
+
+	switch name {
+	case procedure.NeedReason:
+		return d.say("the reason"), false
+	case procedure.NeedLacks:
+		return d.say("the missing documents"), false
+	}
+	return "", false
+}
+
+// appendPhrase appends a phrase to a list, unless the phrase is empty or already in it.
+func appendPhrase(phrases []string, phrase string) []string {
+	if phrase == "" || slices.Contains(phrases, phrase) {
+		return phrases
+	}
+	return append(phrases, phrase)
 }

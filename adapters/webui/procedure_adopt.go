@@ -52,40 +52,47 @@ type wardRefusal struct {
 	Wards []string
 }
 
+// adopt previews the adoption of the version or the decision in the URL, and makes it once the form confirms it.
 func (req *request) adopt() error {
 	if err := req.client.Can(req.ctx(), auth.OpProcedureAdopt, ""); err != nil {
 		return err
 	}
+
 	query := req.r.URL.Query()
-	p := adoptPage{layout: req.newLayout(req.say("Put in force"), "/procedures"), Undo: query.Get("undo")}
-	if name := req.r.PathValue("name"); name == "" {
-		p.Decision = query.Get("number")
-		p.URL = decisionURL(query.Get("number"))
-		p.Title = p.Decision
+	page := adoptPage{layout: req.newLayout(req.say("Put in force"), "/procedures"), Undo: query.Get("undo")}
+	if name := req.r.PathValue("name"); name == "" { // the route /decision
+		page.Decision = query.Get("number")
+		page.URL = decisionURL(page.Decision)
+		page.Title = page.Decision
 	} else {
 		version, _ := strconv.Atoi(query.Get("version")) // 0 means the latest
 		doc, err := req.client.Procedure(req.ctx(), name, version)
 		if err != nil {
 			return err
 		}
-		p.Name = doc.Procedure
-		p.Title = doc.Title.In(req.lang)
-		p.Version = doc.Version
-		p.URL = "/procedures/" + p.Name + "/adopt?version=" + strconv.Itoa(p.Version)
+
+		page.Name = doc.Procedure
+		page.Title = doc.Title.In(req.lang)
+		page.Version = doc.Version
+		page.URL = "/procedures/" + page.Name + "/adopt?version=" + strconv.Itoa(page.Version)
 	}
+
 	form, err := req.newInputs()
 	if err != nil {
 		return err
 	}
-	err = req.askAndRollOut(&p, &form)
+
 	status := http.StatusOK
-	p.Notice = p.Stale
-	if isRolloutRefusal(err) {
-		status, p.Notice = req.rejection(err)
-	} else if err != nil {
+	err = req.askAndRollOut(&page, &form)
+	switch {
+	case isRolloutRefusal(err):
+		status, page.Notice = req.rejection(err)
+	case err != nil:
 		return err
+	default:
+		page.Notice = page.Stale
 	}
-	return req.render(status, "procedure_adopt.html", p)
+	return req.render(status, "procedure_adopt.html", page)
 }
 
 func (req *request) askAndRollOut(p *adoptPage, form *inputs) error {
@@ -102,73 +109,108 @@ func decisionURL(decision string) string {
 
 // isRolloutRefusal reports whether an error of an adoption is shown on its page.
 func isRolloutRefusal(err error) bool {
-	return isRefusal(err) || errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrUnavailable)
+	return isRefusal(err) ||
+		errors.Is(err, engine.ErrDenied) ||
+		errors.Is(err, engine.ErrNotFound) ||
+		errors.Is(err, engine.ErrUnavailable)
 }
 
-// askAdoption asks when and where.
-func (req *request) askAdoption(p *adoptPage, form *inputs) (admin.Adoption, error) {
-	a := admin.Adoption{Procedure: p.Name, Version: p.Version, Decision: p.Decision, Cancel: p.Undo == "cancel", Withdraw: p.Undo == "withdraw"}
+// askAdoption asks when and where. It adds its questions even if the wards cannot be read, because the page may be
+// shown with that error.
+func (req *request) askAdoption(page *adoptPage, form *inputs) (admin.Adoption, error) {
+	adoption := admin.Adoption{
+		Procedure: page.Name,
+		Version:   page.Version,
+		Decision:  page.Decision,
+		Cancel:    page.Undo == "cancel",
+		Withdraw:  page.Undo == "withdraw",
+	}
+	if !adoption.Cancel {
+		page.On = form.ask("on", "date", req.say("From"), "").hint(req.say("empty: as soon as possible"))
+		adoption.On = page.On.date()
+	}
+
 	wards, err := req.administeredWards()
-	if !a.Cancel {
-		p.On = form.ask("on", "date", req.say("From"), "").hint(req.say("empty: as soon as possible"))
-		a.On = p.On.date()
-	}
 	if len(wards) > 1 {
-		p.Where = req.askWards(p, form, wards)
-		a.Districts = p.Where.Values
+		page.Where = req.askWards(page, form, wards)
+		adoption.Districts = page.Where.Values
 	}
-	if len(a.Districts) == 0 && (!req.can(auth.OpProcedurePublish, "") || len(wards) == 1 && p.Undo == "") {
-		for _, w := range wards {
-			a.Districts = append(a.Districts, w.District)
+	if len(adoption.Districts) > 0 {
+		return adoption, err
+	}
+
+	// Without districts, the engine chooses among all of them. That is for a central administrator, so anybody
+	// else names their own wards. An adoption also names the ward if there is only one.
+	isCentral := req.can(auth.OpProcedurePublish, "")
+	adoptsInOnlyWard := len(wards) == 1 && page.Undo == ""
+	if !isCentral || adoptsInOnlyWard {
+		for _, ward := range wards {
+			adoption.Districts = append(adoption.Districts, ward.District)
 		}
 	}
-	return a, err
+	return adoption, err
 }
 
 // rollOut previews an adoption, and makes it if the form confirms that preview.
-func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) error {
+func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adoption) error {
 	client := admin.For(req.client.Within(""))
-	variant := form.tick("variant", "", nil, []view.Choice{{Value: "yes", Title: req.say(
-		"The procedures with one code are variants, and run side by side")}})
-	a.IsVariant, a.DryRun = variant.Has("yes"), true
-	doc, err := client.Adopt(req.ctx(), a)
-	if a.IsVariant || slices.ContainsFunc(doc.Districts, func(d admin.RolloutDistrict) bool { return d.IsDuplicate }) {
-		p.Variant = variant
+	variant := form.tick("variant", "", nil, []view.Choice{
+		{Value: "yes", Title: req.say("The procedures with one code are variants, and run side by side")},
+	})
+	adoption.IsVariant = variant.Has("yes")
+
+	// If wards are not ready, Adopt returns the details beside its error, so read the response first.
+	adoption.DryRun = true
+	rollout, err := client.Adopt(req.ctx(), adoption)
+	hasDuplicate := slices.ContainsFunc(rollout.Districts, func(d admin.RolloutDistrict) bool { return d.IsDuplicate })
+	if adoption.IsVariant || hasDuplicate {
+		part.Variant = variant
 	}
-	for _, v := range doc.Versions {
-		if v.Districts == 0 && !v.IsAmended && !a.Cancel && !a.Withdraw {
-			p.Unplaced++
+	isUndo := adoption.Cancel || adoption.Withdraw
+	for _, version := range rollout.Versions {
+		if !isUndo && version.Districts == 0 && !version.IsAmended {
+			part.Unplaced++
 		}
 	}
-	if req.addRefusals(p, &doc); p.Refusing > 0 {
+
+	req.addRefusals(part, &rollout)
+	if part.Refusing > 0 {
 		return nil // the page says why
 	}
 	if err != nil {
 		return err
 	}
-	if digest := previewDigest(&a, &doc); form.posted.Get("sure") == digest && form.check() == nil {
-		a.DryRun = false
-		if doc, err = client.Adopt(req.ctx(), a); err != nil {
+
+	digest := previewDigest(&adoption, &rollout)
+	isConfirmed := form.posted.Get("sure") == digest && form.check() == nil
+	if isConfirmed {
+		adoption.DryRun = false
+		if rollout, err = client.Adopt(req.ctx(), adoption); err != nil {
 			return err
 		}
-		p.IsDone = true
-	} else if p.Previewed = digest; form.posted.Has("sure") {
-		p.Stale = &banner{Text: req.say("The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
+		part.IsDone = true
+	} else {
+		part.Previewed = digest
+		if form.posted.Has("sure") {
+			part.Stale = &banner{Text: req.say("The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
+		}
 	}
-	for _, line := range render.RolloutLines(doc, req.lang) {
-		p.Outcome = append(p.Outcome, view.Capitalise(strings.TrimSpace(line)))
+
+	for _, line := range render.RolloutLines(rollout, req.lang) {
+		part.Outcome = append(part.Outcome, view.Capitalise(strings.TrimSpace(line)))
 	}
 	return nil
 }
 
-// previewDigest identifies the answers, the files and the change of version in each ward, so that a confirmation does not
-// undo an adoption that somebody made after the preview.
+// previewDigest identifies the answers, the files and the change of version in each ward, so that a confirmation
+// does not undo an adoption that somebody made after the preview.
 func previewDigest(a *admin.Adoption, preview *admin.Rollout) string {
 	h := sha256.New()
 	fmt.Fprintln(h, a.On, a.Districts, a.IsVariant)
 	for _, f := range a.Files {
 		fmt.Fprintf(h, "%q\n", f.Text)
 	}
+
 	for _, v := range preview.Versions {
 		fmt.Fprintln(h, v.Procedure, v.Version, v.Districts, v.Replaces)
 	}
@@ -179,15 +221,16 @@ func previewDigest(a *admin.Adoption, preview *admin.Rollout) string {
 }
 
 // askWards asks where. With ?rest, the wards that run other procedures but not this version are ticked at first.
-func (req *request) askWards(p *adoptPage, form *inputs, wards []view.District) *input {
+func (req *request) askWards(page *adoptPage, form *inputs, wards []view.District) *input {
 	var choices []view.Choice
 	var rest []string
-	for _, w := range wards {
-		choices = append(choices, view.Choice{Value: w.District, Title: w.Title})
-		if len(w.Procedures) > 0 && w.Runs(p.Name).Version != p.Version {
-			rest = append(rest, w.District)
+	for _, ward := range wards {
+		choices = append(choices, view.Choice{Value: ward.District, Title: ward.Title})
+		if len(ward.Procedures) > 0 && ward.Runs(page.Name).Version != page.Version {
+			rest = append(rest, ward.District)
 		}
 	}
+
 	in := form.tick("district", "", nil, choices)
 	if req.r.URL.Query().Has("rest") {
 		in.Values = rest
@@ -198,35 +241,47 @@ func (req *request) askWards(p *adoptPage, form *inputs, wards []view.District) 
 // administeredWards returns the wards in which the user may adopt, by title.
 func (req *request) administeredWards() ([]view.District, error) {
 	all, err := req.client.Within("").Districts(req.ctx())
-	wards := slices.DeleteFunc(slices.Clone(all.Districts), func(d view.District) bool { return !req.can(auth.OpProcedureAdopt, d.District) })
+	var wards []view.District
+	for _, ward := range all.Districts {
+		if req.can(auth.OpProcedureAdopt, ward.District) {
+			wards = append(wards, ward)
+		}
+	}
+
 	slices.SortFunc(wards, func(a, b view.District) int { return compareTitles(a.Title, b.Title) })
 	return wards, err
 }
 
 // addRefusals adds the wards that are not ready. Those with the same reason share a line.
-func (req *request) addRefusals(p *rolloutPart, doc *admin.Rollout) {
-	p.Wards, p.Versions = len(doc.Districts), doc.Versions
-	for _, d := range doc.Districts {
-		if d.Status != admin.RolloutRefused {
+func (req *request) addRefusals(part *rolloutPart, rollout *admin.Rollout) {
+	part.Wards = len(rollout.Districts)
+	part.Versions = rollout.Versions
+
+	for _, ward := range rollout.Districts {
+		if ward.Status != admin.RolloutRefused {
 			continue
 		}
-		var reasons, likely []string
-		for _, role := range d.Unfilled {
+
+		var reasons, likelyUnits []string
+		for _, role := range ward.Unfilled {
 			reasons = append(reasons, req.say("nobody is “%s”", role.Title))
-			if role.Unit != "" && !slices.Contains(likely, role.Unit) {
-				likely = append(likely, role.Unit)
+			if role.Unit != "" && !slices.Contains(likelyUnits, role.Unit) {
+				likelyUnits = append(likelyUnits, role.Unit)
 			}
 		}
-		why := sentence(strings.Join(append(reasons, d.Problems...), "; "))
-		i := slices.IndexFunc(p.Refusals, func(r wardRefusal) bool { return r.Why == why })
+		reasons = append(reasons, ward.Problems...)
+		why := sentence(strings.Join(reasons, "; "))
+		title := ward.Title
+		if likelyUnits != nil {
+			title += req.say(" (probably %s)", strings.Join(likelyUnits, "; "))
+		}
+
+		i := slices.IndexFunc(part.Refusals, func(r wardRefusal) bool { return r.Why == why })
 		if i < 0 {
-			i = len(p.Refusals)
-			p.Refusals = append(p.Refusals, wardRefusal{Why: why})
+			i = len(part.Refusals)
+			part.Refusals = append(part.Refusals, wardRefusal{Why: why})
 		}
-		if likely != nil {
-			d.Title += req.say(" (probably %s)", strings.Join(likely, "; "))
-		}
-		p.Refusals[i].Wards = append(p.Refusals[i].Wards, d.Title)
-		p.Refusing++
+		part.Refusals[i].Wards = append(part.Refusals[i].Wards, title)
+		part.Refusing++
 	}
 }

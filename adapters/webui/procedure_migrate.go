@@ -18,39 +18,48 @@ type migratePage struct {
 	Waive  *input // the steps that the other version lacks
 }
 
+// migrate previews the migration between the versions in the URL, and makes it once the form confirms it.
 func (req *request) migrate() error {
 	form, err := req.newInputs()
 	if err != nil {
 		return err
 	}
-	p := migratePage{layout: req.newLayout(req.say("Migrate cases"), "/coverage")}
-	m := engine.Migration{Procedure: req.r.PathValue("name"), Reason: "preview"} // a preview needs a reason too, and records none
-	m.From, _ = strconv.Atoi(req.r.URL.Query().Get("from"))                      // Migrate rejects 0
-	m.To, _ = strconv.Atoi(req.r.URL.Query().Get("to"))
-	dropped, err := req.droppedSteps(&m)
+	page := migratePage{layout: req.newLayout(req.say("Migrate cases"), "/coverage")}
+
+	// A preview needs a reason too, and records none.
+	migration := engine.Migration{Procedure: req.r.PathValue("name"), Reason: "preview"}
+	query := req.r.URL.Query()
+	migration.From, _ = strconv.Atoi(query.Get("from")) // Migrate rejects 0
+	migration.To, _ = strconv.Atoi(query.Get("to"))
+
+	dropped, err := req.droppedSteps(&migration)
 	if err != nil {
 		return err
 	}
-	p.Waive = form.tick("waive", req.say("Waive the steps that the other version lacks"), nil, dropped).
-		hint(req.say("each case that loses a step names you, for the audit"))
-	m.States = map[string]string{}
-	for _, step := range p.Waive.Values {
-		m.States[step] = ""
+	page.Waive = form.tick("waive", req.say("Waive the steps that the other version lacks"), nil, dropped)
+	page.Waive.hint(req.say("each case that loses a step names you, for the audit"))
+	migration.States = map[string]string{}
+	for _, step := range page.Waive.Values {
+		migration.States[step] = ""
 	}
-	p.Why = form.ask("reason", "text", req.say("Reason"), "").hint(req.say("recorded in each case"))
+
+	page.Why = form.ask("reason", "text", req.say("Reason"), "").hint(req.say("recorded in each case"))
 	status := http.StatusOK
 	if form.posted.Has("sure") {
-		if p.Why.required(); form.check() != nil {
-			status, p.Notice = req.rejection(form.check())
+		page.Why.required()
+		if err := form.check(); err != nil {
+			status, page.Notice = req.rejection(err)
 		} else {
-			m.Reason, m.Apply = p.Why.Value(), true
+			migration.Reason = page.Why.Value()
+			migration.Apply = true
 		}
 	}
-	if p.Result, err = req.client.Within("").Migrate(req.ctx(), m); err != nil {
+
+	if page.Result, err = req.client.Within("").Migrate(req.ctx(), migration); err != nil {
 		return err
 	}
-	req.missing = p.Result.Missing
-	return req.render(status, "procedure_migrate.html", p)
+	req.missing = page.Result.Missing
+	return req.render(status, "procedure_migrate.html", page)
 }
 
 // droppedSteps returns the steps of the version that the cases leave which the other version lacks.
@@ -63,9 +72,10 @@ func (req *request) droppedSteps(m *engine.Migration) (steps []view.Choice, err 
 	if err != nil {
 		return nil, err
 	}
-	for _, s := range from.Machine.States {
-		if !s.Final() && to.Machine.State(s.Name) == nil {
-			steps = append(steps, view.Choice{Value: s.Name, Title: s.Title.In(req.lang)})
+
+	for _, state := range from.Machine.States {
+		if !state.Final() && to.Machine.State(state.Name) == nil {
+			steps = append(steps, view.Choice{Value: state.Name, Title: state.Title.In(req.lang)})
 		}
 	}
 	return steps, nil
