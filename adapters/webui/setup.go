@@ -84,77 +84,126 @@ const setupCalendar = "vietnam"
 // setUp shows the form of the first run. Once that is complete, it creates the ward and leads its
 // administrator on to choose a password.
 func (req *request) setUp() error {
-	q := req.r.URL.Query()
-	s := &setup{link: q.Get("link"), attempt: cmp.Or(q.Get("attempt"), rand.Text()), isListOnly: q.Has("list")}
-	s.change = &change{inputs: inputs{language: req.lang}, administration: &administration{request: req, file: &organisation.File{Calendar: setupCalendar}}}
-	client, err := req.Access.AuthenticateSetup(req.ctx(), s.link)
+	form := req.newSetup()
+	client, err := req.Access.AuthenticateSetup(req.ctx(), form.link)
 	if err != nil {
-		if invitation := req.Access.SetupInvitation(req.ctx(), s.link, s.attempt); invitation != "" { // the second half of a double click
-			return s.leadToPassword(invitation)
+		// In a double click, the first request has used up the link. The second one gets its result.
+		if invitation := req.Access.SetupInvitation(req.ctx(), form.link, form.attempt); invitation != "" {
+			return form.leadToPassword(invitation)
 		}
 		return err
 	}
-	if req.r.ContentLength != 0 { // the form may have lists, and the link stands for a sign-in
-		_ = http.NewResponseController(req.w).SetReadDeadline(time.Now().Add(time.Minute)) // not every connection supports deadlines
+
+	// The form may have lists, and the link stands for a sign-in. Not every connection supports deadlines.
+	if req.r.ContentLength != 0 {
+		_ = http.NewResponseController(req.w).SetReadDeadline(time.Now().Add(time.Minute))
 	}
-	s.client = client.In(req.lang)
-	s.page = setupPage{
-		layout: req.newPublicLayout(req.say("Set up")), Action: buildURL("/setup", url.Values{"link": {s.link}, "attempt": {s.attempt}}),
+	form.client = client.In(req.lang)
+	form.page = setupPage{
+		layout: req.newPublicLayout(req.say("Set up")),
+		Action: buildURL("/setup", url.Values{"link": {form.link}, "attempt": {form.attempt}}),
 	}
+
+	// externalOnly and finish redirect if they succeed. Only after a refusal is the form shown again.
 	var refused error
-	if s.isListOnly && req.r.Method == http.MethodPost {
-		if refused = s.externalOnly(); !isRefusal(refused) {
+	if form.isListOnly && req.r.Method == http.MethodPost {
+		refused = form.externalOnly()
+		if !isRefusal(refused) {
 			return refused
 		}
-	} else if s.inputs, err = req.newInputs(); err != nil {
+	} else if form.inputs, err = req.newInputs(); err != nil {
 		return err
 	}
+
+	administrator, err := form.askEverything()
+	if err != nil {
+		return err
+	}
+	if form.posted.Has("finish") {
+		refused = form.finish(administrator)
+		if !isRefusal(refused) {
+			return refused
+		}
+	} else {
+		form.forgiveGaps()
+	}
+
+	status := http.StatusOK
+	if refused != nil {
+		status, form.page.Notice = form.refusal(refused)
+		form.page.Notice.Lines = append(form.page.Notice.Lines, form.page.Warnings...)
+	}
+	return req.render(status, "setup.html", form.page)
+}
+
+// newSetup begins a set-up with an empty district file.
+func (req *request) newSetup() *setup {
+	query := req.r.URL.Query()
+	return &setup{
+		change: &change{
+			inputs:         inputs{language: req.lang},
+			administration: &administration{request: req, file: &organisation.File{Calendar: setupCalendar}},
+		},
+		link:       query.Get("link"),
+		attempt:    cmp.Or(query.Get("attempt"), rand.Text()),
+		isListOnly: query.Has("list"),
+	}
+}
+
+// askEverything builds the whole form, and the district file from its answers. It returns the id of the
+// administrator, or "". The order matters: the later questions offer the staff and units of the earlier ones.
+func (s *setup) askEverything() (administrator string, err error) {
 	s.askWard()
 	s.askSaturday()
+
 	s.askStaff()
 	s.askUnits()
 	s.askChair()
-	administrator := s.askAdministrator()
+	administrator = s.askAdministrator()
+
 	if err := s.askProcedures(); err != nil {
-		return err
+		return "", err
 	}
 	s.completeStaff()
-	if !s.posted.Has("finish") {
-		s.forgiveGaps()
-	} else if refused = s.finish(administrator); !isRefusal(refused) {
-		return refused
-	}
-	status := http.StatusOK
-	if refused != nil {
-		status, s.page.Notice = s.refusal(refused)
-		s.page.Notice.Lines = append(s.page.Notice.Lines, s.page.Warnings...)
-	}
-	return req.render(status, "setup.html", s.page)
+	return administrator, nil
 }
 
+// askWard asks for the name and the code of the ward. Its id is made of the name.
 func (s *setup) askWard() {
 	//i18n:keep sample
-	in := s.ask("ward", "text", s.say("Name on receipts"), "").hint(s.say("Such as: Phường An Hòa")).required()
-	s.page.Ward = in
-	s.file.Title = in.title(i18n.Text{})
-	s.file.District = slug(strings.Split(in.Value(), "|")[0])
-	if s.district.District, s.district.Title = s.file.District, in.Value(); s.file.District == "" {
-		in.refuse("The name needs a Latin letter or a digit.")
+	name := s.ask("ward", "text", s.say("Name on receipts"), "").hint(s.say("Such as: Phường An Hòa")).required()
+	firstLanguage, _, _ := strings.Cut(name.Value(), "|")
+	id := slug(firstLanguage)
+
+	s.file.Title = name.title(i18n.Text{})
+	s.file.District = id
+	s.district.District = id
+	s.district.Title = name.Value()
+	if id == "" {
+		name.refuse("The name needs a Latin letter or a digit.")
 	}
+
+	s.page.Ward = name
 	s.page.Code = s.askCode()
 }
 
 // askSaturday asks when the counter is open on Saturdays. The other days keep the hours of the calendar.
 func (s *setup) askSaturday() {
 	in := s.ask("saturday", "text", s.say("Counter hours on Saturday"), "")
-	s.page.Saturday = in.hint(s.say("If any, such as 08:00-12:00. Applicants see these hours, but they do not count towards time limits."))
+	in.hint(s.say("If any, such as 08:00-12:00. Applicants see these hours, but they do not count towards time limits."))
+	s.page.Saturday = in
 	if in.Value() == "" {
 		return
 	}
+
 	saturday := calendar.Sessions{Days: 1 << time.Saturday}
-	for typed := range strings.SplitSeq(strings.NewReplacer(" ", "", "–", "-").Replace(in.Value()), ",") {
+	hours := strings.NewReplacer(" ", "", "–", "-").Replace(in.Value())
+	for typed := range strings.SplitSeq(hours, ",") {
 		span, ok := calendar.ParseSpan(typed)
-		if !ok || slices.ContainsFunc(saturday.Hours, func(earlier calendar.Span) bool { return span.From < earlier.To }) {
+		startsTooEarly := slices.ContainsFunc(saturday.Hours, func(earlier calendar.Span) bool {
+			return span.From < earlier.To
+		})
+		if !ok || startsTooEarly {
 			in.refuse("Write the hours like 08:00-12:00.")
 			return
 		}
@@ -181,9 +230,11 @@ const maxStaff = 500
 
 // askStaff adds the pasted rows to those that the form has kept, and puts them into the file.
 func (s *setup) askStaff() {
-	rows := s.keptRows()
 	in := s.ask("pasted", "long", s.say("Paste from a spreadsheet"), "")
 	in.hint(s.say("Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
+	in.Values = nil // the pasted rows move into the table
+
+	rows := s.keptRows()
 	pasted, skipped := parseStaff(s.posted.Get("pasted"))
 	for i, row := range pasted {
 		if slices.Contains(pasted[:i], row) {
@@ -192,15 +243,17 @@ func (s *setup) askStaff() {
 			rows = append(rows, row)
 		}
 	}
-	if in.Values = nil; len(rows) > maxStaff {
+	if len(rows) > maxStaff {
 		rows = rows[:maxStaff]
 		in.refuse("Only the first %d people are taken; add the others later.", maxStaff)
 	}
+
 	s.mergeUnits(rows)
 	for _, row := range rows {
 		s.addMember(row)
 	}
 	s.checkCells()
+
 	s.page.Pasted = in
 	s.page.Skipped = skipped
 	s.page.Staff = s.staff
@@ -225,18 +278,23 @@ func (s *setup) keptRows() (rows []staffRow) {
 // mergeUnits gives the rows of one unit the title of another, if the user has asked for that. Answers that name the
 // first unit then name the second.
 func (s *setup) mergeUnits(rows []staffRow) {
-	from, title, ok := strings.Cut(s.posted.Get("merge"), " ")
+	fromID, toTitle, ok := strings.Cut(s.posted.Get("merge"), " ")
 	if !ok {
 		return
 	}
+
 	for i := range rows {
-		if s.unitID(rows[i].Unit) == from {
-			rows[i].Unit = cleanCell(title)
+		if s.unitID(rows[i].Unit) == fromID {
+			rows[i].Unit = cleanCell(toTitle)
 		}
 	}
+
+	// The answer for a role is a unit's id, which an officer's id may follow after a space.
 	for name, values := range s.posted {
-		if unit, _, _ := strings.Cut(values[0], " "); unit == from && strings.HasPrefix(strings.TrimPrefix(name, wasPrefix), "role.") {
-			values[0] = s.unitID(title) + strings.TrimPrefix(values[0], from)
+		isRoleAnswer := strings.HasPrefix(strings.TrimPrefix(name, wasPrefix), "role.")
+		unit, _, _ := strings.Cut(values[0], " ")
+		if isRoleAnswer && unit == fromID {
+			values[0] = s.unitID(toTitle) + strings.TrimPrefix(values[0], fromID)
 		}
 	}
 }
@@ -271,18 +329,27 @@ func (s *setup) unitID(cell string) string {
 
 // addMember puts a row into the file. Namesakes are different people, unless they have the same e-mail address.
 func (s *setup) addMember(row staffRow) {
-	m := staffMember{staffRow: row, unit: s.unitID(row.Unit)}
-	if s.file.Unit(m.unit) == nil {
-		s.file.Units = append(s.file.Units, organisation.Unit{ID: m.unit, Title: i18n.Verbatim(s.unitTitle(row.Unit)), Level: communeLevel})
+	member := staffMember{staffRow: row, unit: s.unitID(row.Unit)}
+	if s.file.Unit(member.unit) == nil {
+		s.file.Units = append(s.file.Units, organisation.Unit{
+			ID:    member.unit,
+			Title: i18n.Verbatim(s.unitTitle(row.Unit)),
+			Level: communeLevel,
+		})
 	}
-	if i := slices.IndexFunc(s.staff, func(o staffMember) bool { return o.Name == row.Name && o.Email == row.Email }); i >= 0 && row.Email != "" {
-		m.Login = s.staff[i].Login
+
+	isSamePerson := func(other staffMember) bool {
+		return row.Email != "" && other.Email == row.Email && other.Name == row.Name
+	}
+	if i := slices.IndexFunc(s.staff, isSamePerson); i >= 0 {
+		member.Login = s.staff[i].Login
 	} else {
-		m.Login = organisation.NewID(row.Name, s.file.HasOfficer)
+		member.Login = organisation.NewID(row.Name, s.file.HasOfficer)
 	}
-	s.file.SetPost(m.unit, m.Login, nil)
-	s.file.SetPerson(m.Login, organisation.Person{Name: row.Name, Login: m.Login, Email: row.Email})
-	s.staff = append(s.staff, m)
+
+	s.file.SetPost(member.unit, member.Login, nil)
+	s.file.SetPerson(member.Login, organisation.Person{Name: row.Name, Login: member.Login, Email: row.Email})
+	s.staff = append(s.staff, member)
 }
 
 // communeLevel is the level of a ward's units.
@@ -290,15 +357,17 @@ const communeLevel = "commune"
 
 // people returns the staff of a unit as choices, or all staff for "". likely is the first whose post matches, or "".
 func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice, likely string) {
-	for _, m := range s.staff {
-		if unit != "" && m.unit != unit {
+	for _, member := range s.staff {
+		if unit != "" && member.unit != unit {
 			continue
 		}
-		if likely == "" && m.hasPost(post) {
-			likely = m.Login
+		if likely == "" && member.hasPost(post) {
+			likely = member.Login
 		}
-		if !hasChoice(choices, m.Login) {
-			choices = append(choices, view.Choice{Value: m.Login, Title: strings.TrimSuffix(m.Name+", "+cmp.Or(m.Post, m.Unit), ", ")})
+
+		if !hasChoice(choices, member.Login) { // one person can have several rows
+			title := strings.TrimSuffix(member.Name+", "+cmp.Or(member.Post, member.Unit), ", ")
+			choices = append(choices, view.Choice{Value: member.Login, Title: title})
 		}
 	}
 	return choices, likely
@@ -307,18 +376,21 @@ func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice,
 // askUnits asks who heads each unit, and offers to merge it into another.
 func (s *setup) askUnits() {
 	for i := range s.file.Units {
-		u := &s.file.Units[i]
-		members, likely := s.people(u.ID, headPost)
-		row := setupUnit{Title: u.Title.VI, Size: len(members)}
-		row.Head = s.choose("head."+u.ID, s.say("Head"), likely, s.say("Nobody yet"), members)
-		u.Head = row.Head.Value()
+		unit := &s.file.Units[i]
+		members, likely := s.people(unit.ID, headPost)
+		row := setupUnit{Title: unit.Title.VI, Size: len(members)}
+		row.Head = s.choose("head."+unit.ID, s.say("Head"), likely, s.say("Nobody yet"), members)
+		unit.Head = row.Head.Value()
+
 		for _, other := range s.file.Units {
-			switch choice := (view.Choice{Value: u.ID + " " + other.Title.VI, Title: other.Title.VI}); {
-			case other.ID == u.ID:
-			case len(choice.Title) >= len(row.Title) && organisation.Abbreviates(row.Title, choice.Title):
-				row.Likely = append(row.Likely, choice)
-			default:
-				row.Others = append(row.Others, choice)
+			if other.ID == unit.ID {
+				continue
+			}
+			merge := view.Choice{Value: unit.ID + " " + other.Title.VI, Title: other.Title.VI}
+			if len(merge.Title) >= len(row.Title) && organisation.Abbreviates(row.Title, merge.Title) {
+				row.Likely = append(row.Likely, merge)
+			} else {
+				row.Others = append(row.Others, merge)
 			}
 		}
 		s.page.Units = append(s.page.Units, row)
@@ -330,8 +402,9 @@ const noChair = "no chair"
 
 // askChair asks who the chair is. A ward must answer, because the chair oversees all units.
 func (s *setup) askChair() {
-	all, likely := s.people("", chairPost)
-	s.page.Chair = s.chooseChair(likely, "", append(all, view.Choice{Value: noChair, Title: s.say("Not in this list")})).required()
+	choices, likely := s.people("", chairPost)
+	choices = append(choices, view.Choice{Value: noChair, Title: s.say("Not in this list")})
+	s.page.Chair = s.chooseChair(likely, "", choices).required()
 	if chair := s.page.Chair.Value(); chair != "" && chair != noChair {
 		s.putUnder(chair)
 	}
@@ -349,31 +422,43 @@ func (s *setup) askAdministrator() string {
 }
 
 // commonProcedures are offered before the others.
-var commonProcedures = []string{"certified-copy", "certified-signature", "birth-registration", "marital-status-certificate", "household-business", "house-construction-permit"}
+var commonProcedures = []string{
+	"certified-copy",
+	"certified-signature",
+	"birth-registration",
+	"marital-status-certificate",
+	"household-business",
+	"house-construction-permit",
+}
 
+// askProcedures asks which procedures the ward runs and, once there is staff, who has each of their roles.
 func (s *setup) askProcedures() error {
 	ticked, added, err := s.tickProcedures()
 	if err != nil {
 		return err
 	}
+	s.page.Procedures = ticked
+
 	for _, choice := range ticked.Choices {
-		switch d := shipped()[choice.Value]; {
-		case d != nil && slices.Equal(d.Open.By, []string{procedure.ByParent}): // it comes with its parent
+		switch def := shipped()[choice.Value]; {
+		case def != nil && slices.Equal(def.Open.By, []string{procedure.ByParent}): // it comes with its parent
 		case ticked.Has(choice.Value) || slices.Contains(commonProcedures, choice.Value):
 			s.page.Common = append(s.page.Common, choice)
 		default:
 			s.page.Rest = append(s.page.Rest, choice)
 		}
 	}
+
 	s.district.Roles = map[string]string{}
 	for _, role := range s.neededRoles(added) {
 		s.district.Roles[role.Name] = role.Title.In(s.lang)
 	}
-	before := len(s.all)
+
+	firstRoleInput := len(s.all)
 	if s.staff != nil {
 		s.fillRoles(added, s.suggest)
 	}
-	s.page.Procedures, s.page.Roles = ticked, s.all[before:]
+	s.page.Roles = s.all[firstRoleInput:]
 	return nil
 }
 
@@ -381,17 +466,25 @@ func (s *setup) askProcedures() error {
 func (s *setup) completeStaff() {
 	s.district.Names = map[string]string{}
 	for i := range s.staff {
-		m, remarks := &s.staff[i], []string(nil)
-		s.district.Names[m.Login] = m.Name
-		if slices.ContainsFunc(s.staff, func(o staffMember) bool { return o.Name == m.Name && o.Login != m.Login }) {
+		member := &s.staff[i]
+		s.district.Names[member.Login] = member.Name
+
+		var remarks []string
+		hasNamesake := slices.ContainsFunc(s.staff, func(other staffMember) bool {
+			return other.Name == member.Name && other.Login != member.Login
+		})
+		if hasNamesake {
 			remarks = append(remarks, s.say("duplicate name: if it is one person, remove a row"))
 		}
-		if !slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(m.Login) }) {
-			if s.file.SetPost(m.unit, m.Login, []string{organisation.ListReader}); len(s.page.Roles) > 0 {
+
+		hasRole := slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(member.Login) })
+		if !hasRole {
+			s.file.SetPost(member.unit, member.Login, []string{organisation.ListReader})
+			if len(s.page.Roles) > 0 {
 				remarks = append(remarks, s.say("has no role in any procedure; can only read"))
 			}
 		}
-		m.Remark = strings.Join(remarks, "; ")
+		member.Remark = strings.Join(remarks, "; ")
 	}
 }
 
@@ -409,32 +502,48 @@ func (s *setup) finish(administrator string) error {
 	if err := s.check(); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(s.staff, func(m staffMember) bool { return m.NameProblem+m.EmailProblem != "" }) {
+	hasProblem := func(member staffMember) bool { return member.NameProblem != "" || member.EmailProblem != "" }
+	if slices.ContainsFunc(s.staff, hasProblem) {
 		return badRequest(nil, "nothing is recorded yet: correct the marked cells of the staff list")
 	}
+
+	// Rows that were just pasted, and answers that were just suggested, have not been on the user's screen.
+	hasNewRows := strings.TrimSpace(s.posted.Get("pasted")) != ""
 	isUnseen := func(in *input) bool { return in.Kind == "select" && in.Value() != s.posted.Get(in.Name) }
-	if strings.TrimSpace(s.posted.Get("pasted")) != "" || slices.ContainsFunc(s.all, isUnseen) {
+	if hasNewRows || slices.ContainsFunc(s.all, isUnseen) {
 		return badRequest(nil, "nothing is recorded yet: check the staff and who does what, then press Finish again")
 	}
+
+	if err := s.collectWarnings(); err != nil {
+		return err
+	}
+	isNewWarning := func(warning string) bool { return !slices.Contains(s.posted["warned"], warning) }
+	if slices.ContainsFunc(s.page.Warnings, isNewWarning) {
+		return badRequest(nil, "nothing is recorded yet: fix this, or press Finish again to leave it as it is")
+	}
+
+	invitation, err := s.create(administrator)
+	if err != nil {
+		return err
+	}
+	return s.leadToPassword(invitation)
+}
+
+// collectWarnings loads the district file as a dry run, and adds its warnings to the page.
+func (s *setup) collectWarnings() error {
 	trial := *s.file
 	trial.Sessions = nil // the form has already said that counter hours do not count
 	tried, err := admin.For(s.client).LoadDistrict(s.ctx(), setupFile(&trial), admin.LoadOptions{DryRun: true})
 	if err != nil {
 		return err
 	}
-	for _, warning := range tried.Districts[0].Cautions {
-		if warning = s.inWords(warning); !slices.Contains(s.page.Warnings, warning) {
+
+	for _, caution := range tried.Districts[0].Cautions {
+		if warning := s.inWords(caution); !slices.Contains(s.page.Warnings, warning) {
 			s.page.Warnings = append(s.page.Warnings, warning)
 		}
 	}
-	if slices.ContainsFunc(s.page.Warnings, func(w string) bool { return !slices.Contains(s.posted["warned"], w) }) {
-		return badRequest(nil, "nothing is recorded yet: fix this, or press Finish again to leave it as it is")
-	}
-	invitation, err := s.create(administrator)
-	if err != nil {
-		return err
-	}
-	return s.leadToPassword(invitation)
+	return nil
 }
 
 func setupFile(f *organisation.File) engine.File {
@@ -444,7 +553,10 @@ func setupFile(f *organisation.File) engine.File {
 // create loads the file, and returns the administrator's invitation.
 func (s *setup) create(administrator string) (string, error) {
 	return s.Access.SetUp(s.ctx(), signin.Setup{
-		Link: s.link, Attempt: s.attempt, File: setupFile(s.file), Administrator: engine.Identity{District: s.file.District, Officer: administrator},
+		Link:          s.link,
+		Attempt:       s.attempt,
+		File:          setupFile(s.file),
+		Administrator: engine.Identity{District: s.file.District, Officer: administrator},
 	})
 }
 

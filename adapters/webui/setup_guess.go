@@ -35,49 +35,77 @@ var outsideRoles = []string{"elsewhere", "verifier", "fire_police", "infrastruct
 
 // suggest returns the likely answer for a role, in the form of [change.fillRoles], or "".
 func (s *setup) suggest(role neededRole) string {
-	switch found := s.usuallyHolding(role.Name); {
-	case found == nil && slices.Contains(outsideRoles, role.Name):
-		return outsideUnit
-	case found == nil:
+	found := s.usuallyHolding(role.Name)
+	if found == nil {
+		if slices.Contains(outsideRoles, role.Name) {
+			return outsideUnit
+		}
 		return ""
-	case role.Name == outsideUnit: // the last is rarely the head
-		return found[len(found)-1].post()
-	case role.Name == outsideSecond && s.file.Unit(outsideUnit).ListsOfficer(found[0].Login):
-		return ""
-	case role.Name == outsideSecond:
-		return found[0].post()
-	case !role.needsPerson || len(found) > 1 && found[1].unit == found[0].unit:
-		return found[0].unit
-	default:
-		return found[0].post()
 	}
+	first := found[0]
+
+	// These two questions ask for the officers who enter the answers of outside bodies.
+	switch role.Name {
+	case outsideUnit:
+		return found[len(found)-1].post() // the last is rarely the head
+	case outsideSecond:
+		if s.file.Unit(outsideUnit).ListsOfficer(first.Login) {
+			return ""
+		}
+		return first.post()
+	}
+
+	severalInUnit := len(found) > 1 && found[1].unit == first.unit
+	if !role.needsPerson || severalInUnit {
+		return first.unit
+	}
+	return first.post()
 }
 
 // usuallyHolding returns the staff that match the first of a role's patterns that anybody matches.
-func (s *setup) usuallyHolding(role string) (found []staffMember) {
-	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return role == "decider" && m.Login == s.page.Chair.Value() }); i >= 0 {
-		return s.staff[i : i+1]
+func (s *setup) usuallyHolding(role string) []staffMember {
+	if role == "decider" {
+		isChair := func(member staffMember) bool { return member.Login == s.page.Chair.Value() }
+		if i := slices.IndexFunc(s.staff, isChair); i >= 0 {
+			return s.staff[i : i+1]
+		}
 	}
-	for _, pattern := range append(slices.Clip(usualHolders[role]), strings.ReplaceAll(role, "_", "")) { // a body is named like its unit
-		matches := regexp.MustCompile(pattern).MatchString
-		for _, field := range []func(staffMember) string{func(m staffMember) string { return spelledOut(m.Unit) }, func(m staffMember) string { return m.Post }} {
-			for _, m := range s.staff {
-				if matches(i18n.Fold(field(m))) {
-					found = append(found, m)
-				}
-			}
-			if found != nil {
-				return found
-			}
+
+	unitOf := func(member staffMember) string { return spelledOut(member.Unit) }
+	postOf := func(member staffMember) string { return member.Post }
+	ownName := strings.ReplaceAll(role, "_", "") // a body is named like its unit
+	for _, expression := range slices.Concat(usualHolders[role], []string{ownName}) {
+		pattern := regexp.MustCompile(expression)
+		if found := s.staffMatching(pattern, unitOf); found != nil {
+			return found
+		}
+		if found := s.staffMatching(pattern, postOf); found != nil {
+			return found
 		}
 	}
 	return nil
 }
 
+// staffMatching returns the staff whose cell matches a pattern after [i18n.Fold].
+func (s *setup) staffMatching(pattern *regexp.Regexp, cell func(staffMember) string) (found []staffMember) {
+	for _, member := range s.staff {
+		if pattern.MatchString(i18n.Fold(cell(member))) {
+			found = append(found, member)
+		}
+	}
+	return found
+}
+
 // spelledOut returns the full title of a unit that every ward has, if title is short for it, or else title.
 func spelledOut(title string) string {
 	//i18n:keep vocabulary
-	for _, usual := range []string{"Trung tâm Phục vụ hành chính công", "Văn phòng HĐND và UBND", "Phòng Kinh tế, Hạ tầng và Đô thị", "Phòng Văn hóa - Xã hội"} {
+	usualTitles := []string{
+		"Trung tâm Phục vụ hành chính công",
+		"Văn phòng HĐND và UBND",
+		"Phòng Kinh tế, Hạ tầng và Đô thị",
+		"Phòng Văn hóa - Xã hội",
+	}
+	for _, usual := range usualTitles {
 		if organisation.Abbreviates(title, usual) {
 			return usual
 		}

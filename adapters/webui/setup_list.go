@@ -23,19 +23,31 @@ func (s *setup) externalOnly() error {
 	if err != nil {
 		return err
 	}
-	up, err := s.readUpload(cal.DateOf(now))
-	typed := func(name string) string { return cleanCell(s.r.PostForm.Get(name)) }
-	if s.page.ListWard, s.page.ListUser = typed("ward"), typed("name"); err != nil {
+
+	// What was typed is shown again even if the upload is refused.
+	uploaded, err := s.readUpload(cal.DateOf(now))
+	s.page.ListWard = cleanCell(s.r.PostForm.Get("ward"))
+	s.page.ListUser = cleanCell(s.r.PostForm.Get("name"))
+	if err != nil {
 		return err
 	}
-	title := strings.ReplaceAll(cmp.Or(s.page.ListWard, up.Lists[0].Place), "|", "/")
-	switch {
-	case slug(title) == "":
+
+	title := cmp.Or(s.page.ListWard, uploaded.Lists[0].Place)
+	title = strings.ReplaceAll(title, "|", "/") // in a title, | separates the languages
+	if slug(title) == "" {
 		return badRequest(nil, "the list does not name the district; enter its name, and choose the file again")
-	case s.page.ListUser == "":
+	}
+	if s.page.ListUser == "" {
 		return badRequest(nil, "enter your full name, and choose the file again")
 	}
-	defer func(empty organisation.File) { *s.file, s.staff = empty, nil }(*s.file)
+
+	// After a refusal, setUp builds the full form from the same file and staff.
+	emptyFile := *s.file
+	defer func() {
+		*s.file = emptyFile
+		s.staff = nil
+	}()
+
 	s.file.District = slug(title)
 	s.file.Title = i18n.Verbatim(title)
 	s.addMember(staffRow{Name: s.page.ListUser})
@@ -45,8 +57,10 @@ func (s *setup) externalOnly() error {
 	if err != nil {
 		return err
 	}
+
+	// The ward exists now, so a failure is only logged. The next page asks for the list again, and explains.
 	client := s.engine.As(engine.Identity{District: s.file.District, Officer: user.Login})
-	if _, err := external.For(client).Load(context.WithoutCancel(s.ctx()), "", up.Lists); err != nil { // the next page asks for the list again, and explains
+	if _, err := external.For(client).Load(context.WithoutCancel(s.ctx()), "", uploaded.Lists); err != nil {
 		s.Log.WarnContext(s.ctx(), "the list given during set-up was not stored", "error", err)
 	}
 	return s.leadToPassword(invitation)

@@ -60,51 +60,69 @@ func isPersonName(name string) bool {
 func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 	table := splitTable(pasted)
 	isOneColumn := !slices.ContainsFunc(table, func(cells []string) bool { return len(wordsAmong(cells)) > 1 })
-	heading := slices.IndexFunc(table, func(cells []string) bool { return columnsOf(cells) != nil })
+	firstHeading := slices.IndexFunc(table, func(cells []string) bool { return columnsOf(cells) != nil })
+
 	var columns map[string]int
 	var above staffRow
 	for i, cells := range table {
-		words := wordsAmong(cells)
 		if found := columnsOf(cells); found != nil {
 			columns = found
 			continue
 		}
-		if len(words) == 0 || i < heading { // the title of the sheet
+		words := wordsAmong(cells)
+		if len(words) == 0 || i < firstHeading { // an empty row, or the title of the sheet
 			continue
 		}
+
+		// A row with one text is a unit's title, a person of whom only the name is given, or a stray line.
+		// A serial number in the first cell speaks for a person.
 		row := readRow(cells, columns)
+		hasOneText := len(words) == 1
 		isNumbered := cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
-		switch title := leadingNumber.ReplaceAllString(words[0], ""); {
-		case len(words) == 1 && unitName.MatchString(i18n.Fold(title)) && !(isNumbered && row.Name != ""):
+		isNumberedPerson := isNumbered && row.Name != ""
+		isStray := hasOneText && !isNumbered && !isOneColumn
+		title := leadingNumber.ReplaceAllString(words[0], "")
+
+		switch {
+		case hasOneText && !isNumberedPerson && unitName.MatchString(i18n.Fold(title)):
 			above.Unit = title
-		case !isPersonName(row.Name) || len(words) == 1 && !isNumbered && !isOneColumn:
+		case isStray || !isPersonName(row.Name):
 			skipped = append(skipped, strings.Join(words, " "))
 		default:
-			if row.Unit == "" || ditto.MatchString(row.Unit) {
-				row.Unit = above.Unit
-			}
-			if ditto.MatchString(row.Post) {
-				row.Post = above.Post
-			}
-			rows, above = append(rows, row), row
+			row.fillFromAbove(above)
+			rows = append(rows, row)
+			above = row
 		}
 	}
 	return rows, skipped
+}
+
+// fillFromAbove replaces an empty unit, and a unit or post that is a ditto mark, by the cell above.
+func (r *staffRow) fillFromAbove(above staffRow) {
+	if r.Unit == "" || ditto.MatchString(r.Unit) {
+		r.Unit = above.Unit
+	}
+	if ditto.MatchString(r.Post) {
+		r.Post = above.Post
+	}
 }
 
 // cleanCell returns the text of a cell on one line, with single spaces.
 func cleanCell(cell string) string { return strings.Join(strings.Fields(i18n.Plain(cell)), " ") }
 
 // splitTable returns the cells of text whose columns are separated by tabs, semicolons or commas.
-func splitTable(pasted string) (table [][]string) {
-	r := csv.NewReader(strings.NewReader(strings.ToValidUTF8(pasted, "")))
-	r.FieldsPerRecord, r.LazyQuotes = -1, true
-	for _, separator := range ";\t" {
-		if strings.ContainsRune(pasted, separator) {
-			r.Comma = separator
-		}
+func splitTable(pasted string) [][]string {
+	reader := csv.NewReader(strings.NewReader(strings.ToValidUTF8(pasted, "")))
+	reader.FieldsPerRecord = -1
+	reader.LazyQuotes = true
+	switch {
+	case strings.Contains(pasted, "\t"):
+		reader.Comma = '\t'
+	case strings.Contains(pasted, ";"):
+		reader.Comma = ';'
 	}
-	table, _ = r.ReadAll() // with these settings it accepts any text
+
+	table, _ := reader.ReadAll() // with these settings it accepts any text
 	for _, cells := range table {
 		for i, cell := range cells {
 			cells[i] = cleanCell(cell)
@@ -115,8 +133,10 @@ func splitTable(pasted string) (table [][]string) {
 
 // wordsAmong returns the cells that hold more than a serial number.
 func wordsAmong(cells []string) []string {
-	return slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return cell == "" || serialNumber.MatchString(cell) })
+	return slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return !cellHasWords(cell) })
 }
+
+func cellHasWords(cell string) bool { return cell != "" && !serialNumber.MatchString(cell) }
 
 // columnsOf returns where each column is, or nil if the cells are not a heading.
 func columnsOf(cells []string) map[string]int {
@@ -128,11 +148,15 @@ func columnsOf(cells []string) map[string]int {
 			}
 		}
 	}
-	if family, ok := columns["family"]; ok && columns["name"] == family { // "Họ tên đệm"
+
+	// "Họ tên đệm", the family and middle names, matches the pattern of the full name too.
+	if family, ok := columns["family"]; ok && columns["name"] == family {
 		delete(columns, "name")
 	}
+
 	_, hasName := columns["name"]
-	if _, hasGiven := columns["given"]; !hasName && !hasGiven {
+	_, hasGiven := columns["given"]
+	if !hasName && !hasGiven {
 		return nil
 	}
 	return columns
@@ -140,12 +164,15 @@ func columnsOf(cells []string) map[string]int {
 
 // readRow reads the cells by their columns, or by their order for nil.
 func readRow(cells []string, columns map[string]int) (row staffRow) {
+	// An e-mail address is recognised in any column.
 	if i := slices.IndexFunc(cells, func(cell string) bool { return strings.Contains(cell, "@") }); i >= 0 {
 		row.Email = cells[i]
-		cells = slices.Replace(slices.Clone(cells), i, i+1, "")
+		cells = slices.Clone(cells)
+		cells[i] = ""
 	}
+
 	if columns == nil {
-		first := max(0, slices.IndexFunc(cells, func(cell string) bool { return cell != "" && !serialNumber.MatchString(cell) }))
+		first := max(0, slices.IndexFunc(cells, cellHasWords))
 		columns = map[string]int{"name": first, "unit": first + 1, "post": first + 2}
 	}
 	cell := func(meaning string) string {
@@ -154,15 +181,19 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 		}
 		return ""
 	}
-	row.Name = leadingNumber.ReplaceAllString(cmp.Or(cell("name"), strings.TrimSpace(cell("family")+" "+cell("given"))), "")
+
+	joinedName := strings.TrimSpace(cell("family") + " " + cell("given"))
+	row.Name = leadingNumber.ReplaceAllString(cmp.Or(cell("name"), joinedName), "")
 	if row.Name == strings.ToUpper(row.Name) {
 		row.Name = cases.Title(language.Vietnamese).String(row.Name)
 	}
-	row.Unit, row.Post = cell("unit"), cell("post")
+	row.Unit = cell("unit")
+	row.Post = cell("post")
 	return row
 }
 
 // hasPost reports whether one of the row's posts matches. "Phó Bí thư, Chủ tịch UBND" names two posts.
 func (r staffRow) hasPost(pattern *regexp.Regexp) bool {
-	return slices.ContainsFunc(postSeparator.Split(r.Post, -1), func(post string) bool { return pattern.MatchString(i18n.Fold(post)) })
+	posts := postSeparator.Split(r.Post, -1)
+	return slices.ContainsFunc(posts, func(post string) bool { return pattern.MatchString(i18n.Fold(post)) })
 }
