@@ -64,39 +64,56 @@ func (req *request) showDesk() error {
 // deskBanner confirms the action that the query of a redirect describes, with the button that
 // undoes it. It returns nil if there is none.
 func (req *request) deskBanner() (*banner, error) {
-	q := req.r.URL.Query()
-	if n, err := strconv.Atoi(q.Get("recorded")); err == nil {
+	query := req.r.URL.Query()
+	if n, err := strconv.Atoi(query.Get("recorded")); err == nil {
 		return &banner{Text: req.say("Recorded for %d {case|cases}.", n)}, nil
 	}
-	if q.Get("done") == "" {
+	if query.Get("done") == "" {
 		return nil, nil
 	}
-	c, err := req.client.Case(req.ctx(), q.Get("done"))
+
+	c, err := req.client.Case(req.ctx(), query.Get("done"))
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid) {
 		return nil, nil // an outdated URL just shows no banner
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	notice := req.doneBanner(&c)
 	if notice == nil {
-		return nil, err
+		return nil, nil
 	}
 	if c.Doubt != "" {
 		notice.Lines = []string{c.Doubt + "."}
 	}
-	seq, _ := strconv.ParseInt(q.Get("seq"), 10, 64) // doneBanner has checked it
-	undo := findOption(c.Next, engine.TakeBack)
-	if c.Journal[seq-1].Event == engine.Claim {
-		undo = findOption(c.Next, engine.Release)
-	} else if seq != c.Seq { // it would take back a later move
-		undo = nil
-	}
-	if undo != nil && undo.Possible {
-		notice.Undo = new(newMoveButton(&c.Case, undo))
-		notice.Undo.From = buildURL(req.r.URL.Path, req.listPosition())
-		notice.Undo.Title = req.say("Undo")
-	} else if seq == c.Seq {
-		notice.Undo = req.undoHandOver(&c)
-	}
+
+	seq, _ := strconv.ParseInt(query.Get("seq"), 10, 64) // doneBanner has checked it
+	notice.Undo = req.deskUndoButton(&c, seq)
 	return notice, nil
+}
+
+// deskUndoButton returns the button that undoes entry seq of a case, or nil if the user cannot undo it.
+func (req *request) deskUndoButton(c *view.CaseDetail, seq int64) *moveButton {
+	isLatest := seq == c.Seq
+	var undo *view.Option
+	switch {
+	case c.Journal[seq-1].Event == engine.Claim:
+		undo = findOption(c.Next, engine.Release)
+	case isLatest: // otherwise the button would take back a later move
+		undo = findOption(c.Next, engine.TakeBack)
+	}
+
+	if undo != nil && undo.Possible {
+		button := newMoveButton(&c.Case, undo)
+		button.From = buildURL(req.r.URL.Path, req.listPosition())
+		button.Title = req.say("Undo")
+		return &button
+	}
+	if isLatest {
+		return req.undoHandOver(c)
+	}
+	return nil
 }
 
 // renderDesk renders the desk. If open is not nil, that form is shown instead of the one
@@ -109,17 +126,21 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 // deskBuilder builds a deskPage.
 type deskBuilder struct {
 	*request
-	open      *moveForm
-	selected  map[string]string // the numbers of the cases that stay selected, each with the reason for its refusal or ""
+	open *moveForm
+	// selected has the numbers of the cases that stay selected, each with the reason for its refusal or "".
+	selected  map[string]string
 	lastVisit time.Time
 }
 
+// renderPage reads the user's work and renders the desk with one page of the current tab.
 func (b *deskBuilder) renderPage(status int, notice *banner) error {
+	// Some posts, such as an administrator's, have no work list. They still get the page.
 	work, err := b.client.Cases(b.ctx(), engine.Query{Mine: b.user.Officer})
-	hasNoWork := errors.Is(err, engine.ErrDenied) // their post, such as an administrator's, has no work list
-	if err != nil && !hasNoWork {
+	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return err
 	}
+	hasNoWork := errors.Is(err, engine.ErrDenied)
+
 	followUp, err := b.client.Within(b.home.District).Cases(b.ctx(), engine.Query{FollowUp: true})
 	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return err
@@ -128,6 +149,7 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 	if err != nil {
 		return err
 	}
+
 	b.lastVisit = b.noteVisit()
 	page := deskPage{
 		layout:    b.newLayout(b.say("My work"), "/"),
@@ -139,17 +161,23 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 	byTab := b.sortWork(work.Cases)
 	page.AtCounter = len(byTab[""])
 	b.addHeadline(&page, byTab[toDoTab], len(byTab[explainTab]))
-	tabs := slices.DeleteFunc([]deskTab{
+
+	tabs := []deskTab{
 		{toDoTab, b.say("tab::To do"), byTab[toDoTab]},
 		{unitTab, b.say("tab::My unit"), byTab[unitTab]},
 		{waitingTab, b.say("tab::Waiting elsewhere"), byTab[waitingTab]},
 		{explainTab, b.say("tab::To explain"), byTab[explainTab]},
-	}, func(tab deskTab) bool { return len(tab.cases) == 0 && (tab.name != unitTab || team == nil) })
+	}
+	tabs = slices.DeleteFunc(tabs, func(tab deskTab) bool {
+		showsTeam := tab.name == unitTab && team != nil
+		return len(tab.cases) == 0 && !showsTeam
+	})
 	if len(tabs) > 0 {
 		if err := b.addList(&page, tabs, team); err != nil {
 			return err
 		}
 	}
+
 	return b.render(status, "desk.html", page)
 }
 
@@ -160,6 +188,7 @@ func (req *request) sortWork(work []view.ListedCase) map[string][]*view.ListedCa
 		tab := req.tabOf(&work[i])
 		byTab[tab] = append(byTab[tab], &work[i])
 	}
+
 	for _, cases := range byTab {
 		slices.SortFunc(cases, func(a, b *view.ListedCase) int {
 			return cmp.Or(view.CompareUrgency(&a.Case, &b.Case, req.now), cmp.Compare(a.Number, b.Number))
@@ -187,65 +216,72 @@ func (req *request) tabOf(c *view.ListedCase) string {
 
 // needsOnlyAnswer reports whether the user must answer a finding or a leader, and has no other work on the case.
 func needsOnlyAnswer(c *view.ListedCase) bool {
-	return *c.Why == view.WhyAsked || c.Asked && (*c.Why == view.WhyWaiting || *c.Why == view.WhyReturned)
+	why := *c.Why
+	isWithOthers := why == view.WhyWaiting || why == view.WhyReturned
+	return why == view.WhyAsked || (c.Asked && isWithOthers)
 }
 
 // addHeadline says how much work there is and how urgent it is, and puts the total into the page's title.
-func (b *deskBuilder) addHeadline(p *deskPage, toDo []*view.ListedCase, toExplain int) {
+func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.ListedCase, toExplain int) {
 	switch {
-	case p.HasNoWork:
-		p.Headline = b.say("Your post does not handle cases")
+	case page.HasNoWork:
+		page.Headline = b.say("Your post does not handle cases")
 	case len(toDo) > 0:
-		p.Headline = b.say("%d {case|cases} to work on", len(toDo))
+		page.Headline = b.say("%d {case|cases} to work on", len(toDo))
 	case toExplain > 0:
-		p.Headline = b.say("%d {case|cases} to explain", toExplain)
+		page.Headline = b.say("%d {case|cases} to explain", toExplain)
 	default:
-		p.Headline = b.say("There is nothing to do")
+		page.Headline = b.say("There is nothing to do")
 	}
+
 	counts := map[view.Urgency]int{}
 	for _, c := range toDo {
-		counts[c.Standing(cmp.Or(c.Calendar, b.cal), b.now).Urgency]++
+		standing := c.Standing(cmp.Or(c.Calendar, b.cal), b.now)
+		counts[standing.Urgency]++
 	}
 	if n := counts[view.Overdue]; n > 0 {
-		p.Counts = append(p.Counts, rowTag{b.say("%d overdue", n), "danger"})
+		page.Counts = append(page.Counts, rowTag{b.say("%d overdue", n), "danger"})
 	}
 	if n := counts[view.StepLate]; n > 0 {
-		p.Counts = append(p.Counts, rowTag{b.say("%d step late", n), "warning"})
+		page.Counts = append(page.Counts, rowTag{b.say("%d step late", n), "warning"})
 	}
 	if n := counts[view.DueToday]; n > 0 {
-		p.Counts = append(p.Counts, rowTag{Text: b.say("worklist::%d due today", n)})
+		page.Counts = append(page.Counts, rowTag{Text: b.say("worklist::%d due today", n)})
 	}
+
 	if total := len(toDo) + toExplain; total > 0 {
-		p.Title = "(" + strconv.Itoa(total) + ") " + p.Title
+		page.Title = "(" + strconv.Itoa(total) + ") " + page.Title
 	}
 }
 
 // addList adds the links to the tabs, and one page of the current tab.
-func (b *deskBuilder) addList(p *deskPage, tabs []deskTab, team []colleague) error {
+func (b *deskBuilder) addList(page *deskPage, tabs []deskTab, team []colleague) error {
 	current, from := b.locate(tabs)
 	for _, tab := range tabs {
 		link := navTab{URL: tabURL("/", tab.name, 0), Title: tab.title, Current: tab.name == current.name}
 		if len(tab.cases) > 0 {
 			link.Title += " " + strconv.Itoa(len(tab.cases))
 		}
-		p.ListTabs = append(p.ListTabs, link)
+		page.ListTabs = append(page.ListTabs, link)
 	}
 	if current.name == unitTab {
-		p.Team = team
+		page.Team = team
 	}
+
 	shown := firstN(current.cases[from:], deskRows)
-	p.Remaining = len(current.cases) - from - len(shown)
+	page.Remaining = len(current.cases) - from - len(shown)
 	if from > 0 {
-		p.PreviousURL = tabURL("/", current.name, from-deskRows)
+		page.PreviousURL = tabURL("/", current.name, from-deskRows)
 	}
-	if p.Remaining > 0 {
-		p.NextURL = tabURL("/", current.name, from+deskRows)
+	if page.Remaining > 0 {
+		page.NextURL = tabURL("/", current.name, from+deskRows)
 	}
+
 	if err := b.complete(shown, true); err != nil {
 		return err
 	}
-	p.Bulk = b.newBulkForm(anyOffer(shown), team)
-	return b.addRows(p, shown)
+	page.Bulk = b.newBulkForm(anyOffer(shown), team)
+	return b.addRows(page, shown)
 }
 
 // locate returns the tab to show and the index of its first row. The page of a case with an open form prevails over
@@ -253,15 +289,18 @@ func (b *deskBuilder) addList(p *deskPage, tabs []deskTab, team []colleague) err
 func (b *deskBuilder) locate(tabs []deskTab) (current deskTab, from int) {
 	position := b.listPosition()
 	number := cmp.Or(deref(b.open).Case, b.r.URL.Query().Get("case"))
+	hasOpenForm := func(c *view.ListedCase) bool { return c.Number == number }
+
 	current = tabs[0]
 	for _, tab := range tabs {
-		if i := slices.IndexFunc(tab.cases, func(c *view.ListedCase) bool { return c.Number == number }); i >= 0 {
+		if i := slices.IndexFunc(tab.cases, hasOpenForm); i >= 0 {
 			return tab, i - i%deskRows
 		}
 		if tab.name == position.Get("tab") {
 			current = tab
 		}
 	}
+
 	from, _ = strconv.Atoi(position.Get("from")) // an invalid offset means the first page
 	from = max(0, min(from, len(current.cases)-1))
 	return current, from - from%deskRows
@@ -276,14 +315,19 @@ func (req *request) noteVisit() time.Time {
 	if since, err := time.Parse(time.RFC3339Nano, req.r.Header.Get(web.UnattendedHeader)); err == nil {
 		return since
 	}
-	user := url.QueryEscape(req.user.Officer) + "@"
-	setCookie(req.w, visitCookie, user+req.now.UTC().Format(time.RFC3339Nano), "/", aboutAYear)
-	if c, err := req.r.Cookie(visitCookie); err == nil {
-		if at, err := time.Parse(time.RFC3339Nano, strings.TrimPrefix(c.Value, user)); err == nil {
-			return at
-		}
+
+	userPrefix := url.QueryEscape(req.user.Officer) + "@"
+	setCookie(req.w, visitCookie, userPrefix+req.now.UTC().Format(time.RFC3339Nano), "/", aboutAYear)
+
+	cookie, err := req.r.Cookie(visitCookie)
+	if err != nil {
+		return req.now
 	}
-	return req.now
+	previous, err := time.Parse(time.RFC3339Nano, strings.TrimPrefix(cookie.Value, userPrefix))
+	if err != nil { // another user's cookie keeps its prefix, so it fails here too
+		return req.now
+	}
+	return previous
 }
 
 // complete adds the applicants to the cases that the desk shows and, with details, their moves
@@ -292,21 +336,27 @@ func (req *request) complete(cases []*view.ListedCase, details bool) error {
 	if len(cases) == 0 {
 		return nil
 	}
-	q := engine.Query{Applicants: true, Details: details}
+
+	query := engine.Query{Applicants: true, Details: details}
 	for _, c := range cases {
-		q.IDs = append(q.IDs, c.ID)
+		query.IDs = append(query.IDs, c.ID)
 	}
-	doc, err := req.client.Cases(req.ctx(), q)
+	doc, err := req.client.Cases(req.ctx(), query)
+	if err != nil {
+		return err
+	}
+
 	for _, full := range doc.Cases {
-		c := cases[slices.Index(q.IDs, full.ID)]
-		full.Why = c.Why
-		full.Asked = c.Asked
-		full.Confirms = c.Confirms
-		full.For = c.For
-		full.ForName = c.ForName
-		*c = full
+		// Only the work list says why a case concerns the user, so keep those fields.
+		listed := cases[slices.Index(query.IDs, full.ID)]
+		full.Why = listed.Why
+		full.Asked = listed.Asked
+		full.Confirms = listed.Confirms
+		full.For = listed.For
+		full.ForName = listed.ForName
+		*listed = full
 	}
-	return err
+	return nil
 }
 
 // colleague is the workload of an officer in a unit that the user heads.
@@ -320,37 +370,52 @@ type colleague struct {
 }
 
 // teamWorkload returns the officers of the units that the user heads, the least loaded first.
-// Waiting cases do not count as load.
-func (req *request) teamWorkload() (team []colleague, err error) {
-	today := req.cal.DateOf(req.now)
-	for _, u := range req.home.Units {
-		if deref(u.Head) != req.user.Officer {
+func (req *request) teamWorkload() ([]colleague, error) {
+	var team []colleague
+	for i := range req.home.Units {
+		unit := &req.home.Units[i]
+		if deref(unit.Head) != req.user.Officer {
 			continue
 		}
-		for _, id := range slices.Sorted(maps.Keys(u.Officers)) {
-			member := colleague{ID: id, Name: req.home.OfficerName(id), Unit: u.Title}
-			if l := req.home.LeaveOn(id, today); l != nil {
-				member.Away = req.say("away until %s", view.ShortDate(l.To).In(req.lang))
-			}
-			held, err := req.client.Cases(req.ctx(), engine.Query{Unit: u.ID, Officer: id, Open: true})
+		for _, officer := range slices.Sorted(maps.Keys(unit.Officers)) {
+			member, err := req.officerWorkload(unit, officer)
 			if err != nil {
 				return nil, err
-			}
-			for i := range held.Cases {
-				if c := &held.Cases[i]; c.WaitsFor == nil {
-					member.Cases++
-					member.Overdue += btoi(c.IsHolderLate() && c.ResultOverdue)
-					member.StepLate += btoi(c.IsHolderLate() && c.IsStepLate())
-				}
 			}
 			team = append(team, member)
 		}
 	}
-	if !slices.ContainsFunc(team, func(member colleague) bool { return member.Unit != team[0].Unit }) {
+
+	hasSeveralUnits := slices.ContainsFunc(team, func(member colleague) bool { return member.Unit != team[0].Unit })
+	if !hasSeveralUnits {
 		for i := range team {
 			team[i].Unit = ""
 		}
 	}
+
 	slices.SortStableFunc(team, func(a, b colleague) int { return a.Cases - b.Cases })
 	return team, nil
+}
+
+// officerWorkload counts the open cases that an officer holds in a unit. Waiting cases do not count as load.
+func (req *request) officerWorkload(unit *view.Unit, officer string) (colleague, error) {
+	member := colleague{ID: officer, Name: req.home.OfficerName(officer), Unit: unit.Title}
+	if leave := req.home.LeaveOn(officer, req.cal.DateOf(req.now)); leave != nil {
+		member.Away = req.say("away until %s", view.ShortDate(leave.To).In(req.lang))
+	}
+
+	held, err := req.client.Cases(req.ctx(), engine.Query{Unit: unit.ID, Officer: officer, Open: true})
+	if err != nil {
+		return colleague{}, err
+	}
+	for i := range held.Cases {
+		c := &held.Cases[i]
+		if c.WaitsFor != nil {
+			continue
+		}
+		member.Cases++
+		member.Overdue += btoi(c.IsHolderLate() && c.ResultOverdue)
+		member.StepLate += btoi(c.IsHolderLate() && c.IsStepLate())
+	}
+	return member, nil
 }

@@ -54,10 +54,12 @@ func (req *request) newBulkForm(offer bulkOffer, team []colleague) bulkForm {
 	var members []view.Choice
 	for _, member := range team {
 		if hasChoice(offer.Officers, member.ID) && !hasChoice(members, member.ID) {
-			members = append(members, view.Choice{Value: member.ID, Title: req.say("%s, holds %d", member.Name, member.Cases)})
+			title := req.say("%s, holds %d", member.Name, member.Cases)
+			members = append(members, view.Choice{Value: member.ID, Title: title})
 		}
 	}
 	offer.Officers = uniteChoices(members, offer.Officers)
+
 	given := req.r.PostForm
 	return bulkForm{
 		bulkOffer: offer,
@@ -75,18 +77,24 @@ func (req *request) postBulk() error {
 	}
 	form := req.r.PostForm
 	selection := readSelection(form)
-	event := form.Get("do")
-	switch {
-	case req.withheld != nil:
+
+	if req.withheld != nil {
 		status, notice := req.rejection(req.withheld)
-		b := &deskBuilder{request: req, selected: map[string]string{}}
+		desk := &deskBuilder{request: req, selected: map[string]string{}}
 		for _, s := range selection {
-			b.selected[s.number] = ""
+			desk.selected[s.number] = ""
 		}
-		return b.renderPage(status, notice)
-	case len(selection) == 0:
-		return req.renderDesk(web.Status(web.CodeInvalid), &banner{Text: req.say("No case is selected."), IsError: true}, nil)
-	case event == engine.Claim, event == engine.Assign, event != "" && form.Has("confirmed"):
+		return desk.renderPage(status, notice)
+	}
+	if len(selection) == 0 {
+		notice := &banner{Text: req.say("No case is selected."), IsError: true}
+		return req.renderDesk(web.Status(web.CodeInvalid), notice, nil)
+	}
+
+	event := form.Get("do")
+	isImmediate := event == engine.Claim || event == engine.Assign
+	isConfirmed := event != "" && form.Has("confirmed")
+	if isImmediate || isConfirmed {
 		return req.recordBulk(selection)
 	}
 	return req.confirmBulk(selection, event)
@@ -112,6 +120,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 	if err != nil {
 		return err
 	}
+
 	offer := commonOffer(cases)
 	title := req.say("%d selected {case|cases}", len(cases))
 	if event != "" {
@@ -120,6 +129,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 			title = offer.Events[0].Title + ": " + title
 		}
 	}
+
 	page := bulkPage{
 		layout:  req.newLayout(title, "/"),
 		Bulk:    req.newBulkForm(offer, team),
@@ -132,8 +142,12 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 		row.Remark = quoteReason(&c.Latest)
 		page.Rows = append(page.Rows, row)
 	}
+
 	if len(changed) > 0 {
-		page.Notice = &banner{Text: req.say("These cases have changed since they were listed, so nothing will be recorded for them:"), IsError: true}
+		page.Notice = &banner{
+			Text:    req.say("These cases have changed since they were listed, so nothing will be recorded for them:"),
+			IsError: true,
+		}
 		for _, s := range changed {
 			page.Notice.Lines = append(page.Notice.Lines, externallist.Number(s.number))
 		}
@@ -142,11 +156,14 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 }
 
 // loadSelection returns the selected cases that are still on the user's work list as they were listed, and the rest.
-func (req *request) loadSelection(selection []selectedCase) (cases []*view.ListedCase, changed []selectedCase, err error) {
+func (req *request) loadSelection(
+	selection []selectedCase,
+) (cases []*view.ListedCase, changed []selectedCase, err error) {
 	work, err := req.client.Cases(req.ctx(), engine.Query{Mine: req.user.Officer})
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var listed []*view.ListedCase
 	for i := range work.Cases {
 		c := &work.Cases[i]
@@ -157,6 +174,7 @@ func (req *request) loadSelection(selection []selectedCase) (cases []*view.Liste
 	if err := req.complete(listed, true); err != nil {
 		return nil, nil, err
 	}
+
 	for _, s := range selection {
 		i := slices.IndexFunc(listed, func(c *view.ListedCase) bool { return c.Number == s.number && c.Base == s.base })
 		if i < 0 {
@@ -174,10 +192,11 @@ func (req *request) recordBulk(selection []selectedCase) error {
 	status := 0
 	notice := &banner{IsError: true}
 	refused := map[string]string{}
+
 	for _, batch := range newBatches(req.r.PostForm, selection) {
-		results, failure := req.doEachOnce(batch)
+		results, batchErr := req.doEachOnce(batch)
 		for i, c := range batch.Cases {
-			err := failure // of the cases that the batch has not reached
+			err := batchErr // applies to the cases that the batch has not reached
 			if i < len(results) {
 				err = results[i].Err
 			}
@@ -187,26 +206,33 @@ func (req *request) recordBulk(selection []selectedCase) error {
 			if !isRefusal(err) {
 				return err
 			}
+
 			_, status = web.Classify(err)
-			refused[c.Ref] = req.explain(err)
-			notice.Lines = append(notice.Lines, externallist.Number(c.Ref)+": "+view.Uncapitalise(refused[c.Ref]))
+			reason := req.explain(err)
+			refused[c.Ref] = reason
+			notice.Lines = append(notice.Lines, externallist.Number(c.Ref)+": "+view.Uncapitalise(reason))
 		}
 	}
+
+	recorded := len(selection) - len(refused)
 	if len(refused) == 0 {
-		q := req.listPosition()
-		q.Set("recorded", strconv.Itoa(len(selection)))
-		return req.redirect(buildURL("/", q))
+		query := req.listPosition()
+		query.Set("recorded", strconv.Itoa(recorded))
+		return req.redirect(buildURL("/", query))
 	}
-	notice.Text = req.say("Recorded for %d {case|cases}; %d could not be recorded:", len(selection)-len(refused), len(refused))
-	b := &deskBuilder{request: req, selected: refused}
-	return b.renderPage(status, notice)
+
+	notice.Text = req.say("Recorded for %d {case|cases}; %d could not be recorded:", recorded, len(refused))
+	desk := &deskBuilder{request: req, selected: refused}
+	return desk.renderPage(status, notice)
 }
 
-// newBatches returns the batches that a form asks for: one for each officer for whom the user acts. The same form always
-// gets the same id.
+// newBatches returns the batches that a form asks for: one for each officer for whom the user acts. The same form
+// always gets the same command id, so that a double click has one effect.
 func newBatches(form url.Values, selection []selectedCase) (batches []engine.Batch) {
 	cmd := engine.Command{Event: form.Get("do")}
-	cmd.ID = fmt.Sprintf("%x/%s", sha256.Sum256(fmt.Append(nil, selection)), cmd.Event)
+	digest := sha256.Sum256(fmt.Append(nil, selection))
+	cmd.ID = fmt.Sprintf("%x/%s", digest, cmd.Event)
+
 	for _, s := range selection {
 		switch cmd.Event {
 		case engine.Assign:
@@ -219,6 +245,7 @@ func newBatches(form url.Values, selection []selectedCase) (batches []engine.Bat
 		default:
 			cmd.For = s.principal
 		}
+
 		i := slices.IndexFunc(batches, func(b engine.Batch) bool { return b.Command.For == cmd.For })
 		if i < 0 {
 			i = len(batches)
@@ -236,12 +263,14 @@ func (req *request) doEachOnce(batch engine.Batch) ([]engine.BatchResult, error)
 			return nil, err
 		}
 	}
+
+	// A batch that fails part of the way still has the results of the cases that it has reached.
 	results, err := req.client.DoEach(req.ctx(), batch)
 	for i := range results {
-		r := &results[i]
+		result := &results[i]
 		cmd := batch.Command
 		cmd.Base = batch.Cases[i].Base
-		r.Result, r.Err = req.resendIfStale(batch.Cases[i].Ref, cmd, r.Result, r.Err)
+		result.Result, result.Err = req.resendIfStale(batch.Cases[i].Ref, cmd, result.Result, result.Err)
 	}
 	return results, err
 }

@@ -61,8 +61,10 @@ func anyOffer(cases []*view.ListedCase) (all bulkOffer) {
 		all.Officers = uniteChoices(all.Officers, offer.Officers)
 		all.Units = uniteChoices(all.Units, offer.Units)
 	}
-	isBuiltin := func(event view.Choice) int { return btoi(!casefile.BuiltinTitle(event.Value).IsZero()) }
-	slices.SortStableFunc(all.Events, func(a, b view.Choice) int { return isBuiltin(a) - isBuiltin(b) })
+
+	// The moves of procedures come before built-in events, such as a claim.
+	rank := func(event view.Choice) int { return btoi(!casefile.BuiltinTitle(event.Value).IsZero()) }
+	slices.SortStableFunc(all.Events, func(a, b view.Choice) int { return rank(a) - rank(b) })
 	return all
 }
 
@@ -119,6 +121,8 @@ func newRowCheckbox(c *view.ListedCase, isChecked bool) *rowCheckbox {
 	if len(offer.Units) > 0 {
 		titles[engine.Forward] = ""
 	}
+
 	offers, _ := json.Marshal(titles) // a map of strings cannot fail
-	return &rowCheckbox{Value: selectedCase{c.Number, c.Base, principal}.String(), Offers: string(offers), IsChecked: isChecked}
+	selected := selectedCase{number: c.Number, base: c.Base, principal: principal}
+	return &rowCheckbox{Value: selected.String(), Offers: string(offers), IsChecked: isChecked}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // addRows adds the rows of the cases to a page.
-func (b *deskBuilder) addRows(p *deskPage, cases []*view.ListedCase) (err error) {
+func (b *deskBuilder) addRows(page *deskPage, cases []*view.ListedCase) (err error) {
 	var values []string
 	for _, c := range cases {
 		row := b.workRow(c)
@@ -18,62 +18,76 @@ func (b *deskBuilder) addRows(p *deskPage, cases []*view.ListedCase) (err error)
 		if err != nil {
 			return err
 		}
+
 		if row.Checkbox != nil {
 			values = append(values, row.Checkbox.Value)
 		}
-		p.Rows = append(p.Rows, row)
+		page.Rows = append(page.Rows, row)
 	}
-	p.SelectAll = strings.Join(values, ",")
+
+	page.SelectAll = strings.Join(values, ",")
 	return nil
 }
 
 // workRow returns the row of a case that needs the user.
-func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
-	r := b.newCaseRow(c)
-	if c.For != nil {
-		r.Duty = b.say("For %s: %s", c.ForName, view.Uncapitalise(r.Duty))
+func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
+	row := b.newCaseRow(listed)
+	if listed.For != nil {
+		row.Duty = b.say("For %s: %s", listed.ForName, view.Uncapitalise(row.Duty))
 	}
-	if w := c.External; w != nil {
-		if len(c.Prompts) > 0 {
-			r.Remark = view.Capitalise(c.Prompts[0].Message)
-		} else if w.Listed < b.cal.DateOf(b.now) {
-			r.Remark = b.say("From the list of %s", view.ShortDate(w.Listed).In(b.lang))
+
+	// A case of an official system is only known from its lists, so its row has no moves.
+	if external := listed.External; external != nil {
+		if len(listed.Prompts) > 0 {
+			row.Remark = view.Capitalise(listed.Prompts[0].Message)
+		} else if external.Listed < b.cal.DateOf(b.now) {
+			row.Remark = b.say("From the list of %s", view.ShortDate(external.Listed).In(b.lang))
 		}
-		return r
+		return row
 	}
-	r.IsNew = c.Latest.At.After(b.lastVisit) && c.Latest.Actor != b.user.Officer
+
+	row.IsNew = listed.Latest.At.After(b.lastVisit) && listed.Latest.Actor != b.user.Officer
+	b.addRemark(&row, listed)
+
+	refusal, isSelected := b.selected[listed.Number]
+	row.Refusal = refusal
+	row.Checkbox = newRowCheckbox(listed, isSelected)
+
+	row.Draft = b.draftLinks(listed)
+	b.addMove(&row, listed)
+	claim := findOption(listed.Next, engine.Claim)
+	if deref(claim).Possible && *listed.Why != view.WhyHeld {
+		row.Second = b.deskButton(listed, claim)
+	}
+	return row
+}
+
+// addRemark says in a row why the case needs the user, or what has just happened to it.
+func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
+	// A row has only one remark, so the order below is that of priority.
 	switch {
 	case c.Confirms:
-		r.Tags = append(r.Tags, rowTag{Text: b.say("Correction to confirm")})
-		r.Remark = c.Latest.By + ": " + view.Uncapitalise(c.Latest.Brief.Action)
+		row.Tags = append(row.Tags, rowTag{Text: b.say("Correction to confirm")})
+		row.Remark = c.Latest.By + ": " + view.Uncapitalise(c.Latest.Brief.Action)
 	case *c.Why == view.WhyVacant && c.Holder.LacksReader:
-		r.Remark = b.say("No reader at %s can claim it", c.Holder.UnitTitle)
+		row.Remark = b.say("No reader at %s can claim it", c.Holder.UnitTitle)
 	case *c.Why == view.WhyVacant:
-		r.Remark = b.say("Nobody at %s has this role", c.Holder.UnitTitle)
+		row.Remark = b.say("Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:
-		r.Remark = b.say("%s is away", c.Holder.OfficerName)
+		row.Remark = b.say("%s is away", c.Holder.OfficerName)
 	case *c.Why == view.WhyWaiting && len(c.Lacks) > 0:
-		r.Remark = b.say("Still to bring: %s", strings.Join(c.Lacks, "; "))
+		row.Remark = b.say("Still to bring: %s", strings.Join(c.Lacks, "; "))
 	case len(c.Prompts) > 0:
-		r.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
-	case r.IsNew && c.Latest.Actor == casefile.Parent:
-		r.Remark = b.say("From an interlinked case")
+		row.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
+	case row.IsNew && c.Latest.Actor == casefile.Parent:
+		row.Remark = b.say("From an interlinked case")
 	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "":
-		r.Remark = quoteReason(&c.Latest)
-	case r.IsNew:
-		r.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
+		row.Remark = quoteReason(&c.Latest)
+	case row.IsNew:
+		row.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
 	case c.Asked:
-		r.Remark = b.say("A finding awaits your answer")
+		row.Remark = b.say("A finding awaits your answer")
 	}
-	refusal, isSelected := b.selected[c.Number]
-	r.Refusal = refusal
-	r.Checkbox = newRowCheckbox(c, isSelected)
-	r.Draft = b.draftLinks(c)
-	b.addMove(&r, c)
-	if claim := findOption(c.Next, engine.Claim); deref(claim).Possible && *c.Why != view.WhyHeld {
-		r.Second = b.deskButton(c, claim)
-	}
-	return r
 }
 
 // draftLinks returns the links to the files that the signer of a case should read.
@@ -89,23 +103,28 @@ func (req *request) draftLinks(c *view.ListedCase) (links []documentLink) {
 }
 
 // addMove gives a row its main button, if it has one. The case page offers all other moves.
-func (b *deskBuilder) addMove(r *caseRow, c *view.ListedCase) {
+func (b *deskBuilder) addMove(row *caseRow, c *view.ListedCase) {
 	// A leader's question comes before the work. A finding does not, so it has the button only if there is no work.
-	isQuestioned := slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked && x.Officer == b.actorIn(&c.Case) })
-	switch option := usualOption(c); {
+	isQuestioned := slices.ContainsFunc(c.Prompts, func(prompt view.Prompt) bool {
+		return prompt.Kind == casefile.Asked && prompt.Officer == b.actorIn(&c.Case)
+	})
+	option := usualOption(c)
+
+	switch {
 	case c.Confirms: // the case page has the reason and the preview
-		r.Move = &moveButton{Title: b.say("See the request"), FormURL: caseURL(c.Number) + "#pending"}
+		row.Move = &moveButton{Title: b.say("See the request"), FormURL: caseURL(c.Number) + "#pending"}
 	case isQuestioned:
-		r.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#question"}
+		row.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#question"}
 	case needsOnlyAnswer(c):
-		r.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#findings"}
+		row.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#findings"}
 	case option != nil:
-		r.Move = b.deskButton(c, option)
-		if r.Move.FormURL == "" && len(option.Fields) > 0 {
-			r.ExtrasURL = rowFormURL(r.Move.From, c.Number, option.Event)
+		row.Move = b.deskButton(c, option)
+		hasOnlyOptionalFields := row.Move.FormURL == "" && len(option.Fields) > 0
+		if hasOnlyOptionalFields {
+			row.ExtrasURL = rowFormURL(row.Move.From, c.Number, option.Event)
 		}
 	case c.Asked: // the case page has the moves that end it, and the finding
-		r.Move = &moveButton{Title: b.say("See the case"), FormURL: caseURL(c.Number)}
+		row.Move = &moveButton{Title: b.say("See the case"), FormURL: caseURL(c.Number)}
 	}
 }
 
@@ -127,8 +146,11 @@ func usualOption(c *view.ListedCase) *view.Option {
 
 // onwardMove returns the first move towards the result that the user can make as the holder of a case, or nil.
 func onwardMove(c *view.Case, options []view.Option) *view.Option {
-	if i := slices.IndexFunc(options, func(o view.Option) bool { return o.Possible && o.Onward && isHoldersMove(c, &o) }); i >= 0 {
-		return &options[i]
+	for i := range options {
+		option := &options[i]
+		if option.Possible && option.Onward && isHoldersMove(c, option) {
+			return option
+		}
 	}
 	return nil
 }

@@ -33,9 +33,15 @@ type moveButton struct {
 
 func newMoveButton(c *view.Case, option *view.Option) moveButton {
 	return moveButton{
-		Case: c.Number, Base: c.Base, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For),
-		Reason: option.Reason, IsSigned: option.Reason != "" && deref(c.Holder).Role == procedure.RankClerk,
-		Claims: isHoldersMove(c, option) && c.Holder.Officer == nil, receivedFor: receivedFor(c),
+		Case:        c.Number,
+		Base:        c.Base,
+		Event:       option.Event,
+		Title:       shortTitle(option.Title),
+		For:         deref(option.For),
+		Reason:      option.Reason,
+		IsSigned:    option.Reason != "" && deref(c.Holder).Role == procedure.RankClerk,
+		Claims:      isHoldersMove(c, option) && c.Holder.Officer == nil,
+		receivedFor: receivedFor(c),
 	}
 }
 
@@ -47,8 +53,10 @@ func isHoldersMove(c *view.Case, option *view.Option) bool {
 
 // needsInput reports whether a move cannot be made by its button alone.
 func needsInput(option *view.Option) bool {
-	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool {
-		return f.IsAwaited || f.Need != casefile.Optional && (f.Kind != casefile.ReasonField || option.Reason == "")
+	return slices.ContainsFunc(option.Fields, func(field view.FormField) bool {
+		isSentByButton := field.Kind == casefile.ReasonField && option.Reason != ""
+		mustBeEntered := field.Need != casefile.Optional && !isSentByButton
+		return field.IsAwaited || mustBeEntered
 	})
 }
 
@@ -122,19 +130,24 @@ const (
 	onPaperPrefix  = "paper." // the check box of a document that was received on paper
 )
 
-// itemsField holds the papers that a supplement request names in free words.
+// itemsField holds the documents that a supplement request names in free words.
 const itemsField = "lacks.items"
 
-// loadForm fills f with the fields of its move, which can depend on the given values. For an
+// loadForm fills form with the fields of its move, which can depend on the given values. For an
 // empty ref it is the form that opens a case of a procedure.
-func (req *request) loadForm(f *moveForm, ref, procedure string, given url.Values) error {
-	o := engine.Opening{Procedure: procedure, Received: given.Get("received"), Command: engine.Command{Event: f.Event, Actor: req.user.Officer, For: f.For}}
-	readFields(&o.Command, given)
-	doc, err := req.client.Options(req.ctx(), ref, o)
-	if option := findOption(doc.Options, f.Event); option != nil {
-		f.version = doc.Version
-		f.resultDue = doc.ResultDue
-		req.addFields(f, option, given)
+func (req *request) loadForm(form *moveForm, ref, procedure string, given url.Values) error {
+	opening := engine.Opening{
+		Procedure: procedure,
+		Received:  given.Get("received"),
+		Command:   engine.Command{Event: form.Event, Actor: req.user.Officer, For: form.For},
+	}
+	readFields(&opening.Command, given)
+
+	doc, err := req.client.Options(req.ctx(), ref, opening)
+	if option := findOption(doc.Options, form.Event); option != nil {
+		form.version = doc.Version
+		form.resultDue = doc.ResultDue
+		req.addFields(form, option, given)
 	}
 	return err
 }
@@ -146,6 +159,7 @@ func (req *request) newRowForm(c *view.ListedCase, event, from string) (*moveFor
 	if option == nil || !option.Possible {
 		return nil, nil
 	}
+
 	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
 	form.From = from
 	draft, err := req.savedDraft(c.ID, event)
@@ -162,7 +176,9 @@ func isPossible(options []view.Option, event string) bool {
 
 // lacksInput reports whether a required field of an option was not given.
 func lacksInput(option *view.Option) bool {
-	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Need == casefile.Required && !f.Given })
+	return slices.ContainsFunc(option.Fields, func(field view.FormField) bool {
+		return field.Need == casefile.Required && !field.Given
+	})
 }
 
 // findOption returns the option for an event, or nil.
@@ -174,12 +190,13 @@ func findOption(options []view.Option, event string) *view.Option {
 }
 
 // warning returns the warning for a move that ends the case, or asks the applicant for
-// papers a second time, or else "".
+// documents a second time, or else "".
 func (req *request) warning(option *view.Option) string {
 	var ends []string
 	for _, title := range option.Ends {
 		ends = append(ends, view.Uncapitalise(title))
 	}
+
 	switch {
 	case len(ends) > 0:
 		return req.say(
@@ -191,43 +208,64 @@ func (req *request) warning(option *view.Option) string {
 	return ""
 }
 
-// addFields fills f from an option and the values given so far.
-func (req *request) addFields(f *moveForm, option *view.Option, given url.Values) {
-	f.HasNoDraft = req.isElsewhere(f.receivedFor)
-	f.Title, f.Warning = option.Title, req.warning(option)
+// addFields fills form from an option and the values given so far.
+func (req *request) addFields(form *moveForm, option *view.Option, given url.Values) {
+	form.HasNoDraft = req.isElsewhere(form.receivedFor)
+	form.Title = option.Title
+	form.Warning = req.warning(option)
 	if option.Event == engine.Decline {
-		f.Preview = option.Preview
+		form.Preview = option.Preview
 	}
 	if option.Refusal != nil {
-		f.Refusal = sentence(option.Refusal.Reason)
+		form.Refusal = sentence(option.Refusal.Reason)
 	}
+
+	isProcedureMove := casefile.BuiltinTitle(option.Event).IsZero()
+	takesExtraDocuments := option.Event != engine.Erase && option.Event != engine.HandBack
 	for i := range option.Fields {
 		field := req.newField(&option.Fields[i])
-		field.Given = given[field.Name]
-		field.IsOnPaper = given.Has(field.OnPaper)
-		if option.Fields[i].Kind == casefile.OfficerField && casefile.BuiltinTitle(option.Event).IsZero() {
+		field.restoreInput(given)
+
+		switch kind := option.Fields[i].Kind; {
+		case kind == casefile.OfficerField && isProcedureMove:
 			req.offerNoOfficer(&field)
-		}
-		if option.Fields[i].Kind == casefile.ReasonField && f.Reason != "" && (field.Given == nil || f.IsSigned) {
-			if field.Given = []string{f.Reason}; f.IsSigned {
-				field.Input = "signed"
+		case kind == casefile.ReasonField && form.Reason != "":
+			field.presetReason(form.Reason, form.IsSigned)
+		case kind == casefile.LacksField && takesExtraDocuments:
+			// The procedure's own documents, if it has any, are ticked. Others are named in free text.
+			hasChoices := len(field.Choices) > 0
+			if hasChoices {
+				form.Fields = append(form.Fields, field)
+			}
+			field = formField{
+				Name:     itemsField,
+				Title:    req.say("Other documents, one on each line"),
+				Input:    "long",
+				Optional: hasChoices,
+				Given:    given[itemsField],
 			}
 		}
-		if name, ok := strings.CutPrefix(field.Name, documentPrefix); ok {
-			field.KeptName = keptPrefix + name
-			field.Kept = keptFiles(given[keptPrefix+name])
-		}
-		if option.Fields[i].Kind != casefile.LacksField || option.Event == engine.Erase || option.Event == engine.HandBack {
-			f.Fields = append(f.Fields, field)
-			continue
-		}
-		if len(field.Choices) > 0 {
-			f.Fields = append(f.Fields, field)
-		}
-		f.Fields = append(f.Fields, formField{
-			Name: itemsField, Title: req.say("Other documents, one on each line"),
-			Input: "long", Optional: len(field.Choices) > 0, Given: given[itemsField],
-		})
+		form.Fields = append(form.Fields, field)
+	}
+}
+
+// restoreInput fills the field with what the user has sent for it, including the files that are stored already.
+func (f *formField) restoreInput(given url.Values) {
+	f.Given = given[f.Name]
+	f.IsOnPaper = given.Has(f.OnPaper)
+	if document, ok := strings.CutPrefix(f.Name, documentPrefix); ok {
+		f.KeptName = keptPrefix + document
+		f.Kept = keptFiles(given[f.KeptName])
+	}
+}
+
+// presetReason fills in a reason unless the user has typed one. A signed reason prevails, and is only shown.
+func (f *formField) presetReason(reason string, isSigned bool) {
+	if isSigned || f.Given == nil {
+		f.Given = []string{reason}
+	}
+	if isSigned {
+		f.Input = "signed"
 	}
 }
 
@@ -240,55 +278,77 @@ func (req *request) offerNoOfficer(f *formField) {
 	}
 }
 
-func (req *request) newField(f *view.FormField) formField {
-	field := formField{Name: valuePrefix + f.Name, Title: f.Title, Input: "text", Optional: f.Need != casefile.Required, Choices: f.Choices}
-	field.Min, field.Max = deref(f.Min), deref(f.Max)
-	switch f.Kind {
+// newField returns the empty input for a field that the engine asks for.
+func (req *request) newField(asked *view.FormField) formField {
+	field := formField{
+		Name:     valuePrefix + asked.Name,
+		Title:    asked.Title,
+		Input:    "text",
+		Optional: asked.Need != casefile.Required,
+		Choices:  asked.Choices,
+		Min:      deref(asked.Min),
+		Max:      deref(asked.Max),
+	}
+
+	// readFields and readDocuments tell by the name where in the command an answer goes.
+	switch asked.Kind {
 	case casefile.ReasonField:
 		field.Input = "long"
 	case casefile.DocumentField:
-		field.Name = documentPrefix + f.Name
+		field.Name = documentPrefix + asked.Name
 		field.Input = "file"
-		field.OnPaper = onPaperPrefix + f.Name
-		field.IsAwaited = f.IsAwaited
-		field.Optional = field.Optional && !f.IsAwaited
-		if field.Optional && (f.Name == procedure.Draft || f.Name == procedure.Signed) { // the office writes these, and receives nothing
-			field.OnPaper = ""
+		field.OnPaper = onPaperPrefix + asked.Name
+		field.IsAwaited = asked.IsAwaited
+		field.Optional = field.Optional && !asked.IsAwaited
+		isWrittenByOffice := asked.Name == procedure.Draft || asked.Name == procedure.Signed
+		if field.Optional && isWrittenByOffice {
+			field.OnPaper = "" // nothing is received
 		}
 	case casefile.LacksField:
-		field.Name, field.Input = "lacks", "many"
+		field.Name = "lacks"
+		field.Input = "many"
 	case casefile.AmountField:
-		field.Name = amountPrefix + f.Name
+		field.Name = amountPrefix + asked.Name
 	case casefile.UnitField:
 		field.Name = "unit"
 	case casefile.ChildUnitField:
-		field.Name = childPrefix + f.Name
+		field.Name = childPrefix + asked.Name
 	case casefile.OfficerField:
 		field.Name = "officer"
 	case casefile.AnswerField:
 		field.Name = "answer"
 	case casefile.ValueField:
-		switch procedure.Type(*f.Type) {
-		case procedure.Integer, procedure.Money, procedure.Decimal:
-			field.Name, field.Input = numberPrefix+f.Name, "number"
-			if unit := req.say("VND"); procedure.Type(*f.Type) == procedure.Money && req.cal.Zone().IsVietnam() && !strings.Contains(f.Title, "("+unit+")") {
-				field.Unit = unit
-			}
-		case procedure.Date:
-			field.Input = "date"
-		case procedure.Instant:
-			field.Input = "instant"
-			field.Min = req.localMinute(field.Min, time.Minute-calendar.Tick)
-			field.Max = req.localMinute(field.Max, 0)
-		case procedure.Boolean:
-			field.IsYesOrNo = true
-			field.Choices = []view.Choice{{Value: "true", Title: req.say("Yes")}, {Value: "false", Title: req.say("No")}}
-		}
+		req.adaptToType(&field, asked)
 	}
+
 	if len(field.Choices) > 0 && field.Input != "many" {
 		field.Input = "one"
 	}
 	return field
+}
+
+// adaptToType turns the text input for a value into the input that suits the value's type.
+func (req *request) adaptToType(field *formField, asked *view.FormField) {
+	switch valueType := procedure.Type(*asked.Type); valueType {
+	case procedure.Integer, procedure.Money, procedure.Decimal:
+		field.Name = numberPrefix + asked.Name
+		field.Input = "number"
+		currency := req.say("VND")
+		isInVND := valueType == procedure.Money && req.cal.Zone().IsVietnam()
+		if isInVND && !strings.Contains(asked.Title, "("+currency+")") {
+			field.Unit = currency
+		}
+	case procedure.Date:
+		field.Input = "date"
+	case procedure.Instant:
+		// The input takes whole minutes. Round both bounds inwards, so that it allows nothing outside them.
+		field.Input = "instant"
+		field.Min = req.localMinute(field.Min, time.Minute-calendar.Tick)
+		field.Max = req.localMinute(field.Max, 0)
+	case procedure.Boolean:
+		field.IsYesOrNo = true
+		field.Choices = []view.Choice{{Value: "true", Title: req.say("Yes")}, {Value: "false", Title: req.say("No")}}
+	}
 }
 
 // localMinute writes a bound in RFC 3339 as a datetime-local input needs it: in local time, and rounded down to a
@@ -308,20 +368,25 @@ func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Values = map[string]string{}
 	cmd.Amounts = map[string]string{}
 	cmd.ChildUnits = map[string]string{}
+
+	byPrefix := map[string]map[string]string{
+		valuePrefix:  cmd.Values,
+		numberPrefix: cmd.Values,
+		amountPrefix: cmd.Amounts,
+		childPrefix:  cmd.ChildUnits,
+	}
 	for name := range form {
 		value := strings.TrimSpace(form.Get(name))
 		if value == "" {
 			continue
 		}
-		for _, in := range []struct {
-			prefix string
-			values map[string]string
-		}{{valuePrefix, cmd.Values}, {numberPrefix, cmd.Values}, {amountPrefix, cmd.Amounts}, {childPrefix, cmd.ChildUnits}} {
-			if field, ok := strings.CutPrefix(name, in.prefix); ok {
-				in.values[field] = value
+		for prefix, values := range byPrefix {
+			if field, ok := strings.CutPrefix(name, prefix); ok {
+				values[field] = value
 			}
 		}
 	}
+
 	cmd.Unit = form.Get("unit")
 	cmd.Officer = form.Get("officer")
 	cmd.Lacks = form["lacks"]
@@ -329,7 +394,7 @@ func readFields(cmd *engine.Command, form url.Values) {
 	cmd.ExtraDocuments = slices.Collect(strings.Lines(form.Get(itemsField)))
 }
 
-// readDocuments copies the papers of a form into a command.
+// readDocuments copies the documents of a form into a command.
 func readDocuments(cmd *engine.Command, form url.Values) {
 	cmd.Documents = map[string]string{}
 	for name, ids := range form {
@@ -353,9 +418,11 @@ func keptFiles(ids []string) (files []view.Choice) {
 
 // commandFields returns the fields of a form that belong to the command itself.
 func commandFields(form url.Values) url.Values {
+	unprefixed := []string{"unit", "officer", "lacks", "answer"}
 	fields := url.Values{}
 	for name, values := range form {
-		if strings.Contains(name, ".") || name == "unit" || name == "officer" || name == "lacks" || name == "answer" {
+		hasPrefix := strings.Contains(name, ".")
+		if hasPrefix || slices.Contains(unprefixed, name) {
 			fields[name] = values
 		}
 	}

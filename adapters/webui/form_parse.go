@@ -32,6 +32,7 @@ func (req *request) parseForm() error {
 	if r.PostForm != nil {
 		return nil
 	}
+
 	if !strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") {
 		r.Body = http.MaxBytesReader(req.w, r.Body, maxTextBytes)
 		if err := r.ParseForm(); err != nil {
@@ -39,6 +40,7 @@ func (req *request) parseForm() error {
 		}
 		return nil
 	}
+
 	r.Body = http.MaxBytesReader(req.w, r.Body, maxFormBytes)
 	parts, err := r.MultipartReader()
 	if err != nil {
@@ -80,10 +82,11 @@ func unreadableForm(cause error) error {
 func (req *request) readParts(parts *multipart.Reader) (url.Values, error) {
 	form := url.Values{}
 	files := url.Values{}
-	room := maxTextBytes
+	room := maxTextBytes // names and values stay in memory, so both count
 	for range maxFormParts {
 		part, err := parts.NextPart()
 		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
+			// The new files follow those that an earlier attempt has stored.
 			for name, ids := range files {
 				form[name] = append(form[name], ids...)
 			}
@@ -92,23 +95,31 @@ func (req *request) readParts(parts *multipart.Reader) (url.Values, error) {
 		if err != nil {
 			return nil, unreadableForm(err)
 		}
+
 		name := part.FormName()
-		if room -= len(name); room < 0 {
-			break
+		room -= len(name)
+		if room < 0 {
+			return nil, unreadableForm(nil)
 		}
-		if field, isDocument := strings.CutPrefix(name, documentPrefix); isDocument && part.FileName() != "" {
+
+		if document, isDocument := strings.CutPrefix(name, documentPrefix); isDocument && part.FileName() != "" {
 			if id := req.storeFile(part); id != "" {
-				files.Add(keptPrefix+field, id)
+				files.Add(keptPrefix+document, id)
 			}
 			continue
 		}
-		value, err := io.ReadAll(io.LimitReader(part, int64(room)+1))
-		if room -= len(value); err != nil || room < 0 {
+
+		value, err := io.ReadAll(io.LimitReader(part, int64(room)+1)) // one byte more shows an excess
+		if err != nil {
 			return nil, unreadableForm(err)
+		}
+		room -= len(value)
+		if room < 0 {
+			return nil, unreadableForm(nil)
 		}
 		form.Add(name, string(value))
 	}
-	return nil, unreadableForm(nil)
+	return nil, unreadableForm(nil) // too many parts
 }
 
 // storeFile stores an uploaded file and returns its id. If it cannot, it withholds the form and
@@ -116,24 +127,35 @@ func (req *request) readParts(parts *multipart.Reader) (url.Values, error) {
 func (req *request) storeFile(part *multipart.Part) string {
 	name := part.FileName()
 	attachment, err := req.client.Upload(req.ctx(), http.MaxBytesReader(nil, part, maxFileBytes))
+	if err != nil {
+		req.withheld = req.uploadRefusal(name, err)
+		return ""
+	}
+	return attachment.Named(name).ID
+}
+
+// uploadRefusal returns the error that tells the user why a file was not stored. An unexpected cause is only logged.
+func (req *request) uploadRefusal(name string, err error) error {
 	switch {
-	case err == nil:
-		return attachment.Named(name).ID
 	case errors.As(err, new(*http.MaxBytesError)):
-		err = badRequest(nil, "nothing was recorded: the file «%s» is larger than 64 MB; scan it at a lower resolution, or split it", name)
+		return badRequest(nil, "nothing was recorded: the file «%s» is larger than 64 MB; scan it at a lower resolution, or split it", name)
 	case errors.Is(err, engine.ErrInvalid):
 		why := i18n.T("nothing was recorded: «%s»: %v", name, err)
-		err = badRequest(nil, "%s", why)
-	case !errors.Is(err, engine.ErrDenied) && !errors.Is(err, engine.ErrQuota):
-		req.Log.ErrorContext(req.ctx(), "a file was not stored", "route", req.r.Pattern, "error", err)
-		err = &engine.Error{Kind: engine.ErrUnavailable, Message: i18n.T("nothing was recorded: the file «%s» could not be stored; choose it again and send the form again", name)}
+		return badRequest(nil, "%s", why)
+	case errors.Is(err, engine.ErrDenied), errors.Is(err, engine.ErrQuota):
+		return err
 	}
-	req.withheld = err
-	return ""
+
+	req.Log.ErrorContext(req.ctx(), "a file was not stored", "route", req.r.Pattern, "error", err)
+	return &engine.Error{
+		Kind:    engine.ErrUnavailable,
+		Message: i18n.T("nothing was recorded: the file «%s» could not be stored; choose it again and send the form again", name),
+	}
 }
 
 // isRefusal reports whether an error refuses a form that can be shown again with its input.
 func isRefusal(err error) bool {
-	return errors.As(err, new(*engine.RefusedError)) || errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict) ||
-		errors.Is(err, engine.ErrQuota) || web.IsClockUntrusted(err)
+	_, isRefusedCommand := errors.AsType[*engine.RefusedError](err)
+	isBadInput := errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict)
+	return isRefusedCommand || isBadInput || errors.Is(err, engine.ErrQuota) || web.IsClockUntrusted(err)
 }

@@ -2,6 +2,7 @@ package webui
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"html/template"
 	"io/fs"
@@ -46,15 +47,18 @@ type guidePage struct {
 }
 
 func (req *request) showGuide() error {
-	source, err := guideFiles.ReadFile(guideNames.In(req.lang))
+	name := guideNames.In(req.lang)
+	source, err := guideFiles.ReadFile(name)
 	if err != nil {
 		return err
 	}
-	guide, err := renderMarkdown(consoleFolder+guideNames.In(req.lang), source)
+	guide, err := renderMarkdown(consoleFolder+name, source)
 	if err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "guide.html", guidePage{req.newPublicLayout(req.say("Guide")), guide.Body, req.Docs != nil})
+
+	page := guidePage{layout: req.newPublicLayout(req.say("Guide")), Body: guide.Body, HasDocs: req.Docs != nil}
+	return req.render(http.StatusOK, "guide.html", page)
 }
 
 type docsPage struct {
@@ -68,35 +72,47 @@ type docsPage struct {
 // showDocs serves a page or a picture of the documentation, which is in English only.
 func (req *request) showDocs() error {
 	req.lang = i18n.EN
-	name := req.r.PathValue("name")
-	if name == "" {
-		name = docsIndex
-	}
-	file := docsFolder + name
-	source, err := fs.ReadFile(req.Docs, name)
-	if req.r.URL.Path == languageURL {
-		file, source, err = languageFile, []byte(procedures.Reference()), nil
-	}
+	name := cmp.Or(req.r.PathValue("name"), docsIndex)
+	file, source, err := req.readDoc(name)
 	if err != nil {
 		return errNoPage
 	}
+
 	if path.Ext(name) != ".md" {
-		req.w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'") // an SVG has its own styles
+		// An SVG has its own styles.
+		req.w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
 		http.ServeFileFS(req.w, req.r, req.Docs, name)
 		return nil
 	}
-	page, err := renderMarkdown(file, source)
+	content, err := renderMarkdown(file, source)
 	if err != nil {
 		return err
 	}
-	if source, err = fs.ReadFile(req.Docs, docsIndex); err != nil {
-		return err
-	}
-	index, err := renderMarkdown(docsFolder+docsIndex, source)
+
+	indexSource, err := fs.ReadFile(req.Docs, docsIndex)
 	if err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "docs.html", docsPage{layout{Title: page.Heading}, page, servedAt(file), index.Sections})
+	index, err := renderMarkdown(docsFolder+docsIndex, indexSource)
+	if err != nil {
+		return err
+	}
+
+	return req.render(http.StatusOK, "docs.html", docsPage{
+		layout:  layout{Title: content.Heading},
+		article: content,
+		URL:     servedAt(file),
+		Menu:    index.Sections,
+	})
+}
+
+// readDoc returns the requested file of the documentation, with its path in the repository.
+func (req *request) readDoc(name string) (file string, source []byte, err error) {
+	if req.r.URL.Path == languageURL { // the reference of the procedure language is not in the docs folder
+		return languageFile, []byte(procedures.Reference()), nil
+	}
+	source, err = fs.ReadFile(req.Docs, name)
+	return docsFolder + name, source, err
 }
 
 // article is a rendered Markdown file.
@@ -114,8 +130,9 @@ type section struct {
 
 type articleLink struct{ URL, Title string }
 
+// markdown aligns the cells of tables with the attribute align, because the pages' policy forbids style attributes.
 var markdown = goldmark.New(goldmark.WithExtensions(
-	extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)), // the pages' policy forbids style attributes
+	extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)),
 ))
 
 // notInAnchor matches what GitHub drops from a heading to make its anchor.
@@ -123,42 +140,58 @@ var notInAnchor = regexp.MustCompile(`[^\pL\pN_ -]`)
 
 // renderMarkdown renders source, which is the content of file, a path in the repository. Headings get the same
 // anchors as on GitHub, and relative links are changed to their addresses on this server.
-func renderMarkdown(file string, source []byte) (a article, err error) {
-	root := markdown.Parser().Parse(text.NewReader(source))
+func renderMarkdown(file string, source []byte) (article, error) {
+	var result article
 	anchors := map[string]int{}
-	_ = ast.Walk(root, func(node ast.Node, entering bool) (ast.WalkStatus, error) { // the walker returns no error
+	visit := func(node ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
+
 		switch n := node.(type) {
 		case *ast.Heading:
 			title := plainText(n, source)
-			id := strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
-			if anchors[id]++; anchors[id] > 1 {
-				id += "-" + strconv.Itoa(anchors[id]-1)
-			}
+			id := uniqueAnchor(title, anchors)
 			n.SetAttributeString("id", []byte(id))
 			switch n.Level {
 			case 1:
-				a.Heading = title
+				result.Heading = title
 			case 2:
-				a.Sections = append(a.Sections, section{ID: id, Title: title})
+				result.Sections = append(result.Sections, section{ID: id, Title: title})
 			}
 		case *ast.Image:
 			n.Destination = resolveLink(file, n.Destination)
 		case *ast.Link:
 			n.Destination = resolveLink(file, n.Destination)
-			if n.PreviousSibling() == nil && n.Parent().Parent().Kind() == ast.KindListItem && len(a.Sections) > 0 {
-				last := &a.Sections[len(a.Sections)-1]
-				last.Links = append(last.Links, articleLink{string(n.Destination), plainText(n, source)})
+			beginsListItem := n.PreviousSibling() == nil && n.Parent().Parent().Kind() == ast.KindListItem
+			if beginsListItem && len(result.Sections) > 0 {
+				last := &result.Sections[len(result.Sections)-1]
+				last.Links = append(last.Links, articleLink{URL: string(n.Destination), Title: plainText(n, source)})
 			}
 		}
 		return ast.WalkContinue, nil
-	})
+	}
+
+	root := markdown.Parser().Parse(text.NewReader(source))
+	_ = ast.Walk(root, visit) // visit returns no error
+
 	var body bytes.Buffer
-	err = markdown.Renderer().Render(&body, source, root)
-	a.Body = template.HTML(body.String())
-	return a, err
+	err := markdown.Renderer().Render(&body, source, root)
+	result.Body = template.HTML(body.String())
+	return result, err
+}
+
+// uniqueAnchor returns the anchor of a heading. used counts the anchors so far, so that a repeated one gets a number.
+func uniqueAnchor(title string, used map[string]int) string {
+	anchor := notInAnchor.ReplaceAllString(strings.ToLower(title), "")
+	anchor = strings.ReplaceAll(anchor, " ", "-")
+
+	repeats := used[anchor]
+	used[anchor]++
+	if repeats > 0 {
+		return anchor + "-" + strconv.Itoa(repeats)
+	}
+	return anchor
 }
 
 // plainText returns the words of a node, without their formatting.
@@ -174,13 +207,18 @@ func plainText(node ast.Node, source []byte) (words string) {
 
 // resolveLink returns the address to which a link in a file of the repository leads.
 func resolveLink(file string, link []byte) []byte {
-	u, err := url.Parse(string(link))
-	if err != nil || u.Scheme != "" || u.Path == "" || path.IsAbs(u.Path) {
+	target, err := url.Parse(string(link))
+	if err != nil {
 		return link
 	}
-	address := servedAt(path.Join(path.Dir(file), u.Path))
-	if u.Fragment != "" {
-		address += "#" + u.Fragment
+	isRelativePath := target.Scheme == "" && target.Path != "" && !path.IsAbs(target.Path)
+	if !isRelativePath {
+		return link
+	}
+
+	address := servedAt(path.Join(path.Dir(file), target.Path))
+	if target.Fragment != "" {
+		address += "#" + target.Fragment
 	}
 	return []byte(address)
 }

@@ -39,10 +39,11 @@ type navTab struct {
 
 // addNavigation fills in the main bar, the tabs below it and the user's menu. current is the
 // address of the entry to mark.
-func (req *request) addNavigation(l *layout, current string) {
+func (req *request) addNavigation(header *layout, current string) {
 	link := func(address, title string) navTab {
 		return navTab{URL: address, Title: title, Current: address == current}
 	}
+
 	procedures := link("/procedures", req.say("Procedures"))
 	subTabs := []navTab{
 		link("/procedures", req.say("Catalogue")),
@@ -52,62 +53,75 @@ func (req *request) addNavigation(l *layout, current string) {
 	}
 	if slices.ContainsFunc(subTabs, func(t navTab) bool { return t.Current }) {
 		procedures.Current = true
-		l.SubTabs = subTabs
+		header.SubTabs = subTabs
 	}
+
 	if req.canReceive() {
-		l.Tabs = append(l.Tabs, link("/reception", req.say("Counter")))
+		header.Tabs = append(header.Tabs, link("/reception", req.say("Counter")))
 	}
-	l.Tabs = append(l.Tabs, link("/", req.say("My work")), link("/city", req.say("Overview")), procedures)
+	header.Tabs = append(header.Tabs, link("/", req.say("My work")), link("/city", req.say("Overview")), procedures)
 
 	district := req.user.District
 	audit := link("/audit", req.say("Audit"))
 	switch {
 	case req.can(auth.OpDistrictLoad, district):
-		l.Tabs = append(l.Tabs, link("/admin", req.say("Admin")))
+		header.Tabs = append(header.Tabs, link("/admin", req.say("Admin")))
 	case req.can(auth.OpAuditExport, district):
-		l.Tabs = append(l.Tabs, audit)
+		header.Tabs = append(header.Tabs, audit)
 	}
 
 	if len(req.home.Procedures) > 0 && req.can(auth.OpCaseList, district) {
-		l.Menu = append(l.Menu, link("/register", req.say("Case register")))
+		header.Menu = append(header.Menu, link("/register", req.say("Case register")))
 	}
-	if req.can(auth.OpAudit, district) && !slices.Contains(l.Tabs, audit) {
-		l.Menu = append(l.Menu, audit)
+	if req.can(auth.OpAudit, district) && !slices.Contains(header.Tabs, audit) {
+		header.Menu = append(header.Menu, audit)
 	}
-	l.Menu = append(l.Menu, link("/history", req.say("History of changes")))
+	header.Menu = append(header.Menu, link("/history", req.say("History of changes")))
 	if !req.Demo { // the users of a demo have no addresses and no passwords
-		l.Menu = append(l.Menu, link("/notifications", req.say("Notifications")), link("/password", req.say("Change your password")))
+		header.Menu = append(header.Menu,
+			link("/notifications", req.say("Notifications")),
+			link("/password", req.say("Change your password")))
 	}
-	l.Menu = append(l.Menu, link("/guide", req.say("Guide")))
+	header.Menu = append(header.Menu, link("/guide", req.say("Guide")))
 }
 
 // newLayout returns the layout of a page. tab is the address of its entry in the navigation, or "".
 func (req *request) newLayout(title, tab string) layout {
-	l := layout{
-		Title: title, ClockBar: req.newClockBar(), Missing: render.Text(req.missing, req.lang),
-		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
+	header := layout{
+		Title:     title,
+		ClockBar:  req.newClockBar(),
+		Missing:   render.Text(req.missing, req.lang),
+		District:  cmp.Or(req.home.Title, req.user.District),
+		User:      req.home.OfficerName(req.user.Officer),
+		HasSearch: tab != "/reception",
 	}
+
 	if req.untrustedClock != nil {
-		l.UntrustedClock = render.Text(*req.untrustedClock, req.lang)
-		l.MayConfirmClock = req.can(auth.OpClockConfirm, "")
+		header.UntrustedClock = render.Text(*req.untrustedClock, req.lang)
+		header.MayConfirmClock = req.can(auth.OpClockConfirm, "")
 	}
-	l.Epoch = req.epochNotice()
-	l.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })
+	header.Epoch = req.epochNotice()
+	header.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })
+
 	if req.cal != nil { // else this is the error page of load
-		l.Day = view.LongDate(req.cal.DateOf(req.now)).In(req.lang)
-		l.Clock = req.cal.Local(req.now).Format("15:04")
+		header.Day = view.LongDate(req.cal.DateOf(req.now)).In(req.lang)
+		header.Clock = req.cal.Local(req.now).Format("15:04")
 	}
-	for _, u := range slices.Backward(req.home.Units) { // the first, but nobody belongs to the outside bodies
-		if u.Officers[req.user.Officer] != nil && (u.ID != outsideUnit || l.Unit == "") {
-			l.Unit = u.Title
+
+	// Show the user's first unit. An officer only enters the answers of the outside bodies, and does not
+	// belong to them, so that unit is the last resort.
+	for _, unit := range slices.Backward(req.home.Units) {
+		isMember := unit.Officers[req.user.Officer] != nil
+		if isMember && (unit.ID != outsideUnit || header.Unit == "") {
+			header.Unit = unit.Title
 		}
 	}
-	req.addNavigation(&l, tab)
-	l.HasSearch = tab != "/reception"
+
+	req.addNavigation(&header, tab)
 	if req.r.Method != http.MethodPost { // the link would lose what was posted
-		l.OtherLanguages = req.otherLanguages()
+		header.OtherLanguages = req.otherLanguages()
 	}
-	return l
+	return header
 }
 
 // newPublicLayout returns the layout of a page that needs no sign-in.

@@ -30,7 +30,8 @@ type listsPart struct {
 
 // IsFormDue reports whether the form is the first thing to do, because today's list is missing or was just refused.
 func (p listsPart) IsFormDue() bool {
-	return p.MayLoad && (p.IsStale || p.Notice != nil && p.Notice.IsError)
+	wasRefused := p.Notice != nil && p.Notice.IsError
+	return p.MayLoad && (p.IsStale || wasRefused)
 }
 
 // applicantsCookie remembers that the names of applicants are kept.
@@ -44,75 +45,102 @@ func (req *request) postLists() error {
 	if err := req.client.Can(req.ctx(), auth.OpCaseExternal, ""); err != nil {
 		return err
 	}
-	var p listsPart
-	status, err := http.StatusOK, req.loadLists(&p)
+
+	var part listsPart
+	status := http.StatusOK
+	err := req.loadLists(&part)
 	switch {
 	case errors.Is(err, engine.ErrInvalid):
-		status, p.Notice = req.rejection(err)
-		p.Notice.Text = req.say("Nothing is loaded. ") + p.Notice.Text
+		status, part.Notice = req.rejection(err)
+		part.Notice.Text = req.say("Nothing is loaded. ") + part.Notice.Text
 	case err != nil:
 		return err
 	}
-	return req.renderCity(status, req.user.District, p)
+	return req.renderCity(status, req.user.District, part)
 }
 
-func (req *request) loadLists(p *listsPart) error {
-	up, err := req.readUpload(req.cal.DateOf(req.now))
-	if p.KeepsApplicants = req.r.PostFormValue("applicants") != ""; err != nil {
-		return err
-	}
-	doc, err := external.For(req.client).CheckLists(req.ctx(), "", up.Lists)
+// loadLists stores the uploaded lists unless they have unconfirmed warnings, and reports the outcome in part.Notice.
+func (req *request) loadLists(part *listsPart) error {
+	uploaded, err := req.readUpload(req.cal.DateOf(req.now))
+	part.KeepsApplicants = req.r.PostFormValue("applicants") != "" // a refused form keeps this choice too
 	if err != nil {
 		return err
 	}
-	p.IsDoubted = req.r.PostFormValue("anyway") == "" && slices.ContainsFunc(doc.Lists, func(l external.CheckedList) bool { return len(l.Warnings) > 0 })
-	p.Notice = &banner{IsError: p.IsDoubted, Text: req.say("Nothing is loaded. Check the files:")}
-	if !p.IsDoubted {
-		if doc, err = external.For(req.client).Load(req.ctx(), "", up.Lists); err != nil {
+
+	doc, err := external.For(req.client).CheckLists(req.ctx(), "", uploaded.Lists)
+	if err != nil {
+		return err
+	}
+	hasWarnings := slices.ContainsFunc(doc.Lists, func(list external.CheckedList) bool { return len(list.Warnings) > 0 })
+	part.IsDoubted = hasWarnings && req.r.PostFormValue("anyway") == ""
+
+	if part.IsDoubted {
+		part.Notice = &banner{IsError: true, Text: req.say("Nothing is loaded. Check the files:")}
+	} else {
+		if doc, err = external.For(req.client).Load(req.ctx(), "", uploaded.Lists); err != nil {
 			return err
 		}
-		p.Notice.Text = req.say("%d {list|lists} read.", len(doc.Lists))
-		setCookie(req.w, applicantsCookie, "keep", "/", []int{-1, aboutAYear}[btoi(p.KeepsApplicants)])
+		part.Notice = &banner{Text: req.say("%d {list|lists} read.", len(doc.Lists))}
+		req.rememberApplicantsChoice(part.KeepsApplicants)
 	}
-	for i, l := range doc.Lists {
-		if isNews := l.Effect != external.ListAdded || i == len(doc.Lists)-1; len(l.Warnings) > 0 || isNews && !p.IsDoubted {
-			p.Notice.Lines = append(append(p.Notice.Lines, l.Message().In(req.lang)), l.Warnings...)
+
+	// A list that was simply added gets a line only if it is the latest or has warnings.
+	for i, list := range doc.Lists {
+		isNoteworthy := list.Effect != external.ListAdded || i == len(doc.Lists)-1
+		if len(list.Warnings) > 0 || (isNoteworthy && !part.IsDoubted) {
+			part.Notice.Lines = append(part.Notice.Lines, list.Message().In(req.lang))
+			part.Notice.Lines = append(part.Notice.Lines, list.Warnings...)
 		}
 	}
-	for _, note := range up.Notes {
-		p.Notice.Lines = append(p.Notice.Lines, note.In(req.lang)+".")
+	for _, note := range uploaded.Notes {
+		part.Notice.Lines = append(part.Notice.Lines, note.In(req.lang)+".")
 	}
 	return nil
 }
 
+// rememberApplicantsChoice sets applicantsCookie if the user keeps the names of applicants, and otherwise deletes it.
+func (req *request) rememberApplicantsChoice(keepsApplicants bool) {
+	maxAge := -1
+	if keepsApplicants {
+		maxAge = aboutAYear
+	}
+	setCookie(req.w, applicantsCookie, "keep", "/", maxAge)
+}
+
 // completeLists adds what the user may know of the lists of a district, and may do with them.
-func (req *request) completeLists(p *listsPart, district string) error {
+func (req *request) completeLists(part *listsPart, district string) error {
 	client := external.For(req.client.Within(district))
 	isHome := district == req.user.District
-	p.MayLoad = isHome && req.can(auth.OpCaseExternal, district)
-	p.MayMatch = req.can(auth.OpDistrictLoad, district)
+	part.MayLoad = isHome && req.can(auth.OpCaseExternal, district)
+	part.MayMatch = req.can(auth.OpDistrictLoad, district)
+
 	var latest calendar.Date
-	if p.MayLoad {
-		doc, err := client.CheckLists(req.ctx(), "", nil)
+	if part.MayLoad {
+		stored, err := client.CheckLists(req.ctx(), "", nil) // without lists, it describes the stored ones
 		if err != nil {
 			return err
 		}
-		for _, s := range doc.Systems {
-			latest = max(latest, s.Listed)
+		for _, system := range stored.Systems {
+			latest = max(latest, system.Listed)
 		}
-		p.Unmatched = doc.Unmatched
+		part.Unmatched = stored.Unmatched
 	}
-	switch m, err := client.DailyReport(req.ctx()); {
-	case err == nil:
-		latest = m.Days[len(m.Days)-1]
-		p.DailyReport = new(newDailyReportPage(m, req.lang, true))
-		p.MayApologise = isHome && len(m.Worklists()) > 0
-	case !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied): // an administrator sees no dossiers
+
+	report, err := client.DailyReport(req.ctx())
+	switch {
+	case errors.Is(err, engine.ErrNotFound), errors.Is(err, engine.ErrDenied):
+		// No list is loaded, or the user may not see its cases, as an administrator may not.
+	case err != nil:
 		return err
+	default:
+		latest = report.Days[len(report.Days)-1]
+		part.DailyReport = new(newDailyReportPage(report, req.lang, true))
+		part.MayApologise = isHome && len(report.Worklists()) > 0
 	}
+
 	if latest != 0 {
-		p.Latest = req.cal.Zone().FormatDate(latest)
-		p.IsStale = req.cal.Between(req.cal.Midnight(latest+1), req.now) > 0
+		part.Latest = req.cal.Zone().FormatDate(latest)
+		part.IsStale = req.cal.Between(req.cal.Midnight(latest+1), req.now) > 0
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
@@ -15,7 +16,7 @@ import (
 // maxApologies is the number of apologies that are printed at once.
 const maxApologies = 50
 
-// apologiesPage prints apologies for watched dossiers, one to a sheet.
+// apologiesPage prints apologies for external cases, one to a sheet.
 type apologiesPage struct {
 	layout
 	Latest string // the date of the list
@@ -23,55 +24,96 @@ type apologiesPage struct {
 	Slips  []slipPage
 }
 
-// showApologies prints the apologies for the dossiers of the URL (?case) or, at first, for all that are
+// showApologies prints the apologies for the external cases of the URL (?case) or, at first, for all that are
 // late. Lists do not show which were sent, so the user unticks those. Nothing is recorded.
 func (req *request) showApologies() error {
-	m, err := external.For(req.client).DailyReport(req.ctx())
+	report, err := external.For(req.client).DailyReport(req.ctx())
 	if err != nil {
 		return err
 	}
-	q := req.r.URL.Query()
-	form := inputs{language: req.lang, posted: q}
+
+	form := inputs{language: req.lang, posted: req.r.URL.Query()}
 	reason := form.ask("reason", "text", req.say("Reason"), "").hint(req.say("Leave it empty to write it by hand."))
 	date := form.ask("due", "date", req.say("New date"), "").hint(reason.Hint)
-	due := date.date()
-	if due != 0 && due < req.cal.DateOf(req.now) || due != 0 && req.cal.Covers(due) && len(req.cal.Hours(due)) == 0 {
-		date.refuse("Choose a working day that has not passed.")
-		due = 0
+	due := req.apologyDate(date)
+	ticked := req.askApologyCases(&form, &report)
+
+	page := apologiesPage{
+		layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/city"),
+		Latest: req.cal.Zone().FormatDate(report.Days[len(report.Days)-1]),
+		Inputs: form.all,
 	}
-	externalCases := form.add(&input{Name: "case", Kind: "ticks", Label: req.say("Cases"), Values: q["case"], Notes: map[string]string{}})
-	for _, w := range m.Worklists() {
-		for _, row := range w.Rows {
+	codes := slices.Compact(slices.Sorted(slices.Values(ticked.Values)))
+	for _, code := range codes {
+		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
+		if err != nil && !errors.Is(err, engine.ErrNotFound) {
+			return err
+		}
+		isOnRecord := slip.Due != "" // only the apology for one of the engine's own cases has a date already
+		if errors.Is(err, engine.ErrNotFound) || isOnRecord {
+			ticked.refuse("Case %s needs no apology.", code)
+			continue
+		}
+
+		if !ticked.offers(code) {
+			ticked.Choices = append(ticked.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
+		}
+		slip.Reason = reason.Value()
+		if due != 0 {
+			newDate := i18n.T("weekday_and_date::%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due))
+			slip.Due = newDate.In(slip.Language)
+		}
+		page.Slips = append(page.Slips, slipPage{Slip: slip})
+	}
+
+	return req.render(http.StatusOK, "list_apologies.html", page)
+}
+
+// apologyDate returns the new date that the user has entered, or 0 if there is none or it is refused.
+func (req *request) apologyDate(in *input) calendar.Date {
+	due := in.date()
+	if due == 0 {
+		return 0
+	}
+
+	hasPassed := due < req.cal.DateOf(req.now)
+	isDayOff := req.cal.Covers(due) && len(req.cal.Hours(due)) == 0
+	if hasPassed || isDayOff {
+		in.refuse("Choose a working day that has not passed.")
+		return 0
+	}
+	return due
+}
+
+// askApologyCases offers the cases of the report's work lists. Before the form is first sent, the overdue ones
+// are ticked.
+func (req *request) askApologyCases(form *inputs, report *view.DailyReport) *input {
+	in := form.add(&input{
+		Name:   "case",
+		Kind:   "ticks",
+		Label:  req.say("Cases"),
+		Values: form.posted["case"],
+		Notes:  map[string]string{},
+	})
+
+	isFirstVisit := !form.posted.Has("case") && !form.posted.Has("reason")
+	for _, worklist := range report.Worklists() {
+		for _, row := range worklist.Rows {
 			if row.Doubted {
 				continue
 			}
-			externalCases.Choices = append(externalCases.Choices, view.Choice{Value: row.Code, Title: externallist.Number(row.Code) + ", " + row.When(m).In(req.lang)})
-			externalCases.Notes[row.Code] = shortTitle(m.Latest(row.Code).Procedure)
-			if row.Urgency == view.Overdue && !q.Has("case") && !q.Has("reason") {
-				externalCases.Values = append(externalCases.Values, row.Code)
+			title := externallist.Number(row.Code) + ", " + row.When(*report).In(req.lang)
+			in.Choices = append(in.Choices, view.Choice{Value: row.Code, Title: title})
+			in.Notes[row.Code] = shortTitle(report.Latest(row.Code).Procedure)
+			if isFirstVisit && row.Urgency == view.Overdue {
+				in.Values = append(in.Values, row.Code)
 			}
 		}
 	}
-	if len(externalCases.Values) > maxApologies {
-		externalCases.Values = externalCases.Values[:maxApologies]
-		externalCases.refuse("%d are printed at a time; print the others afterwards.", maxApologies)
+
+	if len(in.Values) > maxApologies {
+		in.Values = in.Values[:maxApologies]
+		in.refuse("%d are printed at a time; print the others afterwards.", maxApologies)
 	}
-	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/city"), Latest: req.cal.Zone().FormatDate(m.Days[len(m.Days)-1]), Inputs: form.all}
-	for _, code := range slices.Compact(slices.Sorted(slices.Values(externalCases.Values))) {
-		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
-		if errors.Is(err, engine.ErrNotFound) || err == nil && slip.Due != "" { // the latter is an own case, whose slip is on record
-			externalCases.refuse("Case %s needs no apology.", code)
-			continue
-		} else if err != nil {
-			return err
-		}
-		if !externalCases.offers(code) {
-			externalCases.Choices = append(externalCases.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
-		}
-		if slip.Reason = reason.Value(); due != 0 {
-			slip.Due = i18n.T("weekday_and_date::%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due)).In(slip.Language)
-		}
-		p.Slips = append(p.Slips, slipPage{Slip: slip})
-	}
-	return req.render(http.StatusOK, "list_apologies.html", p)
+	return in
 }

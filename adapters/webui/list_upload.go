@@ -25,36 +25,41 @@ type upload struct {
 
 // readUpload parses a posted form and reads the files of its input "lists". A list without a date is
 // one of today. The error is ErrInvalid if any file is no list. It needs no user and stores nothing.
-func (req *request) readUpload(today calendar.Date) (up upload, err error) {
+func (req *request) readUpload(today calendar.Date) (upload, error) {
 	if err := req.parseUpload(); err != nil {
-		return up, err
+		return upload{}, err
 	}
 	if req.r.MultipartForm == nil || len(req.r.MultipartForm.File["lists"]) == 0 {
-		return up, badRequest(nil, "choose the file of a list, in Excel or CSV format")
+		return upload{}, badRequest(nil, "choose the file of a list, in Excel or CSV format")
 	}
+
 	var corrections listfile.Corrections
 	if req.r.PostFormValue("applicants") != "" {
 		corrections = listfile.KeepApplicants()
 	}
+
 	folder := &listfile.Folder{}
 	for i, file := range req.r.MultipartForm.File["lists"] {
 		content, err := readUploaded(file)
 		if err != nil {
-			return up, err
+			return upload{}, err
 		}
 		folder.Add(file.Filename, content, today, corrections)
 		if len(folder.Skipped) > 0 {
-			return up, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("cannot read the file %s", folder.Skipped[0].Text())}
+			message := i18n.T("cannot read the file %s", folder.Skipped[0].Text())
+			return upload{}, &engine.Error{Kind: engine.ErrInvalid, Message: message}
 		}
+
+		// Check after each file, so that the rest of an excessive upload is not parsed.
 		rows := 0
-		for _, l := range folder.Lists {
-			rows += len(l.Cases)
+		for _, list := range folder.Lists {
+			rows += len(list.Cases)
 		}
 		if i >= maxUploadFiles || rows > maxUploadRows {
-			return up, badRequest(nil, "the limit is 100 files and 200,000 rows; send fewer at a time")
+			return upload{}, badRequest(nil, "the limit is 100 files and 200,000 rows; send fewer at a time")
 		}
 	}
-	return upload{folder.ExternalLists(), folder.Notes(nil)}, nil
+	return upload{Lists: folder.ExternalLists(), Notes: folder.Notes(nil)}, nil
 }
 
 func readUploaded(file *multipart.FileHeader) ([]byte, error) {

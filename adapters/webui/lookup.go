@@ -21,7 +21,7 @@ type lookupPage struct {
 	OtherLanguages  []languageLink
 	Number, Letters string
 	Error           string
-	IsSent          bool // the applicant has just sent papers
+	IsSent          bool // the applicant has just sent documents
 
 	Case                     *view.Progress // nil until one is found
 	IsPartWaiting            bool           // what is awaited is for a descendant, so the case's own time runs on
@@ -32,7 +32,7 @@ type lookupPage struct {
 	CounterHours             []string // when it is open on weekly days of rest
 	Dial                     string   // the digits of its telephone number
 	Stages                   []stage
-	SupplyURL                string // where the papers are sent
+	SupplyURL                string // where the documents are sent
 	MaxFileMB, MaxFiles      int
 }
 
@@ -58,20 +58,24 @@ func lookupURL(site, number, letters string) string {
 
 // showLookup shows the public look-up page. A wrong number and wrong letters get the same response.
 func (req *request) showLookup() error {
-	q := req.r.URL.Query()
-	return req.lookUp(http.StatusOK, lookupPage{Number: q.Get("number"), Letters: q.Get("letters"), IsSent: q.Has("sent")})
+	query := req.r.URL.Query()
+	page := lookupPage{Number: query.Get("number"), Letters: query.Get("letters"), IsSent: query.Has("sent")}
+	return req.lookUp(http.StatusOK, page)
 }
 
 // lookUp shows the case that a page names. A link in a notice has only its number, and gets the form.
-func (req *request) lookUp(status int, p lookupPage) error {
-	if p.Number != "" && p.Letters != "" {
-		if doc, err := req.Access.Receipt(req.ctx(), p.Number, p.Letters, req.r.RemoteAddr, req.lang); err == nil {
-			p.fill(req, &doc)
-		} else {
-			status, p.Error = req.lookupFailure(err)
-		}
+func (req *request) lookUp(status int, page lookupPage) error {
+	if page.Number == "" || page.Letters == "" {
+		return req.renderLookup(status, page)
 	}
-	return req.renderLookup(status, p)
+
+	progress, err := req.Access.Receipt(req.ctx(), page.Number, page.Letters, req.r.RemoteAddr, req.lang)
+	if err != nil {
+		status, page.Error = req.lookupFailure(err)
+		return req.renderLookup(status, page)
+	}
+	page.fill(req, &progress)
+	return req.renderLookup(status, page)
 }
 
 func (req *request) renderLookup(status int, p lookupPage) error {
@@ -95,29 +99,33 @@ func (req *request) lookupFailure(err error) (status int, message string) {
 }
 
 // fill fills in the status of a case.
-func (p *lookupPage) fill(req *request, c *view.Progress) {
-	cal := c.Calendar
-	due := func(at *time.Time) string {
+func (p *lookupPage) fill(req *request, progress *view.Progress) {
+	cal := progress.Calendar
+	formatDue := func(at *time.Time) string {
 		if at == nil {
 			return ""
 		}
-		return view.LongDue(cal, *at, c.Now).In(req.lang)
+		return view.LongDue(cal, *at, progress.Now).In(req.lang)
 	}
-	p.Case = c
-	p.IsPartWaiting = isPartWaiting(c)
-	p.Number = c.Number
-	p.Title = shortTitle(c.Title)
-	p.Promised = due(c.Promised)
-	p.PromisedBefore = due(c.PromisedBefore)
-	p.AwaitedBy = due(c.AwaitedBy)
-	p.Dial = i18n.Fold(strings.Replace(c.Desk.Phone, "+84", "0", 1))
-	if open := cal.NextOpen(c.Now); !open.IsZero() {
+
+	p.Case = progress
+	p.IsPartWaiting = isPartWaiting(progress)
+	p.Number = progress.Number
+	p.Title = shortTitle(progress.Title)
+	p.Promised = formatDue(progress.Promised)
+	p.PromisedBefore = formatDue(progress.PromisedBefore)
+	p.AwaitedBy = formatDue(progress.AwaitedBy)
+	p.Stages = req.applicantStages(progress)
+
+	p.Dial = i18n.Fold(strings.Replace(progress.Desk.Phone, "+84", "0", 1))
+	if open := cal.NextOpen(progress.Now); !open.IsZero() {
 		day := cal.DateOf(open)
-		p.Hours = req.say("Open on %s %s: %s", i18n.Weekday(day.Weekday()).In(req.lang), view.ShortDate(day).In(req.lang), formatHours(cal.Hours(day)))
+		weekday := i18n.Weekday(day.Weekday()).In(req.lang)
+		p.Hours = req.say("Open on %s %s: %s", weekday, view.ShortDate(day).In(req.lang), formatHours(cal.Hours(day)))
 	}
-	p.CounterHours = req.counterHours(cal, cal.DateOf(c.Now))
-	p.Stages = req.way(c)
-	p.SupplyURL = lookupURL("", c.Number, p.Letters) + "&base=" + c.Base
+	p.CounterHours = req.counterHours(cal, cal.DateOf(progress.Now))
+
+	p.SupplyURL = lookupURL("", progress.Number, p.Letters) + "&base=" + progress.Base
 	p.MaxFileMB = engine.MaxSupplyFileSize >> 20
 	p.MaxFiles = engine.MaxSupplyFiles
 }
@@ -131,9 +139,13 @@ func isPartWaiting(c *view.Progress) bool {
 // date, because a calendar does not list the weekends that adjoin a holiday.
 func (req *request) counterHours(cal *calendar.Calendar, today calendar.Date) (lines []string) {
 	for day := today; day < today+7; day++ {
-		if hours := cal.CounterHours(day); len(hours) > 0 {
-			lines = append(lines, req.say("The counter is also open on %s, except during holidays: %s", i18n.Weekday(day.Weekday()).In(req.lang), formatHours(hours)))
+		hours := cal.CounterHours(day)
+		if len(hours) == 0 {
+			continue
 		}
+		weekday := i18n.Weekday(day.Weekday()).In(req.lang)
+		line := req.say("The counter is also open on %s, except during holidays: %s", weekday, formatHours(hours))
+		lines = append(lines, line)
 	}
 	return lines
 }
@@ -147,36 +159,47 @@ func formatHours(spans []calendar.Span) string {
 	return strings.Join(hours, ", ")
 }
 
-// way returns the stages of a case in the applicant's words. The duties of officers are not among them.
-func (req *request) way(c *view.Progress) []stage {
-	day := func(at time.Time) string { return view.ShortDate(c.Calendar.DateOf(at)).In(req.lang) }
-	received := stage{Title: req.say("for_applicant::Received"), Note: day(c.CountsFrom)}
-	if c.Ended != nil {
-		return []stage{received, {Title: c.StateTitle, Note: day(*c.Ended), Current: true}}
+// applicantStages returns the stages of a case in the applicant's words. The duties of officers are not among them.
+func (req *request) applicantStages(progress *view.Progress) []stage {
+	day := func(at time.Time) string { return view.ShortDate(progress.Calendar.DateOf(at)).In(req.lang) }
+	received := stage{Title: req.say("for_applicant::Received"), Note: day(progress.CountsFrom)}
+	if progress.Ended != nil {
+		return []stage{received, {Title: progress.StateTitle, Note: day(*progress.Ended), Current: true}}
 	}
+
+	waiting := stage{Title: req.say("Waiting for you"), Current: true}
 	work := stage{Title: req.say("Examination and decision")}
 	result := stage{Title: req.say("Collect the result"), Ahead: true}
+
 	switch {
-	case c.IsReady && len(c.Lacks) == 0:
-		result.Current, result.Ahead = true, false
-	case isPartWaiting(c):
+	case progress.IsReady && len(progress.Lacks) == 0:
+		result.Current = true
+		result.Ahead = false
+
+	case isPartWaiting(progress): // the case's own time runs on, so its date still holds
 		work.Ahead = true
-		if c.Promised != nil {
-			result.Note = req.say("The result is due by %s.", view.LongDue(c.Calendar, *c.Promised, c.Now).In(req.lang))
+		if progress.Promised != nil {
+			due := view.LongDue(progress.Calendar, *progress.Promised, progress.Now)
+			result.Note = req.say("The result is due by %s.", due.In(req.lang))
 		}
-		return []stage{received, {Title: req.say("Waiting for you"), Current: true}, work, result}
-	case c.Awaits != "":
-		waiting := stage{Title: req.say("Waiting for you"), Current: true}
-		waiting.Note = req.say("Since %s", day(c.Stages[len(c.Stages)-1].Since))
+		return []stage{received, waiting, work, result}
+
+	case progress.Awaits != "":
+		latest := progress.Stages[len(progress.Stages)-1]
+		waiting.Note = req.say("Since %s", day(latest.Since))
 		work.Ahead = true
-		if c.Promised == nil {
+		if progress.Promised == nil {
 			result.Note = req.say("You will get a date once the case is complete")
 		}
 		return []stage{received, waiting, work, result}
-	case c.Suspended:
-		work.Current, work.Note = true, req.say("Suspended for now")
+
+	case progress.Suspended:
+		work.Current = true
+		work.Note = req.say("Suspended for now")
+
 	default:
-		work.Current, work.Note = true, req.say("At: %s", c.Holder.UnitTitle)
+		work.Current = true
+		work.Note = req.say("At: %s", progress.Holder.UnitTitle)
 	}
 	return []stage{received, work, result}
 }

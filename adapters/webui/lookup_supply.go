@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io"
 	"iter"
-	"mime/multipart"
 	"net/http"
 	"strings"
 	"time"
@@ -16,33 +15,43 @@ import (
 // supplyTimeout limits an applicant's upload, allowing for a telephone's connection.
 const supplyTimeout = 15 * time.Minute
 
-// supply takes the papers that an applicant sends from the look-up page. The number and the letters are
+// supply takes the documents that an applicant sends from the look-up page. The number and the letters are
 // in the address, so nothing of the body is read before they are checked.
 func (req *request) supply() error {
-	q := req.r.URL.Query()
-	_, err := req.Access.Supply(req.ctx(), q.Get("number"), q.Get("letters"), q.Get("base"), req.r.RemoteAddr, req.uploads(), req.lang)
-	if err == nil {
-		return req.redirect(lookupURL("", q.Get("number"), q.Get("letters")) + "&sent=1")
+	query := req.r.URL.Query()
+	number := query.Get("number")
+	letters := query.Get("letters")
+	_, err := req.Access.Supply(req.ctx(), number, letters, query.Get("base"), req.r.RemoteAddr, req.uploads(), req.lang)
+	if err != nil {
+		return req.renderFailedSupply(lookupPage{Number: number, Letters: letters}, err)
 	}
-	p := lookupPage{Number: q.Get("number"), Letters: q.Get("letters")}
+	return req.redirect(lookupURL("", number, letters) + "&sent=1")
+}
+
+// renderFailedSupply shows the look-up page with the reason why no document was received.
+func (req *request) renderFailedSupply(page lookupPage, err error) error {
 	code, status := web.Classify(err)
+	if code == web.CodeSignedOut || code == web.CodeTooManyAttempts { // the receipt was not accepted
+		status, page.Error = req.lookupFailure(err)
+		return req.renderLookup(status, page)
+	}
+
+	var reason string
 	switch {
-	case code == web.CodeSignedOut || code == web.CodeTooManyAttempts:
-		status, p.Error = req.lookupFailure(err)
-		return req.renderLookup(status, p)
 	case errors.Is(err, engine.ErrInvalid):
-		p.Error = req.explain(err)
+		reason = req.explain(err)
 	case errors.Is(err, engine.ErrQuota):
-		p.Error = req.say("This case can take no more files today; please bring the documents.")
+		reason = req.say("This case can take no more files today; please bring the documents.")
 	case isRefusal(err):
-		p.Error = req.say("Please check which documents are needed now and send them again, or bring them.")
+		reason = req.say("Please check which documents are needed now and send them again, or bring them.")
 	default:
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
-		p.Error = req.say("The server failed. Please try again later.")
+		reason = req.say("The server failed. Please try again later.")
 	}
-	p.Error = req.say("Nothing was received. ") + p.Error
+	page.Error = req.say("Nothing was received. ") + reason
+
 	_, _ = io.Copy(io.Discard, req.r.Body) // a browser shows no answer before it has sent everything
-	return req.lookUp(status, p)
+	return req.lookUp(status, page)
 }
 
 // uploads yields the files of a posted form.
@@ -52,18 +61,34 @@ func (req *request) uploads() iter.Seq2[engine.Upload, error] {
 		control := http.NewResponseController(req.w)
 		_ = control.SetReadDeadline(time.Now().Add(supplyTimeout)) // not every connection supports deadlines
 		_ = control.SetWriteDeadline(time.Now().Add(supplyTimeout))
+
 		parts, err := req.r.MultipartReader()
-		for err == nil {
-			var part *multipart.Part
-			if part, err = parts.NextPart(); err != nil || part.FileName() == "" { // an input in which nothing was chosen
-				continue
-			}
-			if !yield(engine.Upload{Document: strings.TrimPrefix(part.FormName(), documentPrefix), Name: part.FileName(), Content: formFile{part}}, nil) {
+		if err != nil {
+			yield(engine.Upload{}, unreadableForm(err))
+			return
+		}
+
+		for {
+			part, err := parts.NextPart()
+			if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
 				return
 			}
-		}
-		if err != io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
-			yield(engine.Upload{}, unreadableForm(err))
+			if err != nil {
+				yield(engine.Upload{}, unreadableForm(err))
+				return
+			}
+			if part.FileName() == "" { // an input in which nothing was chosen
+				continue
+			}
+
+			file := engine.Upload{
+				Document: strings.TrimPrefix(part.FormName(), documentPrefix),
+				Name:     part.FileName(),
+				Content:  formFile{part},
+			}
+			if !yield(file, nil) {
+				return
+			}
 		}
 	}
 }

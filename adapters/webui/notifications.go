@@ -20,7 +20,7 @@ type notificationsPage struct {
 
 // chooseNotifications shows the user's choice of notices, and stores one that is posted.
 func (req *request) chooseNotifications() error {
-	s, err := notification.For(req.client).Settings(req.ctx(), "")
+	settings, err := notification.For(req.client).Settings(req.ctx(), "")
 	if err != nil {
 		return err
 	}
@@ -28,46 +28,59 @@ func (req *request) chooseNotifications() error {
 	if err != nil {
 		return err
 	}
-	p := notificationsPage{layout: req.newLayout(req.say("Notifications"), "/notifications"), Settings: s}
-	chosen := req.askNotifications(&form, s)
-	status := http.StatusOK
-	if form.posted != nil {
-		if _, err = notification.For(req.client).SetSettings(req.ctx(), chosen); err == nil {
-			return req.redirect("/notifications?saved=1")
+
+	page := notificationsPage{layout: req.newLayout(req.say("Notifications"), "/notifications"), Settings: settings}
+	chosen := req.askNotifications(&form, settings)
+	page.Inputs = form.all
+
+	if form.posted == nil {
+		if req.r.URL.Query().Has("saved") {
+			page.Notice = &banner{Text: req.say("Saved.")}
 		}
-		if !errors.Is(err, engine.ErrInvalid) {
-			return err
-		}
-		status, p.Notice = req.rejection(err)
-	} else if req.r.URL.Query().Has("saved") {
-		p.Notice = &banner{Text: req.say("Saved.")}
+		return req.render(http.StatusOK, "notifications.html", page)
 	}
-	p.Inputs = form.all
-	return req.render(status, "notifications.html", p)
+
+	_, err = notification.For(req.client).SetSettings(req.ctx(), chosen)
+	if errors.Is(err, engine.ErrInvalid) {
+		status, notice := req.rejection(err)
+		page.Notice = notice
+		return req.render(status, "notifications.html", page)
+	}
+	if err != nil {
+		return err
+	}
+	return req.redirect("/notifications?saved=1")
 }
 
 // askNotifications adds the questions of the page to a form, and returns the settings with their answers.
-func (req *request) askNotifications(form *inputs, s notification.NotificationSettings) notification.NotificationSettings {
+func (req *request) askNotifications(
+	form *inputs, settings notification.NotificationSettings,
+) notification.NotificationSettings {
 	var current []string
-	var choices []view.Choice
-	for _, topic := range s.Topics {
+	for _, topic := range settings.Topics {
 		current = append(current, string(topic))
 	}
+	var choices []view.Choice
 	for _, topic := range view.OfficerTopics {
 		choices = append(choices, view.Choice{Value: string(topic), Title: topic.Title().In(req.lang)})
 	}
-	s.Topics = nil
-	for _, topic := range form.tick("topics", req.say("Tell me"), current, choices).Values {
-		s.Topics = append(s.Topics, view.Topic(topic))
+
+	topics := form.tick("topics", req.say("Tell me"), current, choices)
+	settings.Topics = nil
+	for _, topic := range topics.Values {
+		settings.Topics = append(settings.Topics, view.Topic(topic))
 	}
-	language := form.ask("language", "select", req.say("Language of the notifications"), string(s.Language))
-	for _, l := range i18n.Languages() {
-		language.Choices = append(language.Choices, view.Choice{Value: string(l), Title: languageName(l)})
+
+	language := form.ask("language", "select", req.say("Language of the notifications"), string(settings.Language))
+	for _, lang := range i18n.Languages() {
+		language.Choices = append(language.Choices, view.Choice{Value: string(lang), Title: languageName(lang)})
 	}
-	if s.Language = i18n.Lang(language.Value()); s.HasGateway || s.Phone != "" {
-		phone := form.ask("phone", "tel", req.say("Telephone"), s.Phone)
+	settings.Language = i18n.Lang(language.Value())
+
+	if settings.HasGateway || settings.Phone != "" {
+		phone := form.ask("phone", "tel", req.say("Telephone"), settings.Phone)
 		phone.Hint = req.say("if you want messages there instead of e-mail")
-		s.Phone = phone.Value()
+		settings.Phone = phone.Value()
 	}
-	return s
+	return settings
 }

@@ -10,8 +10,8 @@ import (
 // A move that is made in the work list or at the counter sends the address of that list in its field "from". The user
 // then returns to the same tab and page.
 
-// parseListURL returns the path of the work list or the counter, and the position in it. For any other address, the path
-// is "" and the position is empty.
+// parseListURL returns the path of the work list or the counter, and the position in it. For any other address,
+// the path is "" and the position is empty.
 func parseListURL(address string) (path string, position url.Values) {
 	path, query, _ := strings.Cut(address, "?")
 	if path != "/" && path != "/reception" {

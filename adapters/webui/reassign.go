@@ -37,56 +37,69 @@ func (req *request) leads(officer string) bool {
 // reassign previews a reassignment or, for a POST, makes it. The officers are in the URL, so an
 // ended session leads back to the preview.
 func (req *request) reassign() error {
-	q := req.r.URL.Query()
-	r := engine.Reassignment{From: q.Get("from"), To: q.Get("to"), DryRun: req.r.Method != http.MethodPost}
-	if r.From == "" {
+	query := req.r.URL.Query()
+	from := query.Get("from")
+	to := query.Get("to")
+	if from == "" {
 		return errNoPage
 	}
-	p := reassignPage{
-		layout:   req.newLayout(req.say("Reassign cases"), ""),
-		From:     view.Person{ID: r.From, Name: req.home.OfficerName(r.From)},
-		Receiver: &formField{Name: "to", Title: req.say("Give them to"), Input: "one", Given: q["to"], Choices: req.colleaguesOf(r.From)},
+
+	page := reassignPage{
+		layout: req.newLayout(req.say("Reassign cases"), ""),
+		From:   view.Person{ID: from, Name: req.home.OfficerName(from)},
+		Receiver: &formField{
+			Name:    "to",
+			Title:   req.say("Give them to"),
+			Input:   "one",
+			Given:   query["to"],
+			Choices: req.colleaguesOf(from),
+		},
 	}
-	if r.To == "" {
-		return req.render(http.StatusOK, "reassign.html", p)
+	if to == "" {
+		return req.render(http.StatusOK, "reassign.html", page)
 	}
-	doc, err := req.client.Reassign(req.ctx(), r)
+
+	isPreview := req.r.Method != http.MethodPost
+	result, err := req.client.Reassign(req.ctx(), engine.Reassignment{From: from, To: to, DryRun: isPreview})
 	if errors.Is(err, engine.ErrInvalid) || web.IsClockUntrusted(err) {
 		status, notice := req.rejection(err)
-		p.Notice = notice
-		return req.render(status, "reassign.html", p)
+		page.Notice = notice
+		return req.render(status, "reassign.html", page)
 	}
 	if err != nil {
 		return err
 	}
-	p.Headline = doc.Headline(req.lang)
-	p.Caveat = doc.Caveat(req.lang)
-	p.IsDone = !r.DryRun
-	for i := range doc.Moved {
-		p.Moved = append(p.Moved, req.newCaseRow(&doc.Moved[i]))
+
+	page.Headline = result.Headline(req.lang)
+	page.Caveat = result.Caveat(req.lang)
+	page.IsDone = !isPreview
+	for i := range result.Moved {
+		page.Moved = append(page.Moved, req.newCaseRow(&result.Moved[i]))
 	}
-	for i := range doc.Refused {
-		row := req.newCaseRow(&doc.Refused[i].ListedCase)
-		row.Refusal = sentence(doc.Refused[i].Refusal.Reason)
-		p.Refused = append(p.Refused, row)
+	for i := range result.Refused {
+		row := req.newCaseRow(&result.Refused[i].ListedCase)
+		row.Refusal = sentence(result.Refused[i].Refusal.Reason)
+		page.Refused = append(page.Refused, row)
 	}
-	if r.DryRun && len(p.Moved) > 0 {
-		p.ConfirmURL = buildURL("/reassign", url.Values{"from": {r.From}, "to": {r.To}})
+
+	if isPreview && len(page.Moved) > 0 {
+		page.ConfirmURL = buildURL("/reassign", url.Values{"from": {from}, "to": {to}})
 	}
-	return req.render(http.StatusOK, "reassign.html", p)
+	return req.render(http.StatusOK, "reassign.html", page)
 }
 
 // colleaguesOf returns those who share a unit with an officer and are not on leave, by name.
 func (req *request) colleaguesOf(officer string) (list []view.Choice) {
 	today := req.cal.DateOf(req.now)
-	for _, u := range req.home.Units {
-		if _, isMember := u.Officers[officer]; !isMember {
+	for _, unit := range req.home.Units {
+		if _, isMember := unit.Officers[officer]; !isMember {
 			continue
 		}
-		for id, roles := range u.Officers {
-			c := view.Choice{Value: id, Title: req.home.OfficerName(id)}
-			if id != officer && len(roles) > 0 && req.home.LeaveOn(id, today) == nil && !slices.Contains(list, c) {
-				list = append(list, c)
+
+		for id, roles := range unit.Officers {
+			canTakeOver := id != officer && len(roles) > 0 && req.home.LeaveOn(id, today) == nil
+			if canTakeOver && !hasChoice(list, id) {
+				list = append(list, view.Choice{Value: id, Title: req.home.OfficerName(id)})
 			}
 		}
 	}

@@ -77,12 +77,14 @@ func (req *request) addDistricts(p *reception) error {
 		}
 		p.Districts = own.Districts[0].ReceivesFor
 	}
+
 	chosen := req.r.FormValue("district")
 	if i := slices.IndexFunc(p.Districts, func(d view.Choice) bool { return d.Value == chosen }); i >= 0 {
 		p.Elsewhere = p.Districts[i]
 	} else if req.isElsewhere(chosen) {
 		return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("you cannot receive cases for that district")}
 	}
+
 	if len(p.Districts) > 0 {
 		slices.SortFunc(p.Districts, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
 		p.Districts = slices.Insert(p.Districts, 0, view.Choice{Title: req.home.Title})
@@ -93,9 +95,9 @@ func (req *request) addDistricts(p *reception) error {
 // addProcedures adds the procedures that the user can receive or, for another district, those that it runs.
 func (req *request) addProcedures(p *reception) error {
 	if p.Elsewhere.Value == "" {
-		for _, r := range req.home.Procedures {
-			if r.MayOpen {
-				p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title})
+		for _, own := range req.home.Procedures {
+			if own.MayOpen {
+				p.Procedures = append(p.Procedures, view.Choice{Value: own.Procedure, Title: own.Title})
 			}
 		}
 	} else {
@@ -103,12 +105,13 @@ func (req *request) addProcedures(p *reception) error {
 		if err != nil {
 			return err
 		}
-		for _, v := range all.Procedures {
-			if len(v.Districts) > 0 {
-				p.Procedures = append(p.Procedures, view.Choice{Value: v.Procedure, Title: v.Title})
+		for _, version := range all.Procedures {
+			if len(version.Districts) > 0 {
+				p.Procedures = append(p.Procedures, view.Choice{Value: version.Procedure, Title: version.Title})
 			}
 		}
 	}
+
 	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
 	return nil
 }
@@ -141,45 +144,54 @@ func (req *request) chooseProcedure(p *counterPage, input string) error {
 }
 
 // addOpening adds the form of the chosen procedure, if there is one. If form is nil, it adds an empty one.
-func (req *request) addOpening(p *counterPage, form *moveForm) (err error) {
-	if p.Chosen.Value == "" || p.IsNotInForce && form == nil {
+func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
+	if page.Chosen.Value == "" {
 		return nil
 	}
+
 	if form == nil {
-		form, err = req.emptyOpeningForm(p.Chosen.Value)
+		if page.IsNotInForce { // the time of receipt is asked first, because it chooses the version
+			return nil
+		}
+		form, err = req.emptyOpeningForm(page.Chosen.Value)
+		if errors.Is(err, engine.ErrRefused) { // the procedure cannot be received for another district
+			_, page.Notice = req.rejection(err)
+			page.choose("", page.Procedures)
+			return nil
+		}
+		if err != nil {
+			return err
+		}
 	}
-	if errors.Is(err, engine.ErrRefused) { // the procedure cannot be received for another district
-		_, p.Notice = req.rejection(err)
-		p.choose("", p.Procedures)
-		return nil
-	}
+
+	doc, err := req.competent().client.Procedure(req.ctx(), page.Chosen.Value, form.version)
 	if err != nil {
 		return err
 	}
-	doc, err := req.competent().client.Procedure(req.ctx(), p.Chosen.Value, form.version)
-	if err != nil {
-		return err
-	}
-	if warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone()); p.Notice == nil && !warning.IsZero() {
-		p.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
+	warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone())
+	if page.Notice == nil && !warning.IsZero() {
+		page.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
 	}
 	if !doc.Machine.IsReceivedAnywhere() {
-		p.Districts = nil
+		page.Districts = nil
 	}
+
 	if form.resultDue != nil {
-		p.Due = view.LongDue(req.cal, *form.resultDue, req.now).In(req.lang)
+		page.Due = view.LongDue(req.cal, *form.resultDue, req.now).In(req.lang)
 	}
-	p.Fee = deref(doc.Fee).In(req.lang)
-	p.IssuesReceipt = doc.ReceiptEvent() != ""
-	p.MayCheckLater = p.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
-	p.Received = req.r.PostFormValue("received")
-	p.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
+	page.Fee = deref(doc.Fee).In(req.lang)
+	page.IssuesReceipt = doc.ReceiptEvent() != ""
+	page.MayCheckLater = page.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
+
+	page.Received = req.r.PostFormValue("received")
+	page.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
 	req.competent().explainContact(form)
-	p.arrange(form)
-	if !p.IsReady && len(p.Inputs) > 0 {
-		p.Inputs[0].HasFocus = true
+	page.arrange(form)
+	if !page.IsReady && len(page.Inputs) > 0 {
+		page.Inputs[0].HasFocus = true
 	}
-	p.CommandID, err = req.engine.NewID(req.ctx())
+
+	page.CommandID, err = req.engine.NewID(req.ctx())
 	return err
 }
 
@@ -187,21 +199,25 @@ func (req *request) addOpening(p *counterPage, form *moveForm) (err error) {
 func (p *reception) arrange(form *moveForm) {
 	p.Form = form
 	slices.SortStableFunc(form.Fields, func(a, b formField) int { return btoi(a.Optional) - btoi(b.Optional) })
-	for _, f := range form.Fields {
+
+	for _, field := range form.Fields {
 		switch {
-		case f.Input == "file":
-			p.Documents = append(p.Documents, f)
-		case f.Optional && (f.IsYesOrNo || f.Name == "officer"):
-			p.Circumstances = append(p.Circumstances, f)
-		case len(f.Choices) > 0:
-			for i := range f.Choices {
-				f.Choices[i].Title = view.Capitalise(f.Choices[i].Title)
+		case field.Input == "file":
+			p.Documents = append(p.Documents, field)
+		case field.Optional && (field.IsYesOrNo || field.Name == "officer"):
+			p.Circumstances = append(p.Circumstances, field)
+		case len(field.Choices) > 0:
+			for i := range field.Choices {
+				field.Choices[i].Title = view.Capitalise(field.Choices[i].Title)
 			}
-			p.Questions = append(p.Questions, f)
+			p.Questions = append(p.Questions, field)
 		default:
-			p.Inputs = append(p.Inputs, f)
+			p.Inputs = append(p.Inputs, field)
 		}
-		p.HasReason = p.HasReason || f.Name == valuePrefix+engine.Reason
+
+		if field.Name == valuePrefix+engine.Reason {
+			p.HasReason = true
+		}
 	}
 }
 
@@ -212,24 +228,27 @@ func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	const atDesk = "desk"
 	defaults := url.Values{}
-	for _, f := range form.Fields {
+	for _, field := range form.Fields {
 		switch {
-		case f.IsYesOrNo && !f.Optional:
-			defaults.Set(f.Name, "false")
-		case f.Name == valuePrefix+procedure.ResultBy && hasChoice(f.Choices, atDesk):
-			defaults.Set(f.Name, atDesk)
+		case field.IsYesOrNo && !field.Optional:
+			defaults.Set(field.Name, "false")
+		case field.Name == valuePrefix+procedure.ResultBy && hasChoice(field.Choices, atDesk):
+			defaults.Set(field.Name, atDesk)
 		}
 	}
+
+	// Take only the due date from the filled form. It lacks the fields that another answer would need.
 	filled, err := req.openingForm(name, defaults)
 	if err != nil {
 		return nil, err
 	}
-	for i := range form.Fields { // not those of filled, which lacks the fields that another answer would need
+	form.resultDue = filled.resultDue
+	for i := range form.Fields {
 		form.Fields[i].Given = defaults[form.Fields[i].Name]
 	}
-	form.resultDue = filled.resultDue
 	return form, nil
 }
 
@@ -246,12 +265,16 @@ func (req *request) proceduresNotInForce() (list []view.Choice, err error) {
 
 // explainContact says in the form of an opening what the applicant's address is for, if they will be told.
 func (req *request) explainContact(form *moveForm) {
+	settings, _ := notification.For(req.client).Settings(req.ctx(), "") // after an error the form has no hint
 	i := slices.IndexFunc(form.Fields, func(f formField) bool { return f.Name == valuePrefix+procedure.Phone })
-	switch s, _ := notification.For(req.client).Settings(req.ctx(), ""); { // the form does without
-	case i < 0:
-	case s.HasGateway:
+	if i < 0 {
+		return
+	}
+
+	switch {
+	case settings.HasGateway:
 		form.Fields[i].Hint = req.say("to be told of missing documents, a new date and the result")
-	case s.HasMail:
+	case settings.HasMail:
 		form.Fields[i].Hint = req.say("with an e-mail address they are told of missing documents, a new date and the result")
 	}
 }
@@ -262,14 +285,19 @@ func (req *request) explainContact(form *moveForm) {
 func (req *request) openingForm(name string, given url.Values) (*moveForm, error) {
 	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
 	err := req.competent().loadForm(form, "", name, given)
-	kept := maps.Clone(given)
-	maps.DeleteFunc(kept, func(key string, _ []string) bool {
+
+	// The input itself may have caused an error, so try again without what cannot be used.
+	// Each round drops something, so this ends.
+	usable := maps.Clone(given)
+	if errors.Is(err, engine.ErrInvalid) {
+		delete(usable, "received")
+	}
+	maps.DeleteFunc(usable, func(key string, _ []string) bool {
 		isValue := strings.HasPrefix(key, valuePrefix) || strings.HasPrefix(key, numberPrefix)
-		isUnreadable := key == "received" && errors.Is(err, engine.ErrInvalid)
-		return isUnreadable || isValue && !slices.ContainsFunc(form.Fields, func(f formField) bool { return f.Name == key })
+		return isValue && !slices.ContainsFunc(form.Fields, func(f formField) bool { return f.Name == key })
 	})
-	if len(kept) < len(given) {
-		return req.openingForm(name, kept)
+	if len(usable) < len(given) {
+		return req.openingForm(name, usable)
 	}
 	return form, err
 }
@@ -281,7 +309,7 @@ func (p *reception) choose(input string, among []view.Choice) {
 	var byPart, byWords []view.Choice
 	for _, c := range among {
 		title := i18n.Fold(c.Title)
-		if c.Value == input || title == folded {
+		if c.Value == input || title == folded { // an exact match wins, even if longer titles contain it
 			byPart = []view.Choice{c}
 			break
 		}
@@ -291,10 +319,12 @@ func (p *reception) choose(input string, among []view.Choice) {
 			byWords = append(byWords, c)
 		}
 	}
+
 	p.Matches = byPart
 	if byPart == nil {
 		p.Matches = byWords
 	}
+
 	p.Chosen = view.Choice{}
 	if len(p.Matches) == 1 && folded != "" {
 		p.Chosen = p.Matches[0]
@@ -319,48 +349,67 @@ func (req *request) postReception() error {
 	}
 	form := req.r.PostForm
 	competent := req.competent()
-	o := engine.Opening{Procedure: form.Get("procedure"), Received: form.Get("received"), Command: engine.Command{ID: form.Get("id")}}
-	readFields(&o.Command, form)
-	readDocuments(&o.Command, form)
+
+	opening := engine.Opening{
+		Procedure: form.Get("procedure"),
+		Received:  form.Get("received"),
+		Command:   engine.Command{ID: form.Get("id")},
+	}
+	readFields(&opening.Command, form)
+	readDocuments(&opening.Command, form)
+
 	if req.withheld != nil {
-		return req.renderRefusedOpening(o.Procedure, req.withheld)
+		return req.renderRefusedOpening(opening.Procedure, req.withheld)
 	}
 	if form.Has("reload") {
-		open, err := req.openingForm(o.Procedure, form)
-		if errors.Is(err, engine.ErrNotFound) {
-			_, status := web.Classify(err)
-			return req.renderReception(status, &banner{IsError: true, Text: req.say(
-				"This procedure was not in force here at that time.")}, nil)
-		}
-		if err != nil {
-			return err
-		}
-		return req.renderReception(http.StatusOK, nil, open)
+		return req.renderReloadedOpening(opening.Procedure)
 	}
 	if form.Get("despite") == "" {
 		// An opening that cannot be examined fails below, with its reason.
-		if numbers, err := competent.client.Duplicates(req.ctx(), o); err == nil && len(numbers) > 0 {
-			return req.renderDuplicate(o.Procedure, numbers)
+		if numbers, err := competent.client.Duplicates(req.ctx(), opening); err == nil {
+			if len(numbers) > 0 {
+				return req.renderDuplicate(opening.Procedure, numbers)
+			}
 		}
 	}
-	opened, err := competent.client.OpenCase(req.ctx(), o)
-	if isRefusal(err) || competent != req && (errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrDenied)) {
-		return req.renderRefusedOpening(o.Procedure, err)
-	}
+
+	opened, err := competent.client.OpenCase(req.ctx(), opening)
 	if err != nil {
+		isForOtherDistrict := competent != req
+		isNotOffered := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrDenied)
+		if isRefusal(err) || (isForOtherDistrict && isNotOffered) {
+			return req.renderRefusedOpening(opening.Procedure, err)
+		}
 		return err
 	}
-	setCookie(req.w, procedureCookie, o.Procedure, "/reception", aboutTwelveDays)
+	setCookie(req.w, procedureCookie, opening.Procedure, "/reception", aboutTwelveDays)
+
 	hasReceipt := slices.Contains(opened.Entry.Issued, procedure.Receipt)
 	if !hasReceipt && form.Get("later") == "" {
 		if hasReceipt, err = competent.issueReceipt(opened.Entry.Opening); err != nil {
 			return err
 		}
 	}
-	if hasReceipt && o.Received == "" { // else the date on the receipt waits for the head
+
+	// With an earlier time of receipt, the date on the receipt waits for the head, so it is not printed yet.
+	if hasReceipt && opening.Received == "" {
 		return req.redirect(caseURL(opened.Number) + "/" + string(view.SlipReceipt))
 	}
 	return req.redirect(caseURL(opened.Number))
+}
+
+// renderReloadedOpening shows the form again for the posted time of receipt and answers. It records nothing.
+func (req *request) renderReloadedOpening(name string) error {
+	form, err := req.openingForm(name, req.r.PostForm)
+	if errors.Is(err, engine.ErrNotFound) {
+		_, status := web.Classify(err)
+		notice := &banner{IsError: true, Text: req.say("This procedure was not in force here at that time.")}
+		return req.renderReception(status, notice, nil)
+	}
+	if err != nil {
+		return err
+	}
+	return req.renderReception(http.StatusOK, nil, form)
 }
 
 // renderDuplicate shows the form again with the open cases that it seems to repeat, and asks first.
@@ -370,30 +419,43 @@ func (req *request) renderDuplicate(name string, numbers []string) error {
 		return err
 	}
 	form.MayRepeat = true
+
 	last := len(numbers) - 1
-	return req.renderReception(web.Status(web.CodeConflict), &banner{
-		IsError: true, Number: numbers[last], URL: caseURL(numbers[last]), Lines: numbers[:last],
-		Text: req.say("Nothing was recorded: an open case of this procedure has an applicant of the same name, or the same file:"),
-	}, form)
+	notice := &banner{
+		IsError: true,
+		Text:    req.say("Nothing was recorded: an open case of this procedure has an applicant of the same name, or the same file:"),
+		Number:  numbers[last],
+		URL:     caseURL(numbers[last]),
+		Lines:   numbers[:last],
+	}
+	return req.renderReception(web.Status(web.CodeConflict), notice, form)
 }
 
 // renderRefusedOpening shows the form again, with a fresh id and the reason why it opened no case.
 func (req *request) renderRefusedOpening(name string, cause error) error {
 	form, err := req.openingForm(name, req.r.PostForm)
-	if err != nil && req.isElsewhere(req.r.FormValue("district")) { // the other district has no such form, so keep the input in ours
-		req.r.Form.Del("district")
-		form, err = req.openingForm(name, req.r.PostForm)
-	}
 	if err != nil {
-		return err
+		if !req.isElsewhere(req.r.FormValue("district")) {
+			return err
+		}
+		// The other district has no such form, so keep the input in ours.
+		req.r.Form.Del("district")
+		if form, err = req.openingForm(name, req.r.PostForm); err != nil {
+			return err
+		}
 	}
-	notice := &banner{IsError: true, Text: req.say(
-		"Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")}
-	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
+
+	notice := &banner{IsError: true}
+	refused, isRefused := errors.AsType[*engine.RefusedError](cause)
+	switch {
+	case isRefused:
 		notice.Text = req.explainRefusal(&refused.Detail, form)
-	} else if !errors.Is(cause, engine.ErrConflict) {
+	case errors.Is(cause, engine.ErrConflict): // the form's command id was used with other content
+		notice.Text = req.say("Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")
+	default:
 		notice.Text = req.explain(cause)
 	}
+
 	_, status := web.Classify(cause)
 	return req.renderReception(status, notice, form)
 }
@@ -401,8 +463,8 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 // issueReceipt makes the move that issues the receipt of a new case, and reports whether it
 // succeeded. If the move is refused, for example because it needs input, it is left for the
 // case page.
-func (req *request) issueReceipt(o *casefile.Opening) (bool, error) {
-	doc, err := req.client.Procedure(req.ctx(), o.Procedure, o.Version)
+func (req *request) issueReceipt(opening *casefile.Opening) (bool, error) {
+	doc, err := req.client.Procedure(req.ctx(), opening.Procedure, opening.Version)
 	if err != nil {
 		return false, err
 	}
@@ -410,9 +472,15 @@ func (req *request) issueReceipt(o *casefile.Opening) (bool, error) {
 	if event == "" || event == procedure.OpenEvent {
 		return false, nil
 	}
-	_, err = req.client.Do(req.ctx(), o.Case, engine.Command{ID: o.Case + "/" + event, Event: event})
+
+	// The id depends only on the case, so a form that is sent twice makes the move once.
+	cmd := engine.Command{ID: opening.Case + "/" + event, Event: event}
+	_, err = req.client.Do(req.ctx(), opening.Case, cmd)
 	if errors.Is(err, engine.ErrRefused) {
 		return false, nil
 	}
-	return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return true, nil
 }

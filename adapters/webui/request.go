@@ -44,12 +44,14 @@ func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 // load reads what every signed-in page needs.
 func (req *request) load() (err error) {
 	req.client = req.engine.As(req.user).In(req.lang)
+
 	if req.now, err = req.engine.Now(req.ctx()); err != nil {
 		return err
 	}
 	if req.untrustedClock, err = admin.UntrustedClock(req.ctx(), req.engine); err != nil {
 		return err
 	}
+
 	if req.home, err = req.client.District(req.ctx()); err != nil {
 		return err
 	}
@@ -94,7 +96,11 @@ func receivedFor(c *view.Case) string {
 
 // isElsewhere reports whether a district, unless it is "", is outside the user's lineage.
 func (req *request) isElsewhere(district string) bool {
-	return !slices.Contains([]string{"", req.home.District, req.home.ContinuedBy}, district) && !slices.Contains(req.home.Continues, district)
+	home := &req.home
+	if district == "" || district == home.District {
+		return false
+	}
+	return district != home.ContinuedBy && !slices.Contains(home.Continues, district)
 }
 
 // actorIn returns the user as the journal of a case names them.
@@ -113,17 +119,18 @@ var pageBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 // render writes a page. It buffers the output, so that nothing is sent if the template
 // fails.
 func (req *request) render(status int, name string, model any) error {
-	b := pageBuffers.Get().(*bytes.Buffer)
-	defer pageBuffers.Put(b)
-	b.Reset()
-	if err := execute(b, name, req.lang, model); err != nil {
+	body := pageBuffers.Get().(*bytes.Buffer)
+	defer pageBuffers.Put(body)
+	body.Reset()
+	if err := execute(body, name, req.lang, model); err != nil {
 		return err
 	}
-	h := req.w.Header()
-	h.Set("Content-Type", "text/html; charset=utf-8")
-	h.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'")
+
+	header := req.w.Header()
+	header.Set("Content-Type", "text/html; charset=utf-8")
+	header.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'")
 	req.w.WriteHeader(status)
-	_, _ = req.w.Write(web.RequestOf(req.ctx()).Rebase(b.Bytes())) // a failed write means that the client has gone
+	_, _ = req.w.Write(web.RequestOf(req.ctx()).Rebase(body.Bytes())) // a failed write means that the client has gone
 	return nil
 }
 
@@ -150,19 +157,28 @@ const (
 
 // setCookie sets a cookie that scripts cannot read. maxAge is as in [http.Cookie].
 func setCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
-	http.SetCookie(w, &http.Cookie{Name: name, Value: value, Path: path, MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteLaxMode})
+	http.SetCookie(w, &http.Cookie{
+		Name:     name,
+		Value:    value,
+		Path:     path,
+		MaxAge:   maxAge,
+		HttpOnly: true,
+		SameSite: http.SameSiteLaxMode,
+	})
 }
 
 // switchLanguage handles ?lang= by storing the choice in a cookie and redirecting to the
 // same page. It reports whether it has responded.
 func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
-	q := r.URL.Query()
-	if !q.Has("lang") {
+	query := r.URL.Query()
+	if !query.Has("lang") {
 		return false
 	}
-	setCookie(w, web.LanguageCookie, string(i18n.Lang(q.Get("lang")).Known()), "/", aboutAYear)
-	q.Del("lang")
-	http.Redirect(w, r, withQuery(r, q), http.StatusSeeOther)
+
+	lang := i18n.Lang(query.Get("lang")).Known()
+	setCookie(w, web.LanguageCookie, string(lang), "/", aboutAYear)
+	query.Del("lang")
+	http.Redirect(w, r, withQuery(r, query), http.StatusSeeOther)
 	return true
 }
 

@@ -88,14 +88,16 @@ func (h *savedForms) markOwner(w http.ResponseWriter, r *http.Request, who engin
 
 // sender returns the ownerCookie of a request, or "" if it has none that is genuine.
 func (h *savedForms) sender(r *http.Request) string {
-	c, err := r.Cookie(ownerCookie)
+	cookie, err := r.Cookie(ownerCookie)
 	if err != nil {
 		return ""
 	}
-	if id, mac, _ := strings.Cut(c.Value, "."); !hmac.Equal([]byte(mac), []byte(h.sign("cookie "+id))) {
+
+	id, signature, _ := strings.Cut(cookie.Value, ".")
+	if !hmac.Equal([]byte(signature), []byte(h.sign("cookie "+id))) {
 		return ""
 	}
-	return c.Value
+	return cookie.Value
 }
 
 // save keeps the form of a request without a session, and returns the address to visit after
@@ -104,40 +106,61 @@ func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 	if r.Method != http.MethodPost || resumers[r.Pattern] == nil {
 		return r.URL.RequestURI()
 	}
+
+	const lostURL = "/resume/lost"
+	form := &savedForm{
+		owner:       h.sender(r),
+		contentType: r.Header.Get("Content-Type"),
+		route:       r.Pattern,
+		path:        r.URL.Path,
+		query:       r.URL.RawQuery,
+		ref:         r.PathValue("case"),
+		size:        r.ContentLength,
+		at:          time.Now(),
+	}
+	if form.owner == "" || form.size < 0 { // no room can be reserved for a body of unknown length
+		return lostURL
+	}
 	token := rand.Text()
-	f := &savedForm{
-		owner: h.sender(r), contentType: r.Header.Get("Content-Type"), route: r.Pattern, path: r.URL.Path, query: r.URL.RawQuery,
-		ref: r.PathValue("case"), size: r.ContentLength, at: time.Now(),
+	if !h.reserve(token, form) {
+		return lostURL
 	}
-	if f.owner == "" || f.size < 0 || !h.reserve(token, f) {
-		return "/resume/lost"
-	}
-	_ = http.NewResponseController(w).SetReadDeadline(f.at.Add(savedFormReadTime)) // not every connection supports deadlines
-	body := make([]byte, f.size)
+
+	// Read without the lock, because the sender may be slow. Not every connection supports deadlines.
+	_ = http.NewResponseController(w).SetReadDeadline(form.at.Add(savedFormReadTime))
+	body := make([]byte, form.size)
 	_, err := io.ReadFull(r.Body, body)
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if f.body = body; err != nil {
+	form.body = body
+	if err != nil {
 		delete(h.byToken, token)
 	}
 	return "/resume/" + token
 }
 
 // reserve makes room for a form before its body is read, and reports whether there was any.
-func (h *savedForms) reserve(token string, f *savedForm) bool {
+func (h *savedForms) reserve(token string, form *savedForm) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	maps.DeleteFunc(h.byToken, func(_ string, old *savedForm) bool { return time.Since(old.at) > savedFormLife })
-	var all, own, ownForms int64
+
+	var allBytes, ownBytes, ownForms int64
 	for _, old := range h.byToken {
-		if all += old.size; old.owner == f.owner {
-			own, ownForms = own+old.size, ownForms+1
+		allBytes += old.size
+		if old.owner == form.owner {
+			ownBytes += old.size
+			ownForms++
 		}
 	}
-	if f.size > maxSavedBytes-all || f.size > maxOwnSavedBytes-own || ownForms >= maxOwnSavedForms {
+
+	// The sender states the size, so adding it to a total could overflow.
+	fits := form.size <= maxSavedBytes-allBytes && form.size <= maxOwnSavedBytes-ownBytes
+	if !fits || ownForms >= maxOwnSavedForms {
 		return false
 	}
-	h.byToken[token] = f
+	h.byToken[token] = form
 	return true
 }
 
@@ -145,26 +168,29 @@ func (h *savedForms) reserve(token string, f *savedForm) bool {
 func (h *savedForms) take(token string, who engine.Identity) *savedForm {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	f := h.byToken[token]
-	if f == nil || f.owner != h.ownerOf(who) || time.Since(f.at) > savedFormLife {
+
+	form := h.byToken[token]
+	if form == nil || form.owner != h.ownerOf(who) || time.Since(form.at) > savedFormLife {
 		return nil
 	}
 	delete(h.byToken, token)
-	return f
+	return form
 }
 
 // resumeForm shows a saved form as it was sent, with its files. It records nothing.
 func (req *request) resumeForm() error {
-	f := req.savedForms.take(req.r.PathValue("token"), req.user)
-	if f == nil {
+	form := req.savedForms.take(req.r.PathValue("token"), req.user)
+	if form == nil {
 		return badRequest(nil, "the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
 	}
+
 	req.r = req.r.Clone(req.ctx())
 	req.r.Method = http.MethodPost
-	req.r.URL = &url.URL{Path: f.path, RawQuery: f.query}
-	req.r.Body = io.NopCloser(bytes.NewReader(f.body))
-	req.r.Header.Set("Content-Type", f.contentType)
-	req.r.SetPathValue("case", f.ref)
+	req.r.URL = &url.URL{Path: form.path, RawQuery: form.query}
+	req.r.Body = io.NopCloser(bytes.NewReader(form.body))
+	req.r.Header.Set("Content-Type", form.contentType)
+	req.r.SetPathValue("case", form.ref)
+
 	req.withheld = badRequest(nil, "the session had ended, so nothing is recorded yet; check the form and send it again")
-	return resumers[f.route](req)
+	return resumers[form.route](req)
 }

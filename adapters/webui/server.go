@@ -82,68 +82,93 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	}
 	c.Log = web.Logger(c.Log)
 	s := &server{Config: c, engine: eng, savedForms: newSavedForms()}
+
 	mux := http.NewServeMux()
+	s.mountPublicPages(mux)
+	s.mountCasePages(mux)
+	s.mountOversightPages(mux)
+	s.mountProcedurePages(mux)
+	s.mountAdmin(mux) // admin.go
+	if c.DemoClock != nil {
+		mux.Handle("POST /demo/clock", s.handle((*request).pauseDemo)) // demo_clock.go
+	}
+	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
+	return mux, nil
+}
+
+// mountPublicPages adds the routes that need no sign-in.
+func (s *server) mountPublicPages(mux *http.ServeMux) {
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
-	mux.HandleFunc("GET /lookup", s.handlePublic((*request).showLookup))             // lookup.go; needs no sign-in
-	mux.HandleFunc("POST /lookup", s.handlePublic((*request).supply))                // lookup_supply.go; likewise
+	mux.HandleFunc("GET /lookup", s.handlePublic((*request).showLookup))             // lookup.go
+	mux.HandleFunc("POST /lookup", s.handlePublic((*request).supply))                // lookup_supply.go
 	mux.HandleFunc("/setup", s.handlePublic((*request).setUp))                       // setup.go
 	mux.HandleFunc("GET /guide", s.handlePublic((*request).showGuide))               // guide.go
 	mux.HandleFunc("GET /trust", s.handlePublic((*request).showTrust))               // trust.go
 	mux.HandleFunc("GET /trust/motcua.crt", s.handlePublic((*request).downloadRoot)) // trust.go
-	mux.Handle("GET /{$}", s.handle((*request).showHome))                            // counter.go, desk.go
-	mux.Handle("POST /many", s.handle((*request).postBulk))                          // desk_bulk.go
-	mux.Handle("GET /reassign", s.handle((*request).reassign))                       // reassign.go
-	mux.Handle("POST /reassign", s.handle((*request).reassign))                      // reassign.go
-	mux.Handle("GET /reception", s.handle((*request).showCounter))                   // counter.go
-	mux.Handle("POST /reception", s.handle((*request).postReception))                // reception.go
-	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))               // resume.go
-	mux.Handle("GET /cases", s.handle((*request).showCaseList))                      // case_list.go
-	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))                   // case.go, case_replay.go
-	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))               // case_command.go
-	mux.Handle("GET /cases/{case}/correct", s.handle((*request).showCorrect))        // case_correct.go
-	mux.Handle("POST /cases/{case}/correct", s.handle((*request).postCorrect))       // case_correct.go
-	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))            // slip.go
-	mux.Handle("GET /register", s.handle((*request).showRegister))                   // slip.go
-	mux.Handle("GET /lists", s.handle((*request).leaveLists))                        // list.go
-	mux.Handle("POST /lists", s.handle((*request).postLists))                        // list.go
-	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))           // list_apologies.go
-	mux.Handle("GET /notifications", s.handle((*request).chooseNotifications))       // notifications.go
-	mux.Handle("POST /notifications", s.handle((*request).chooseNotifications))      // notifications.go
-	mux.Handle("GET /city", s.handle((*request).showCity))                           // city.go
-	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))                 // city.go
-	mux.Handle("GET /audit", s.handle((*request).showAudit))                         // audit.go
-	mux.Handle("POST /audit", s.handle((*request).requestAudit))                     // audit.go
-	mux.Handle("GET /audit/cases", s.handle((*request).showInspection))              // audit_cases.go
-	mux.Handle("GET /audit/sample", s.handle((*request).showSample))                 // audit_cases.go
-	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))                // audit.go
-	mux.Handle("GET /clock", s.handle((*request).showClock))                         // clock.go
-	mux.Handle("POST /clock", s.handle((*request).confirmClock))                     // clock.go
-	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))                // procedure.go
-	mux.Handle("GET /coverage", s.handle((*request).showCoverage))                   // coverage.go
-	mux.Handle("POST /coverage/cancel", s.handle((*request).cancelAdoption))         // coverage.go
-	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))         // procedure.go
-	mux.Handle("/procedures/{name}/adopt", s.handle((*request).adopt))               // procedure_adopt.go
-	mux.Handle("/decision", s.handle((*request).adopt))                              // procedure_adopt.go
-	mux.Handle("/procedures/{name}/migrate", s.handle((*request).migrate))           // procedure_migrate.go
-	mux.Handle("/editor", s.handle((*request).showEditor))                           // editor.go
-	mux.Handle("POST /editor/check", s.handle((*request).checkFile))                 // editor.go
-	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))             // editor.go
-	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))               // editor.go
-	mux.Handle("/editor/annex", s.handle((*request).showAnnex))                      // editor_annex.go
-	mux.Handle("/editor/walk", s.handle((*request).runTrial))                        // editor_trial.go
-	if c.Docs != nil {                                                               // guide.go
+
+	if s.Docs != nil { // guide.go
 		mux.Handle("GET /docs", s.handlePublic((*request).showDocs))
 		mux.Handle("GET /docs/{name...}", s.handlePublic((*request).showDocs))
 	}
-	if c.DemoStory != nil {
+	if s.DemoStory != nil {
 		mux.Handle("GET /demo", s.handlePublic((*request).showDemo)) // demo.go
 	}
-	if c.DemoClock != nil {
-		mux.Handle("POST /demo/clock", s.handle((*request).pauseDemo)) // demo_clock.go
-	}
-	s.mountAdmin(mux) // admin.go
-	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
-	return mux, nil
+}
+
+// mountCasePages adds the routes of an officer's daily work.
+func (s *server) mountCasePages(mux *http.ServeMux) {
+	mux.Handle("GET /{$}", s.handle((*request).showHome))                       // counter.go, desk.go
+	mux.Handle("POST /many", s.handle((*request).postBulk))                     // desk_bulk.go
+	mux.Handle("GET /reassign", s.handle((*request).reassign))                  // reassign.go
+	mux.Handle("POST /reassign", s.handle((*request).reassign))                 // reassign.go
+	mux.Handle("GET /reception", s.handle((*request).showCounter))              // counter.go
+	mux.Handle("POST /reception", s.handle((*request).postReception))           // reception.go
+	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))          // resume.go
+	mux.Handle("GET /notifications", s.handle((*request).chooseNotifications))  // notifications.go
+	mux.Handle("POST /notifications", s.handle((*request).chooseNotifications)) // notifications.go
+
+	mux.Handle("GET /cases", s.handle((*request).showCaseList))                // case_list.go
+	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))             // case.go, case_replay.go
+	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))         // case_command.go
+	mux.Handle("GET /cases/{case}/correct", s.handle((*request).showCorrect))  // case_correct.go
+	mux.Handle("POST /cases/{case}/correct", s.handle((*request).postCorrect)) // case_correct.go
+	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))      // slip.go
+	mux.Handle("GET /register", s.handle((*request).showRegister))             // slip.go
+}
+
+// mountOversightPages adds the routes of the overview, the lists of official systems, the audit and the clock.
+func (s *server) mountOversightPages(mux *http.ServeMux) {
+	mux.Handle("GET /city", s.handle((*request).showCity))                 // city.go
+	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))       // city.go
+	mux.Handle("GET /lists", s.handle((*request).leaveLists))              // list.go
+	mux.Handle("POST /lists", s.handle((*request).postLists))              // list.go
+	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies)) // list_apologies.go
+
+	mux.Handle("GET /audit", s.handle((*request).showAudit))            // audit.go
+	mux.Handle("POST /audit", s.handle((*request).requestAudit))        // audit.go
+	mux.Handle("GET /audit/cases", s.handle((*request).showInspection)) // audit_cases.go
+	mux.Handle("GET /audit/sample", s.handle((*request).showSample))    // audit_cases.go
+	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))   // audit.go
+	mux.Handle("GET /clock", s.handle((*request).showClock))            // clock.go
+	mux.Handle("POST /clock", s.handle((*request).confirmClock))        // clock.go
+}
+
+// mountProcedurePages adds the routes of the catalogue and the editor.
+func (s *server) mountProcedurePages(mux *http.ServeMux) {
+	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))        // procedure.go
+	mux.Handle("GET /coverage", s.handle((*request).showCoverage))           // coverage.go
+	mux.Handle("POST /coverage/cancel", s.handle((*request).cancelAdoption)) // coverage.go
+	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure)) // procedure.go
+	mux.Handle("/procedures/{name}/adopt", s.handle((*request).adopt))       // procedure_adopt.go
+	mux.Handle("/decision", s.handle((*request).adopt))                      // procedure_adopt.go
+	mux.Handle("/procedures/{name}/migrate", s.handle((*request).migrate))   // procedure_migrate.go
+
+	mux.Handle("/editor", s.handle((*request).showEditor))               // editor.go
+	mux.Handle("POST /editor/check", s.handle((*request).checkFile))     // editor.go
+	mux.Handle("POST /editor/publish", s.handle((*request).publishFile)) // editor.go
+	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))   // editor.go
+	mux.Handle("/editor/annex", s.handle((*request).showAnnex))          // editor_annex.go
+	mux.Handle("/editor/walk", s.handle((*request).runTrial))            // editor_trial.go
 }
 
 // handle adapts the handler of a page that requires sign-in. If the handler returns an
@@ -153,13 +178,16 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 		if switchLanguage(w, r) {
 			return
 		}
+
 		req := s.newRequest(w, r)
-		var signedIn bool
-		if req.user, signedIn = s.Caller(r.Context()); !signedIn {
+		user, isSignedIn := s.Caller(r.Context())
+		if !isSignedIn {
 			http.Redirect(w, r, s.entranceURL(w, r), http.StatusSeeOther)
 			return
 		}
-		s.savedForms.markOwner(w, r, req.user)
+		req.user = user
+		s.savedForms.markOwner(w, r, user)
+
 		if err := req.load(); err != nil {
 			req.renderError(err)
 			return
@@ -185,12 +213,10 @@ func (s *server) handlePublic(handler func(*request) error) http.HandlerFunc {
 		if switchLanguage(w, r) {
 			return
 		}
+
 		req := s.newRequest(w, r)
 		if err := handler(req); err != nil {
-			status, message := req.describeError(err)
-			if err := req.render(status, "publicError", errorPage{req.newPublicLayout(req.say("Cannot show this page")), message}); err != nil {
-				http.Error(w, message, status)
-			}
+			req.renderPublicError(err)
 		}
 	}
 }
@@ -217,14 +243,14 @@ func (req *request) describeError(err error) (status int, message string) {
 		return http.StatusServiceUnavailable, web.TookTooLong.In(req.lang)
 	}
 	_, status = web.Classify(err)
-	message = req.say("The server failed, and nothing was recorded. Please try again.")
 	if status < http.StatusInternalServerError || web.IsClockUntrusted(err) {
-		message = req.explain(err)
-	} else {
-		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
-		if id := web.RequestOf(req.ctx()).ID; id != "" {
-			message += req.say(" Reference for the administrator: %s.", id)
-		}
+		return status, req.explain(err)
+	}
+
+	req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
+	message = req.say("The server failed, and nothing was recorded. Please try again.")
+	if id := web.RequestOf(req.ctx()).ID; id != "" {
+		message += req.say(" Reference for the administrator: %s.", id)
 	}
 	return status, message
 }
@@ -234,6 +260,15 @@ func (req *request) renderError(err error) {
 	status, message := req.describeError(err)
 	page := errorPage{req.newLayout(req.say("Cannot show this page"), ""), message}
 	if err := req.render(status, "error.html", page); err != nil {
+		http.Error(req.w, message, status)
+	}
+}
+
+// renderPublicError is renderError for a page that needs no sign-in.
+func (req *request) renderPublicError(err error) {
+	status, message := req.describeError(err)
+	page := errorPage{req.newPublicLayout(req.say("Cannot show this page")), message}
+	if err := req.render(status, "publicError", page); err != nil {
 		http.Error(req.w, message, status)
 	}
 }

@@ -1,6 +1,7 @@
 package webui
 
 import (
+	"cmp"
 	"html/template"
 	"io"
 	"net/http"
@@ -51,40 +52,55 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 
 // showSlip renders a slip of a case for printing.
 func (req *request) showSlip() error {
+	ref := req.r.PathValue("case")
 	kind := view.SlipKind(req.r.PathValue("slip"))
 	title, known := slipTitles[kind]
 	if !known || kind == view.SlipRegister {
 		return errNoPage
 	}
-	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64) // a missing or invalid number means the latest slip
-	slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: kind, Case: req.r.PathValue("case"), Entry: seq})
+
+	// A missing or invalid number means the latest slip.
+	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64)
+	slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: kind, Case: ref, Entry: seq})
 	if err != nil {
 		return err
 	}
+
 	site := req.siteURL()
-	if req.IsInternal {
+	if req.IsInternal { // applicants cannot open the look-up
 		site = ""
 	}
-	p, err := newSlipPage(&slip, site)
+	page, err := newSlipPage(&slip, site)
 	if err != nil {
 		return err
 	}
-	p.layout = req.newLayout(title.In(req.lang), "")
-	p.CaseURL = caseURL(req.r.PathValue("case")) // the slip of a child has the number of its root
+	page.layout = req.newLayout(title.In(req.lang), "")
+	page.CaseURL = caseURL(ref) // the slip of a child has the number of its root
+
 	if kind == view.SlipReceipt {
-		c, err := req.client.Case(req.ctx(), req.r.PathValue("case"))
-		if err != nil {
+		if err := req.addReceiptActions(&page, ref); err != nil {
 			return err
 		}
-		if isPossible(c.Next, engine.Correct) {
-			p.CorrectURL = correctURL(c.Number, "") + "?do=" + engine.Correct
-		}
-		if option := onwardMove(&c.Case, c.Next); option != nil && c.WaitsFor == nil && !needsInput(option) {
-			p.Next = new(newMoveButton(&c.Case, option))
-			p.Next.From = "/reception"
-		}
 	}
-	return req.render(http.StatusOK, "slip.html", p)
+	return req.render(http.StatusOK, "slip.html", page)
+}
+
+// addReceiptActions offers beside a receipt to correct the case, and to make its next move if that needs no input.
+func (req *request) addReceiptActions(page *slipPage, ref string) error {
+	c, err := req.client.Case(req.ctx(), ref)
+	if err != nil {
+		return err
+	}
+
+	if isPossible(c.Next, engine.Correct) {
+		page.CorrectURL = correctURL(c.Number, "") + "?do=" + engine.Correct
+	}
+	option := onwardMove(&c.Case, c.Next)
+	if option != nil && c.WaitsFor == nil && !needsInput(option) {
+		page.Next = new(newMoveButton(&c.Case, option))
+		page.Next.From = "/reception"
+	}
+	return nil
 }
 
 func newSlipPage(slip *view.Slip, site string) (p slipPage, err error) {
@@ -113,33 +129,48 @@ const registerPageSize = 200
 // showRegister lists the cases that the district received on a day or in a month (?on).
 // The default is today.
 func (req *request) showRegister() error {
-	q := req.r.URL.Query()
-	day, on := req.cal.DateOf(req.now), q.Get("on")
-	if on == "" {
-		on = day.String()
+	query := req.r.URL.Query()
+	on := cmp.Or(query.Get("on"), req.cal.DateOf(req.now).String())
+	from, until, err := req.parseDayOrMonth(on)
+	if err != nil {
+		return err
 	}
-	from, isDay := req.cal.Zone().ParseDate(on)
-	until := from + 1
-	if !isDay {
-		var isMonth bool
-		if from, isMonth = calendar.ParseDate(on + "-01"); !isMonth {
-			return badDate(on)
-		}
-		year, month, _ := from.Civil()
-		until = calendar.DateOf(year, month+1, 1)
+
+	first, _ := strconv.Atoi(query.Get("first")) // without a number, the rows count from 1
+	page := slipPage{
+		layout: req.newLayout(slipTitles[view.SlipRegister].In(req.lang), ""),
+		On:     on,
+		Month:  from.String()[:len("2006-01")],
+		First:  max(first, 1),
 	}
-	p := slipPage{layout: req.newLayout(slipTitles[view.SlipRegister].In(req.lang), ""), On: on, Month: from.String()[:len("2006-01")]}
-	p.First, _ = strconv.Atoi(q.Get("first"))
-	p.First = max(p.First, 1)
-	var err error
-	p.Slip, err = req.client.Slip(req.ctx(), engine.SlipQuery{
-		Kind: view.SlipRegister, From: from, Until: until, After: q.Get("after"), Limit: registerPageSize,
+	page.Slip, err = req.client.Slip(req.ctx(), engine.SlipQuery{
+		Kind:  view.SlipRegister,
+		From:  from,
+		Until: until,
+		After: query.Get("after"),
+		Limit: registerPageSize,
 	})
 	if err != nil {
 		return err
 	}
-	if next := p.Slip.Next; next != "" {
-		p.NextURL = buildURL("/register", url.Values{"on": {on}, "after": {next}, "first": {strconv.Itoa(p.First + len(p.Slip.Cases))}})
+
+	if cursor := page.Slip.Next; cursor != "" {
+		nextFirst := strconv.Itoa(page.First + len(page.Slip.Cases))
+		page.NextURL = buildURL("/register", url.Values{"on": {on}, "after": {cursor}, "first": {nextFirst}})
 	}
-	return req.render(http.StatusOK, "slip.html", p)
+	return req.render(http.StatusOK, "slip.html", page)
+}
+
+// parseDayOrMonth reads a date, or a month such as "2026-10". It returns the first day and the day after the last.
+func (req *request) parseDayOrMonth(text string) (from, until calendar.Date, err error) {
+	if day, isDay := req.cal.Zone().ParseDate(text); isDay {
+		return day, day + 1, nil
+	}
+
+	from, isMonth := calendar.ParseDate(text + "-01")
+	if !isMonth {
+		return 0, 0, badDate(text)
+	}
+	year, month, _ := from.Civil()
+	return from, calendar.DateOf(year, month+1, 1), nil
 }

@@ -46,14 +46,16 @@ var templates = sync.OnceValue(func() map[i18n.Lang]func() *template.Template {
 
 func lazyTemplates(l i18n.Lang) func() *template.Template {
 	return sync.OnceValue(func() *template.Template {
-		all := template.Must(template.New("").Funcs(template.FuncMap{
+		funcs := template.FuncMap{
 			"say":        func(msg i18n.Msg, args ...any) string { return say(l, msg, args...) },
 			"sayVI":      func(msg i18n.Msg, args ...any) string { return say(i18n.VI, msg, args...) },
 			"lang":       func() i18n.Lang { return l },
 			"effect":     newEffectRow,
 			"inlineHead": inlineHead,
 			"linkedHead": linkedHead,
-		}).ParseFS(templateFiles, "*.html"))
+		}
+		all := template.Must(template.New("").Funcs(funcs).ParseFS(templateFiles, "*.html"))
+
 		for _, t := range all.Templates() {
 			if t.Tree != nil {
 				translate(t.Tree.Root, l)
@@ -69,6 +71,7 @@ func translate(list *parse.ListNode, l i18n.Lang) {
 	if list == nil {
 		return
 	}
+
 	for i, node := range list.Nodes {
 		var branch parse.BranchNode
 		switch n := node.(type) {
@@ -79,10 +82,12 @@ func translate(list *parse.ListNode, l i18n.Lang) {
 		case *parse.RangeNode:
 			branch = n.BranchNode
 		case *parse.ActionNode:
-			if words, ok := constantText(n.Pipe); ok {
-				list.Nodes[i] = &parse.TextNode{NodeType: parse.NodeText, Pos: n.Pos, Text: []byte(template.HTMLEscapeString(words.In(l)))}
+			if msg, ok := constantText(n.Pipe); ok {
+				escaped := template.HTMLEscapeString(msg.In(l)) // html/template does not escape a text node
+				list.Nodes[i] = &parse.TextNode{NodeType: parse.NodeText, Pos: n.Pos, Text: []byte(escaped)}
 			}
 		}
+
 		translate(branch.List, l)
 		translate(branch.ElseList, l)
 	}
@@ -145,6 +150,7 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
+
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
 	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(content))
 }
@@ -155,6 +161,7 @@ func styleSheet() string {
 	var sheet strings.Builder
 	sheet.WriteString(web.Style)
 	sheet.WriteString(render.TimelineStyle)
+
 	names, _ := fs.Glob(styleFiles, "style/*.css") // the pattern is valid
 	for _, name := range names {
 		rules, _ := styleFiles.ReadFile(name) // an embedded file can be read

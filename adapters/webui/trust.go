@@ -25,11 +25,15 @@ func (req *request) newTrust() *trust {
 	if req.Root == nil {
 		return nil
 	}
+
+	site := req.siteURL()
 	thumbprint := sha1.Sum(req.Root)
 	fingerprint := sha256.Sum256(req.Root)
 	return &trust{
-		Address: "http" + strings.TrimPrefix(req.siteURL(), "https") + "/trust", Site: req.siteURL(),
-		Thumbprint: inGroups(thumbprint[:]), Fingerprint: inGroups(fingerprint[:]),
+		Address:     "http" + strings.TrimPrefix(site, "https") + "/trust",
+		Site:        site,
+		Thumbprint:  inGroups(thumbprint[:]),
+		Fingerprint: inGroups(fingerprint[:]),
 	}
 }
 
@@ -50,7 +54,8 @@ func (req *request) showTrust() error {
 	if req.Root == nil {
 		return errNoRoot
 	}
-	return req.render(http.StatusOK, "trust.html", trustPage{req.newPublicLayout(req.say("Install the certificate")), req.newTrust()})
+	page := trustPage{layout: req.newPublicLayout(req.say("Install the certificate")), trust: req.newTrust()}
+	return req.render(http.StatusOK, "trust.html", page)
 }
 
 func (req *request) downloadRoot() error {
