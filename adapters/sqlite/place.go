@@ -86,7 +86,8 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	}
 	defer release()
 
-	// The open connection can still read a file that was moved or deleted, but not one that was overwritten.
+	// The open connection can still read a file that was moved or deleted. A copy of one that was overwritten, or is
+	// damaged, could lack rows; ErrDamaged wraps errOverwritten.
 	problem := s.place.check()
 	canRescue := errors.Is(problem, ErrDisplaced) && !errors.Is(problem, errOverwritten)
 	if !canRescue || s.place.rescued != "" {

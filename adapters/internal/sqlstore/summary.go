@@ -186,8 +186,8 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 		direction = " desc"
 	}
 
-	// A search joins the summaries with themselves. The alias o is read through the index of the order, so it takes
-	// over the bounds on that column from the alias s.
+	// A search reads the alias o through the index of the order. SQLite's statement also joins the summaries with
+	// themselves as s, so there o takes over the bounds on that column.
 	if query.Search != (store.SearchTerms{}) {
 		return strings.NewReplacer(
 			"(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+comparison,
