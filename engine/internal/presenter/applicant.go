@@ -22,11 +22,20 @@ func WithoutOfficers(doc view.Case) view.Case {
 	return doc
 }
 
+// withoutOfficer returns a copy of a holder that names only the unit and the role. It returns nil for nil.
 func withoutOfficer(h *view.Holder) *view.Holder {
 	if h == nil {
 		return nil
 	}
-	return &view.Holder{Unit: h.Unit, UnitTitle: h.UnitTitle, Role: h.Role, RoleTitle: h.RoleTitle, Vacant: h.Vacant, IsUnnamed: true}
+
+	return &view.Holder{
+		Unit:      h.Unit,
+		UnitTitle: h.UnitTitle,
+		Role:      h.Role,
+		RoleTitle: h.RoleTitle,
+		Vacant:    h.Vacant,
+		IsUnnamed: true,
+	}
 }
 
 // ApplicantDetail is Detail for the applicant. The journal has only the entries that they made.
@@ -36,9 +45,12 @@ func (c *Case) ApplicantDetail() view.CaseDetail {
 	doc.IsReadable = c.IsReadable
 	doc.Calendar = c.Calendar()
 	doc.Progress = new(c.Progress())
-	doc.Values, doc.Stages = c.Values(), doc.Progress.Stages
+	doc.Stages = doc.Progress.Stages
+
+	doc.Values = c.Values()
 	maps.DeleteFunc(doc.Values, func(name, _ string) bool { return !c.isApplicantsValue(name) })
 	doc.Fields = c.fields(doc.Values)
+
 	for i := range c.Entries {
 		if e := &c.Entries[i]; e.Actor == casefile.Applicant {
 			doc.Journal = append(doc.Journal, c.ApplicantEntry(e))
@@ -54,7 +66,8 @@ func (c *Case) ApplicantEntry(e *casefile.Entry) view.Entry {
 	return doc
 }
 
-// EntryWithoutOfficers returns an applicant's entry without the officers who held the case before it and hold it after it.
+// EntryWithoutOfficers returns an applicant's entry without the officers who held the case before it and hold it
+// after it.
 func EntryWithoutOfficers(e casefile.Entry) casefile.Entry {
 	e.Holder.Officer = ""
 	e.Holder.Returned = false
@@ -80,35 +93,53 @@ func (c *Case) isApplicantsValue(name string) bool {
 
 // ApplicantsDocuments returns the documents that the applicant may read: each as they handed it in, if that is still
 // its current attachment, or else as it was issued to them. It needs the journal.
-func (c *Case) ApplicantsDocuments() (all []casefile.Document) {
+func (c *Case) ApplicantsDocuments() []casefile.Document {
+	var readable []casefile.Document
 	for _, current := range c.File.Documents {
-		if slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return isFromApplicant(&e) && slices.Contains(e.Documents, current) }) {
-			all = append(all, current)
+		isHandedIn := slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool {
+			return isFromApplicant(&e) && slices.Contains(e.Documents, current)
+		})
+
+		if isHandedIn {
+			readable = append(readable, current)
 		} else if issued := c.issued(current.Name); issued != nil {
-			all = append(all, *issued)
+			readable = append(readable, *issued)
 		}
 	}
-	return all
+	return readable
 }
 
 // issued returns the attachment of a document that was issued last, or nil. A move issues the documents that it names,
 // and those that it brings together with the result or a refusal. A correction of an issued attachment is issued too,
 // but not an attachment that a later move files under its name.
-func (c *Case) issued(name string) (issued *casefile.Document) {
+func (c *Case) issued(name string) *casefile.Document {
 	find := func(list []casefile.Document) *casefile.Document {
 		if i := slices.IndexFunc(list, func(d casefile.Document) bool { return d.Name == name }); i >= 0 {
 			return &list[i]
 		}
 		return nil
 	}
-	isCurrent := false
+
+	var issued *casefile.Document
+	isCurrent := false // whether issued is still the case's attachment for that document
 	for _, e := range casefile.WithoutTakenBack(c.Entries) {
-		switch named, brought := find(e.IssuedFiles), find(e.Documents); {
-		case named != nil:
-			issued, isCurrent = named, true
-		case brought == nil:
-		case e.Kind == casefile.Corrected && isCurrent, slices.Contains(e.Issued, procedure.Result), slices.Contains(e.Issued, procedure.Refusal):
-			issued, isCurrent = brought, true
+		if named := find(e.IssuedFiles); named != nil {
+			issued = named
+			isCurrent = true
+			continue
+		}
+
+		brought := find(e.Documents)
+		if brought == nil {
+			continue
+		}
+
+		correctsIssued := e.Kind == casefile.Corrected && isCurrent
+		issuesDecision := slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
+		switch {
+		case correctsIssued || issuesDecision:
+			issued = brought
+			isCurrent = true
 		case !e.Kind.IsCorrection() && e.Kind != casefile.Erased:
 			isCurrent = false
 		}
@@ -119,8 +150,10 @@ func (c *Case) issued(name string) (issued *casefile.Document) {
 // ApplicantOptions keeps the options that are meant for the applicant, and names nobody else in them.
 func ApplicantOptions(options []casefile.Option) []casefile.Option {
 	options = slices.DeleteFunc(options, func(o casefile.Option) bool {
-		return o.Refusal != nil && o.Event != casefile.EventOpen && !slices.Contains(o.By, procedure.ByApplicant)
+		isForApplicant := o.Refusal == nil || o.Event == casefile.EventOpen || slices.Contains(o.By, procedure.ByApplicant)
+		return !isForApplicant
 	})
+
 	for i := range options {
 		if slices.Contains(options[i].By, procedure.ByApplicant) {
 			options[i].By = []string{procedure.ByApplicant}

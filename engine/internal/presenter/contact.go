@@ -22,19 +22,25 @@ var (
 
 // ParseContact returns the first e-mail address and the first telephone number in the text that a clerk has typed. An
 // e-mail address must be a whole word, because a part of a word would be somebody else's address.
-func ParseContact(typed string) (to view.Recipient) {
+func ParseContact(typed string) view.Recipient {
+	var to view.Recipient
 	words := strings.FieldsFunc(typed, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;:/<>", r) })
 	for _, word := range words {
 		if !strings.Contains(word, "@") {
 			continue
 		}
-		if address := strings.Trim(word, ".()"); to.Email == "" && emailAddress().FindString(address) == address {
+		address := strings.Trim(word, ".()")
+		if to.Email == "" && emailAddress().FindString(address) == address {
 			to.Email = address
 		}
+		// Remove the word, or its digits could be taken for a telephone number.
 		typed = strings.Replace(typed, word, ",", 1)
 	}
-	for _, number := range phoneNumber.FindAllString(typed, -1) {
-		if number = phoneMarks.Replace(number); to.Phone == "" && len(number) >= 8 && len(strings.TrimPrefix(number, "+")) <= 15 {
+
+	for _, written := range phoneNumber.FindAllString(typed, -1) {
+		number := phoneMarks.Replace(written)
+		hasValidLength := len(number) >= 8 && len(strings.TrimPrefix(number, "+")) <= 15
+		if to.Phone == "" && hasValidLength {
 			to.Phone = number
 		}
 	}
@@ -45,17 +51,21 @@ func ParseContact(typed string) (to view.Recipient) {
 func WithoutPhoneMarks(number string) string { return phoneMarks.Replace(number) }
 
 // ContactFault says what is wrong with a contact that is meant as an e-mail address or a telephone number, but to which
-// nothing could be sent, or which has several lines. It returns the zero Text for anything else, including a remark such
-// as "none". In Viet Nam it also checks the length of a national number.
+// nothing could be sent, or which has several lines. It returns the zero Text for anything else, including a remark
+// such as "none". In Viet Nam it also checks the length of a national number.
 func ContactFault(typed string, isVietnam bool) i18n.Text {
-	switch to := ParseContact(typed); {
+	to := ParseContact(typed)
+	isVietnameseNumber := isVietnam && isNational.MatchString(to.Phone)
+	hasVietnameseLength := len(to.Phone) == 10 || len(to.Phone) == 11
+
+	switch {
 	case strings.ContainsAny(strings.TrimSpace(typed), "\r\n"):
 		return i18n.T("the telephone number and the e-mail address must be on one line")
 	case to.Email == "" && meantAsEmail.MatchString(typed):
 		return i18n.T("the e-mail address is misspelt; write it like name@example.org, or leave it out")
 	case to.Phone == "" && meantAsPhone.MatchString(typed):
 		return i18n.T("a telephone number must have 8 to 15 digits")
-	case isVietnam && isNational.MatchString(to.Phone) && len(to.Phone) != 10 && len(to.Phone) != 11 && meantAsPhone.MatchString(typed):
+	case isVietnameseNumber && !hasVietnameseLength && meantAsPhone.MatchString(typed):
 		return i18n.T("a mobile number has 10 digits and a landline has 11; check the number")
 	}
 	return i18n.Text{}

@@ -14,19 +14,22 @@ func (c *Case) Queue() view.Queue {
 	if c.File.Ended() || c.File.Suspended() {
 		return ""
 	}
-	m := c.Machine
-	state := m.State(c.File.State)
+
+	machine := c.Machine
+	state := machine.State(c.File.State)
 	if state.WaitsFor != procedure.WaitsForApplicant {
-		isFirst := slices.ContainsFunc(m.Open.Branches, func(b procedure.Branch) bool { return b.To == state.Name })
+		isFirst := slices.ContainsFunc(machine.Open.Branches, func(b procedure.Branch) bool { return b.To == state.Name })
 		if isFirst && slices.ContainsFunc(state.Moves, (*procedure.Move).IssuesReceipt) {
 			return view.QueueApplications
 		}
 		return ""
 	}
-	continues := func(mv *procedure.Move) bool { return m.NextOpenState(mv) != nil }
-	completes := func(mv *procedure.Move) bool {
-		return slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool {
-			return b.To != "" && m.State(b.To).Outcome == procedure.Done
+
+	// The applicant is awaited either to bring something or to collect the result. The moves of the state tell which.
+	continues := func(move *procedure.Move) bool { return machine.NextOpenState(move) != nil }
+	completes := func(move *procedure.Move) bool {
+		return slices.ContainsFunc(move.Branches, func(b procedure.Branch) bool {
+			return b.To != "" && machine.State(b.To).Outcome == procedure.Done
 		})
 	}
 	if slices.ContainsFunc(state.Moves, continues) && !slices.ContainsFunc(state.Moves, completes) {
@@ -38,16 +41,20 @@ func (c *Case) Queue() view.Queue {
 // PreviewDue returns the due date that the receipt would show if the case were opened and accepted now. The opening may
 // be incomplete. The result is nil if there is no such date, or if it depends on a value that the opening lacks.
 func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
+	const waived = casefile.WaiveNeeds | casefile.WaiveBy
 	try := func(before *casefile.Case, cmd *casefile.Command) (*casefile.Case, error) {
 		var decision casefile.Decision
-		err := casefile.DecideObserved(c.Machine, c.Calendar(), c.Register.Timeline, before, cmd, now, casefile.WaiveNeeds|casefile.WaiveBy, &decision)
+		err := casefile.DecideObserved(c.Machine, c.Calendar(), c.Register.Timeline, before, cmd, now, waived, &decision)
 		return decision.After(), err
 	}
+
 	opening.Event = casefile.EventOpen
 	file, err := try(c.File, &opening)
 	if err != nil {
 		return nil
 	}
+
+	// If the opening issues no receipt, the move that accepts the application does.
 	moves := c.Machine.State(file.State).Moves
 	accept := slices.IndexFunc(moves, (*procedure.Move).IssuesReceipt)
 	if accept >= 0 && !c.Machine.Open.IssuesReceipt() {
@@ -56,6 +63,7 @@ func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
 			return nil
 		}
 	}
+
 	due, _ := PromisedDue(file.Clocks)
 	return timeOrNull(due)
 }

@@ -46,14 +46,20 @@ type District struct {
 func (d *District) WithReceiver(receiver *District) *District {
 	next := *d
 	next.Receiver = receiver
-	next.Names = &Names{District: d.Names.District, Officers: map[string]organisation.Person{}, Histories: d.Names.Histories}
+	next.Names = &Names{
+		District:  d.Names.District,
+		Officers:  map[string]organisation.Person{},
+		Histories: d.Names.Histories,
+	}
 	maps.Copy(next.Names.Officers, d.Names.Officers)
+
 	org := receiver.Organisation()
 	officers := slices.AppendSeq(slices.Clone(org.People()), maps.Keys(receiver.Names.Officers))
-	for _, log := range append([]string{receiver.Register.District}, org.Continues()...) {
+	lineage := append([]string{receiver.Register.District}, org.Continues()...)
+	for _, district := range lineage {
 		for _, id := range officers {
 			name := receiver.Names.Officer(id) + " (" + receiver.Title() + ")"
-			next.Names.Officers[log+":"+id] = organisation.Person{Name: name}
+			next.Names.Officers[district+":"+id] = organisation.Person{Name: name}
 		}
 	}
 	return &next
@@ -97,55 +103,95 @@ func (d *District) Holder(h casefile.Holder) view.Holder {
 func (d *District) Document(runs []*procedure.Machine) view.District {
 	org := d.Organisation()
 	doc := view.District{
-		District: d.Register.District, Title: d.Title(), Continues: slices.Clone(org.Continues()), ContinuedBy: org.ContinuedBy(),
-		Province: org.Province(),
-		Position: d.Register.Position, Calendar: d.Calendar().Version(), Epochs: Epochs(d.Register), Zone: d.Calendar().Zone(),
-		Units: []view.Unit{}, Leave: []view.Leave{}, Names: map[string]string{}, Roles: d.RoleTitles(runs),
-		Procedures: []view.DistrictProcedure{},
+		District:    d.Register.District,
+		Title:       d.Title(),
+		Continues:   slices.Clone(org.Continues()),
+		ContinuedBy: org.ContinuedBy(),
+		Province:    org.Province(),
+		Position:    d.Register.Position,
+		Calendar:    d.Calendar().Version(),
+		Epochs:      Epochs(d.Register),
+		Zone:        d.Calendar().Zone(),
+		Units:       []view.Unit{},
+		Leave:       []view.Leave{},
+		Names:       map[string]string{},
+		Roles:       d.RoleTitles(runs),
+		Procedures:  []view.DistrictProcedure{},
 	}
-	for id, p := range d.Names.Officers {
-		if p.Name != "" {
-			doc.Names[id] = p.Name
+
+	for id, person := range d.Names.Officers {
+		if person.Name != "" {
+			doc.Names[id] = person.Name
 		}
 	}
+
 	for _, u := range org.Units() {
 		unit := view.Unit{
-			ID: u.ID, Title: u.Title.In(d.Lang), Parent: orNull(u.Parent), Level: orNull(u.Level),
-			Division: u.Division, Head: orNull(u.Head), Officers: map[string][]string{},
+			ID:       u.ID,
+			Title:    u.Title.In(d.Lang),
+			Parent:   orNull(u.Parent),
+			Level:    orNull(u.Level),
+			Division: u.Division,
+			Head:     orNull(u.Head),
+			Officers: map[string][]string{},
 		}
-		for _, o := range u.Officers {
-			unit.Officers[o.ID] = nonNil(o.Roles)
+		for _, officer := range u.Officers {
+			unit.Officers[officer.ID] = nonNil(officer.Roles)
 		}
 		doc.Units = append(doc.Units, unit)
 	}
-	for _, l := range org.Leave() {
-		doc.Leave = append(doc.Leave, view.Leave{Officer: l.Officer, From: l.From, To: l.To, Hours: slices.Clone(l.Hours), Substitute: l.Substitute})
+
+	for _, leave := range org.Leave() {
+		doc.Leave = append(doc.Leave, view.Leave{
+			Officer:    leave.Officer,
+			From:       leave.From,
+			To:         leave.To,
+			Hours:      slices.Clone(leave.Hours),
+			Substitute: leave.Substitute,
+		})
 	}
-	for _, m := range runs {
-		run := view.DistrictProcedure{
-			Procedure: m.Name, Version: m.Version, RulesHash: m.RulesHash, Title: m.Title.In(d.Lang), Roles: map[string][]string{},
-			Allowances: Allowances(m, register.Tightened(org, m.Name), d.Lang), Unverified: nonNil(m.Legal.Unverified),
-		}
-		for _, role := range m.Roles {
-			run.Roles[role.Name] = nonNil(org.BoundUnits(m.Name, role.Name))
-			for _, vacant := range source.VacantUnits(m, role.Name, run.Roles[role.Name], org.Unit) {
-				if u := doc.Unit(vacant.ID); !slices.Contains(u.Vacant, role.Name) {
-					u.Vacant = append(u.Vacant, role.Name)
-				}
-			}
-		}
-		doc.Procedures = append(doc.Procedures, run)
+
+	// The procedures come last, because they mark vacant roles in doc.Units.
+	for _, machine := range runs {
+		d.addProcedure(&doc, machine)
 	}
 	return doc
+}
+
+// addProcedure adds a procedure to the document of the district, and marks the units in which its roles are vacant.
+func (d *District) addProcedure(doc *view.District, m *procedure.Machine) {
+	org := d.Organisation()
+	run := view.DistrictProcedure{
+		Procedure:  m.Name,
+		Version:    m.Version,
+		RulesHash:  m.RulesHash,
+		Title:      m.Title.In(d.Lang),
+		Roles:      map[string][]string{},
+		Allowances: Allowances(m, register.Tightened(org, m.Name), d.Lang),
+		Unverified: nonNil(m.Legal.Unverified),
+	}
+
+	for _, role := range m.Roles {
+		bound := nonNil(org.BoundUnits(m.Name, role.Name))
+		run.Roles[role.Name] = bound
+		for _, vacant := range source.VacantUnits(m, role.Name, bound, org.Unit) {
+			if unit := doc.Unit(vacant.ID); !slices.Contains(unit.Vacant, role.Name) {
+				unit.Vacant = append(unit.Vacant, role.Name)
+			}
+		}
+	}
+	doc.Procedures = append(doc.Procedures, run)
 }
 
 // RoleTitles returns the titles of all roles in a district that runs these procedures.
 func (d *District) RoleTitles(runs []*procedure.Machine) map[string]string {
 	titles := map[string]string{
-		organisation.ListReader: view.Keyword(organisation.ListReader).In(d.Lang),
-		organisation.ListKeeper: view.Keyword(organisation.ListKeeper).In(d.Lang),
-		organisation.Auditor:    view.Keyword(organisation.Auditor).In(d.Lang), organisation.Administrator: view.Keyword(organisation.Administrator).In(d.Lang),
+		organisation.ListReader:    view.Keyword(organisation.ListReader).In(d.Lang),
+		organisation.ListKeeper:    view.Keyword(organisation.ListKeeper).In(d.Lang),
+		organisation.Auditor:       view.Keyword(organisation.Auditor).In(d.Lang),
+		organisation.Administrator: view.Keyword(organisation.Administrator).In(d.Lang),
 	}
+
 	for _, m := range runs {
 		for _, role := range m.Roles {
 			titles[role.Name] = role.Title.In(d.Lang)
@@ -156,31 +202,38 @@ func (d *District) RoleTitles(runs []*procedure.Machine) map[string]string {
 
 // Allowances describes the limits of a procedure that a district has tightened: those of
 // clocks, then those of states.
-func Allowances(m *procedure.Machine, tightened map[string][]organisation.TightenedLimit, lang i18n.Lang) view.Allowances {
+func Allowances(
+	m *procedure.Machine, tightened map[string][]organisation.TightenedLimit, lang i18n.Lang,
+) view.Allowances {
 	doc := view.Allowances{Within: map[string][]string{}, WithinTitles: map[string]string{}}
 	add := func(name string, title i18n.Text) {
 		limits := tightened[name]
 		if limits == nil {
 			return
 		}
+
 		doc.Within[name] = mapSlice(limits, func(l organisation.TightenedLimit) string {
 			return textIf(l.When != "", l.When+": ") + l.Limit.String()
 		})
 		doc.WithinTitles[name] = title.In(lang)
 		doc.Tightened = append(doc.Tightened, "«"+title.In(lang)+"»: "+describeLimits(limits, lang))
 	}
-	for i := range m.Clocks {
-		add(m.Clocks[i].Name, m.Clocks[i].Title)
+
+	for _, clock := range m.Clocks {
+		add(clock.Name, clock.Title)
 	}
-	for _, s := range m.States {
-		add(s.Name, s.Title)
+	for _, state := range m.States {
+		add(state.Name, state.Title)
 	}
 	return doc
 }
 
 // Tightened returns the limits of [Allowances] in words, without their conditions, by
 // the name of their clock or state. It is nil if there are none.
-func Tightened(m *procedure.Machine, tightened map[string][]organisation.TightenedLimit, lang i18n.Lang) (words map[string][]string) {
+func Tightened(
+	m *procedure.Machine, tightened map[string][]organisation.TightenedLimit, lang i18n.Lang,
+) map[string][]string {
+	var words map[string][]string
 	add := func(name string) {
 		for _, l := range tightened[name] {
 			if words == nil {
@@ -189,11 +242,12 @@ func Tightened(m *procedure.Machine, tightened map[string][]organisation.Tighten
 			words[name] = append(words[name], l.Limit.Text().In(lang))
 		}
 	}
-	for i := range m.Clocks {
-		add(m.Clocks[i].Name)
+
+	for _, clock := range m.Clocks {
+		add(clock.Name)
 	}
-	for _, s := range m.States {
-		add(s.Name)
+	for _, state := range m.States {
+		add(state.Name)
 	}
 	return words
 }

@@ -17,16 +17,7 @@ import (
 // procedure.VisitClock for the step; there is none if it has never run. For "", Dues returns
 // all active limits or, for an ended case, the last run of each clock.
 func (c *Case) Dues(clock string) ([]view.CaseDue, error) {
-	f := c.File
-	var timers []*casefile.Timer
-	if f.Visit.Active && clock == "" || clock == procedure.VisitClock && (f.Visit.Active || !f.Ended()) {
-		timers = append(timers, f.Timer(procedure.VisitClock))
-	}
-	for i := range f.Clocks {
-		if t := &f.Clocks[i]; t.Name == clock || clock == "" && (t.Active || f.Ended()) {
-			timers = append(timers, t)
-		}
-	}
+	timers := c.selectTimers(clock)
 	earliest := func(t *casefile.Timer) time.Time {
 		if !t.Target.IsZero() && t.Target.Before(t.Due) {
 			return t.Target
@@ -34,14 +25,41 @@ func (c *Case) Dues(clock string) ([]view.CaseDue, error) {
 		return t.Due
 	}
 	slices.SortStableFunc(timers, func(a, b *casefile.Timer) int { return CompareTimes(earliest(a), earliest(b)) })
+
 	dues := make([]view.CaseDue, len(timers))
-	for i, t := range timers {
-		dues[i] = view.CaseDue{Clock: c.clock(t), Basis: []string{}, Changes: c.dueChanges(t)}
-		if err := c.prove(&dues[i], t); err != nil {
+	for i, timer := range timers {
+		dues[i] = view.CaseDue{Clock: c.clock(timer), Basis: []string{}, Changes: c.dueChanges(timer)}
+		if err := c.prove(&dues[i], timer); err != nil {
 			return nil, err
 		}
 	}
 	return dues, nil
+}
+
+// selectTimers returns the timers that the argument of [Case.Dues] selects.
+func (c *Case) selectTimers(clock string) []*casefile.Timer {
+	file := c.File
+	var timers []*casefile.Timer
+
+	wantsStep := false
+	switch clock {
+	case "":
+		wantsStep = file.Visit.Active
+	case procedure.VisitClock:
+		wantsStep = file.Visit.Active || !file.Ended()
+	}
+	if wantsStep {
+		timers = append(timers, file.Timer(procedure.VisitClock))
+	}
+
+	for i := range file.Clocks {
+		timer := &file.Clocks[i]
+		isShownByDefault := timer.Active || file.Ended()
+		if timer.Name == clock || (clock == "" && isShownByDefault) {
+			timers = append(timers, timer)
+		}
+	}
+	return timers
 }
 
 // CompareTimes orders instants, with the zero time last.
@@ -53,39 +71,46 @@ func CompareTimes(a, b time.Time) int {
 }
 
 // prove adds the proof of a timer's last run to its document.
-func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
+func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
+	// The limit is declared by a clock, or else by the current state.
 	state := c.Machine.State(c.File.State)
-	within, name := &state.Within, state.Name
-	if def := c.Machine.Clock(t.Name); def != nil {
+	within := &state.Within
+	name := state.Name
+	if def := c.Machine.Clock(timer.Name); def != nil {
 		doc.Basis = nonNil(def.Basis)
 		within = &def.Within
-		name = t.Name
+		name = timer.Name
 	} else {
 		doc.Title = c.say("Time limit of step «") + state.Title.In(c.Lang) + "»"
 	}
-	if published, _ := casefile.PublishedTime(c.Machine, c.File); t.Name == procedure.VisitClock && published.N > 0 {
-		doc.Published = new(publishedTime(within.Limits[0].Limit, published, cmp.Or(t.BaseLimit, t.Limit).Limit).In(c.Lang))
+
+	published, _ := casefile.PublishedTime(c.Machine, c.File)
+	if timer.Name == procedure.VisitClock && published.N > 0 {
+		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
+		doc.Published = new(publishedTime(within.Limits[0].Limit, published, allowed).In(c.Lang))
 	}
 	if doc.Due != nil {
 		doc.Expires = new(doc.Due.Add(calendar.Tick))
 	}
-	if doc.Until = orNull(t.Limit.Until); doc.Until != nil {
+
+	// There is nothing to count if the limit lasts until the date in a field, or is stated only in words.
+	doc.Until = orNull(timer.Limit.Until)
+	if doc.Until != nil {
 		return nil
 	}
-	if t.Limit.N == 0 && t.Limit.Unit == 0 {
+	if timer.Limit.N == 0 && timer.Limit.Unit == 0 {
 		doc.Explanation = orNull(within.Reason.In(c.Lang))
 		return nil
 	}
-	pauses := t.Pauses
-	if n := len(pauses); !t.Active && n > 0 && t.Due.IsZero() && pauses[n-1].To.Equal(t.Stopped) {
-		pauses = slices.Clone(pauses) // stopped while paused: it never ran again, so it got no new due
-		pauses[n-1].To = time.Time{}
+
+	pauses := pausesToProve(timer)
+	count := func(limit calendar.Limit) (calendar.Proof, error) {
+		question := calendar.Question{Limit: limit, Start: timer.Started, Pauses: pauses, Running: true}
+		return c.calendarOf(timer).Proof(question)
 	}
-	count := func(l calendar.Limit) (calendar.Proof, error) {
-		return c.calendarOf(t).Proof(calendar.Question{Limit: l, Start: t.Started, Pauses: pauses, Running: true})
-	}
-	proof, err := count(t.Limit.Limit)
-	if _, isBeyond := errors.AsType[*calendar.RangeError](err); isBeyond {
+
+	proof, err := count(timer.Limit.Limit)
+	if _, isBeyondCalendar := errors.AsType[*calendar.RangeError](err); isBeyondCalendar {
 		doc.Explanation = new(unknownDue.In(c.Lang))
 		return nil
 	}
@@ -93,8 +118,10 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 	if err != nil {
 		return err
 	}
+
+	// The district's own tighter limit gets a proof too.
 	for _, tightened := range c.File.Tightened {
-		if tightened.Name != name || tightened.LimitIndex != t.LimitIndex {
+		if tightened.Name != name || tightened.LimitIndex != timer.LimitIndex {
 			continue
 		}
 		target, err := count(tightened.Limit)
@@ -106,14 +133,43 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 	return nil
 }
 
+// pausesToProve returns the pauses of a timer's last run. If the timer was stopped while paused, the last pause is
+// left open: the timer never ran again, so it got no new due date.
+func pausesToProve(t *casefile.Timer) []calendar.Pause {
+	last := len(t.Pauses) - 1
+	stoppedWhilePaused := !t.Active && last >= 0 && t.Due.IsZero() && t.Pauses[last].To.Equal(t.Stopped)
+	if !stoppedWhilePaused {
+		return t.Pauses
+	}
+
+	pauses := slices.Clone(t.Pauses)
+	pauses[last].To = time.Time{}
+	return pauses
+}
+
 // calendarOf returns the calendar that gave a timer its due date. A timer that has stopped keeps the calendar of that
 // time, unless a later entry counted it again.
 func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
-	setsDue := func(x casefile.TimerChange) bool {
-		isCountedAgain := x.Kind == casefile.TimerBackdate || x.Kind == casefile.TimerRecount && x.Run == t.Run
-		return x.Timer == t.Name && (x.Kind == casefile.TimerStop || isCountedAgain && x.Due.Equal(t.Due))
+	if t.Active {
+		return c.Register.Calendar(c.File.Calendar)
 	}
-	for i := len(c.Entries) - 1; i >= 0 && !t.Active; i-- {
+
+	setsDue := func(change casefile.TimerChange) bool {
+		if change.Timer != t.Name {
+			return false
+		}
+		switch change.Kind {
+		case casefile.TimerStop:
+			return true
+		case casefile.TimerBackdate:
+			return change.Due.Equal(t.Due)
+		case casefile.TimerRecount:
+			return change.Run == t.Run && change.Due.Equal(t.Due)
+		}
+		return false
+	}
+
+	for i := len(c.Entries) - 1; i >= 0; i-- {
 		if e := &c.Entries[i]; slices.ContainsFunc(e.TimerChanges, setsDue) {
 			return c.Register.Calendar(e.Calendar)
 		}
@@ -142,14 +198,21 @@ func hoursAndMinutes(l calendar.Limit) i18n.Text {
 
 // RecomputedDue describes a due of a case that a change of the calendar moved. The visit has no title.
 func (d *District) RecomputedDue(id, number, clock string, title i18n.Text, from, to time.Time) view.RecomputedDue {
-	written := func(at time.Time) string {
-		if at.IsZero() {
-			return d.say("no due date")
-		}
-		return d.FormatDue(at)
-	}
+	limit := cmp.Or(title.In(d.Lang), d.say("Limit of the step"))
 	return view.RecomputedDue{
-		Case: id, Number: number, Clock: clock, From: timeOrNull(from), To: timeOrNull(to),
-		Message: cmp.Or(title.In(d.Lang), d.say("Limit of the step")) + ": " + written(from) + " → " + written(to),
+		Case:    id,
+		Number:  number,
+		Clock:   clock,
+		From:    timeOrNull(from),
+		To:      timeOrNull(to),
+		Message: limit + ": " + d.formatDueOrNone(from) + " → " + d.formatDueOrNone(to),
 	}
+}
+
+// formatDueOrNone is like [District.FormatDue], but says that there is no due date if due is zero.
+func (d *District) formatDueOrNone(due time.Time) string {
+	if due.IsZero() {
+		return d.say("no due date")
+	}
+	return d.FormatDue(due)
 }

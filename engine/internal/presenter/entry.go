@@ -20,8 +20,12 @@ func (c *Case) Journal() []view.Entry {
 	journal := make([]view.Entry, len(c.Entries))
 	for i := range c.Entries {
 		e := &c.Entries[i]
-		if journal[i] = c.journalEntry(e, reasons); e.Answer > 0 && e.Answer < e.Seq {
-			journal[e.Answer-1].Review = &view.Review{Seq: e.Seq, Accepted: e.Kind == casefile.AnswerAccepted, By: journal[i].By}
+		journal[i] = c.journalEntry(e, reasons)
+
+		// An entry that accepts or returns an earlier answer is shown on that answer too.
+		if e.Answer > 0 && e.Answer < e.Seq {
+			review := &view.Review{Seq: e.Seq, Accepted: e.Kind == casefile.AnswerAccepted, By: journal[i].By}
+			journal[e.Answer-1].Review = review
 		}
 	}
 	return journal
@@ -56,58 +60,108 @@ func (c *Case) reasons() map[int64]string {
 }
 
 // Entry describes an entry of the case, without its reason. It needs no History.
-func (c *Case) Entry(e *casefile.Entry) view.Entry {
+func (c *Case) Entry(entry *casefile.Entry) view.Entry {
 	doc := view.Entry{
-		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Channel: e.Channel, Service: e.Service, Command: e.Command,
-		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
-		Branch: e.Branch, Effective: timeOrNull(e.Effective), HasReason: !e.Reason.IsZero(), Documents: documentNames(e), Lacks: e.Lacks,
-		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack, Officer: e.Officer, Answer: e.Answer, TakenFrom: e.TakenFrom,
-		By: textIf(e.Actor != casefile.Engine || e.Migration != nil, c.actor(e)), Message: c.message(e),
+		Seq:       entry.Seq,
+		At:        entry.At,
+		Kind:      entry.Kind,
+		Event:     entry.Event,
+		Actor:     entry.Actor,
+		For:       entry.For,
+		Channel:   entry.Channel,
+		Service:   entry.Service,
+		Command:   entry.Command,
+		Rules:     entry.Rules,
+		Register:  entry.Register,
+		Calendar:  entry.Calendar,
+		To:        entry.To,
+		Outcome:   string(entry.Outcome),
+		Branch:    entry.Branch,
+		Effective: timeOrNull(entry.Effective),
+		HasReason: !entry.Reason.IsZero(),
+		Documents: documentNames(entry),
+		Lacks:     entry.Lacks,
+		Slips:     entry.Issued,
+		Cites:     entry.Cites,
+		TakesBack: entry.TakesBack,
+		Officer:   entry.Officer,
+		Answer:    entry.Answer,
+		TakenFrom: entry.TakenFrom,
+		Message:   c.message(entry),
 	}
-	for _, d := range e.IssuedFiles {
-		doc.Issued = append(doc.Issued, d.Name)
+
+	// What the engine did is by nobody, except a migration, which records who ordered it.
+	if entry.Actor != casefile.Engine || entry.Migration != nil {
+		doc.By = c.actor(entry)
 	}
-	if doc.ToTitle = textIf(e.To != "", c.titleOfTarget(e.Seq, e.To)); c.Labels.Events[e.Event] != casefile.BuiltinTitle(e.Event) {
-		doc.EventTitle = c.Labels.Events[e.Event].In(c.Lang)
+	if entry.To != "" {
+		doc.ToTitle = c.titleOfTarget(entry.Seq, entry.To)
 	}
-	if !e.Holder.IsZero() {
-		doc.Holder = new(c.holderAt(e.Holder, e.At))
-		doc.Holder.RoleTitle = c.Labels.Roles[e.Holder.Role].In(c.Lang)
+	if title := c.Labels.Events[entry.Event]; title != casefile.BuiltinTitle(entry.Event) {
+		doc.EventTitle = title.In(c.Lang)
 	}
-	for i := range e.Data {
-		if doc.Data == nil {
-			doc.Data = map[string]any{}
-		}
-		doc.Data[e.Data[i].Name] = jsonValue(&e.Data[i])
+	if !entry.Holder.IsZero() {
+		doc.Holder = new(c.holderAt(entry.Holder, entry.At))
+		doc.Holder.RoleTitle = c.Labels.Roles[entry.Holder.Role].In(c.Lang)
 	}
-	for i := range e.TimerChanges {
-		doc.Clocks = append(doc.Clocks, newTimerChange(&e.TimerChanges[i]))
+
+	if len(entry.Data) > 0 {
+		doc.Data = map[string]any{}
 	}
-	if h := e.Handover; h != (casefile.Handover{}) {
-		doc.Handover = &view.Handover{From: h.From, To: h.To, Return: h.ReturnNumber, Answers: h.Reverses}
+	for i := range entry.Data {
+		doc.Data[entry.Data[i].Name] = jsonValue(&entry.Data[i])
 	}
-	if m := e.Deadline; m != (casefile.DeadlineEvent{}) {
+	for _, document := range entry.IssuedFiles {
+		doc.Issued = append(doc.Issued, document.Name)
+	}
+
+	for i := range entry.TimerChanges {
+		doc.Clocks = append(doc.Clocks, newTimerChange(&entry.TimerChanges[i]))
+	}
+	if deadline := entry.Deadline; deadline != (casefile.DeadlineEvent{}) {
 		doc.Deadline = &view.DeadlineEvent{
-			Clock: m.Timer, Run: m.Run, Due: timeOrNull(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts,
+			Clock:  deadline.Timer,
+			Run:    deadline.Run,
+			Due:    timeOrNull(deadline.Due),
+			Class:  string(deadline.Class),
+			Reason: string(deadline.Reason),
+			Lifts:  deadline.Lifts,
 		}
 	}
-	for i := range e.ChildRequests {
-		r := &e.ChildRequests[i]
+
+	for i := range entry.ChildRequests {
+		request := &entry.ChildRequests[i]
 		doc.Children = append(doc.Children, view.Child{
-			ID: r.ID, Name: r.Name, Procedure: r.Procedure, Title: c.childLabels(r.Procedure).Title.In(c.Lang), District: r.District,
+			ID:        request.ID,
+			Name:      request.Name,
+			Procedure: request.Procedure,
+			Title:     c.childLabels(request.Procedure).Title.In(c.Lang),
+			District:  request.District,
 		})
 	}
-	if u := e.Child; u.ID != "" {
-		doc.Child = &view.ChildUpdate{ID: u.ID, State: u.State, Outcome: string(u.Outcome), EndedAt: timeOrNull(u.EndedAt), Event: u.Event}
+
+	if child := entry.Child; child.ID != "" {
+		doc.Child = &view.ChildUpdate{
+			ID:      child.ID,
+			State:   child.State,
+			Outcome: string(child.Outcome),
+			EndedAt: timeOrNull(child.EndedAt),
+			Event:   child.Event,
+		}
 	}
-	if e.Correction != nil {
-		doc.Correction = c.correction(e)
+
+	if h := entry.Handover; h != (casefile.Handover{}) {
+		doc.Handover = &view.Handover{From: h.From, To: h.To, Return: h.ReturnNumber, Answers: h.Reverses}
 	}
-	if x := e.Migration; x != nil {
-		doc.Migration = versionChange(x)
+	if entry.Correction != nil {
+		doc.Correction = c.correction(entry)
 	}
-	if len(e.Questions) > 0 {
-		doc.Finding, doc.Cites = e.Questions[0].Indicator, questionCites(e)
+	if entry.Migration != nil {
+		doc.Migration = versionChange(entry.Migration)
+	}
+	if len(entry.Questions) > 0 {
+		doc.Finding = entry.Questions[0].Indicator
+		doc.Cites = questionCites(entry)
 	}
 	return doc
 }
@@ -115,118 +169,185 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 // Event describes an entry of the case at a position of its district's log, without an id.
 func (c *Case) Event(e *casefile.Entry, position int64) view.Event {
 	return view.Event{
-		Position: position, District: c.File.District, Case: c.File.ID, Number: c.Number, Key: c.File.Key, Procedure: c.Machine.Name,
-		Title: c.Machine.Title.In(c.Lang), Entry: c.Entry(e), IsConfidential: c.Machine.Confidential, Zone: c.Calendar().Zone(),
-		Epoch: c.Register.LossBefore(position).ID, Parent: c.File.Parent.Case,
+		Position:       position,
+		District:       c.File.District,
+		Case:           c.File.ID,
+		Number:         c.Number,
+		Key:            c.File.Key,
+		Procedure:      c.Machine.Name,
+		Title:          c.Machine.Title.In(c.Lang),
+		Entry:          c.Entry(e),
+		IsConfidential: c.Machine.Confidential,
+		Zone:           c.Calendar().Zone(),
+		Epoch:          c.Register.LossBefore(position).ID,
+		Parent:         c.File.Parent.Case,
 	}
 }
 
 // EpochEvent describes the beginning of an epoch of the district's own log.
-func (d *District) EpochEvent(e register.Epoch) view.Event {
-	name := d.Register.District
-	doc := &view.NewEpoch{ID: name + "_epoch_" + e.ID, District: name, Epoch: e.ID, Cause: string(e.Cause), Position: e.Position, At: e.At}
+func (d *District) EpochEvent(epoch register.Epoch) view.Event {
+	district := d.Register.District
+	doc := &view.NewEpoch{
+		ID:       district + "_epoch_" + epoch.ID,
+		District: district,
+		Epoch:    epoch.ID,
+		Cause:    string(epoch.Cause),
+		Position: epoch.Position,
+		At:       epoch.At,
+	}
+
 	for _, earlier := range d.Register.Epochs() {
-		if earlier.Record < e.Record && earlier.Cause.IsLoss() {
+		if earlier.Record < epoch.Record && earlier.Cause.IsLoss() {
 			doc.PreviousEpoch = earlier.ID
 		}
 	}
-	return view.Event{ID: doc.ID, District: name, Position: e.Position, Epoch: e.ID, NewEpoch: doc, Zone: d.Calendar().Zone()}
+
+	return view.Event{
+		ID:       doc.ID,
+		District: district,
+		Position: epoch.Position,
+		Epoch:    epoch.ID,
+		NewEpoch: doc,
+		Zone:     d.Calendar().Zone(),
+	}
 }
 
 // holderTitle returns the title that the holding unit had at the time of e.
 func (c *Case) holderTitle(e *casefile.Entry) string { return c.UnitTitleAt(e.Holder.Unit, e.At) }
 
 // brief describes an entry in a few words, with the documents that it concerns and, if it was undone, its values.
-func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
-	b.Action, b.Destination = c.briefAction(e, doc)
-	if e.Kind == casefile.Erased { // its documents are what it erased, so there is no file to open
-		b.Documents = mapSlice(slices.Compact(documentNames(e)), func(name string) view.EntryDocument { return view.EntryDocument{Title: c.erasedTitle(name)} })
-		return b
+func (c *Case) brief(e *casefile.Entry, doc *view.Entry) view.EntryBrief {
+	var brief view.EntryBrief
+	brief.Action, brief.Destination = c.briefAction(e, doc)
+
+	// The documents of an erasure are what it erased, so there is no file to open.
+	if e.Kind == casefile.Erased {
+		brief.Documents = mapSlice(slices.Compact(documentNames(e)), func(name string) view.EntryDocument {
+			return view.EntryDocument{Title: c.erasedTitle(name)}
+		})
+		return brief
 	}
+
+	c.addAttachments(&brief, e)
+	c.addTakenBackValues(&brief, e)
+	c.addSlips(&brief, e)
+	return brief
+}
+
+// addAttachments adds a line for each file that an entry brought, and for each document that it brought on paper.
+func (c *Case) addAttachments(brief *view.EntryBrief, e *casefile.Entry) {
 	for _, attachment := range e.Documents {
 		title := c.DocumentTitle(attachment.Name)
 		files := len(attachment.Files.List())
 		if files == 0 {
-			b.Documents = append(b.Documents, view.EntryDocument{Title: title + c.say(" (on paper)")})
+			brief.Documents = append(brief.Documents, view.EntryDocument{Title: title + c.say(" (on paper)")})
 		}
+
 		canOpen := c.IsReadable && record.Find(c.Private, attachment.Commitment) != nil
 		for i := range files {
-			ref := fmt.Sprintf("%s@%d", FileRef(attachment.Name, i), e.Seq) // the case may have another file under that name
+			// The reference names the entry, because the case may have another file under that name.
+			ref := fmt.Sprintf("%s@%d", FileRef(attachment.Name, i), e.Seq)
 			place := textIf(files > 1, fmt.Sprintf(" (%d/%d)", i+1, files))
-			b.Documents = append(b.Documents, view.EntryDocument{Title: title + place, Document: textIf(canOpen, ref)})
+			line := view.EntryDocument{Title: title + place, Document: textIf(canOpen, ref)}
+			brief.Documents = append(brief.Documents, line)
 		}
 	}
-	if c.IsReadable && slices.ContainsFunc(c.Entries, func(x casefile.Entry) bool { return x.TakesBack == e.Seq }) {
-		for i := range e.Data { // the case no longer shows these values
-			if value := c.readable(&e.Data[i]); value != "" {
-				b.Documents = append(b.Documents, view.EntryDocument{Title: c.title(c.Labels.Data, e.Data[i].Name) + ": " + value})
-			}
+}
+
+// addTakenBackValues adds the values of an entry if it was taken back, because the case no longer shows them.
+func (c *Case) addTakenBackValues(brief *view.EntryBrief, e *casefile.Entry) {
+	takesItBack := func(later casefile.Entry) bool { return later.TakesBack == e.Seq }
+	if !c.IsReadable || !slices.ContainsFunc(c.Entries, takesItBack) {
+		return
+	}
+
+	for i := range e.Data {
+		if value := c.readable(&e.Data[i]); value != "" {
+			title := c.title(c.Labels.Data, e.Data[i].Name)
+			brief.Documents = append(brief.Documents, view.EntryDocument{Title: title + ": " + value})
 		}
 	}
-	var slips []view.SlipKind
+}
+
+// addSlips adds what an entry issued or asked for. A line names its slip if the reader can print that slip.
+func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
+	var printable []view.SlipKind
 	if c.IsReadable && e.Seq <= int64(len(c.History.Entries)) {
-		slips = issuedSlips(c.History.Entries[e.Seq-1].Entry) // a move that was taken back has none
+		printable = issuedSlips(c.History.Entries[e.Seq-1].Entry) // a move that was taken back has none
 	}
+
 	add := func(title string, slip view.SlipKind) {
-		if !slices.Contains(slips, slip) {
+		if !slices.Contains(printable, slip) {
 			slip = ""
 		}
-		if slip != "" || !strings.Contains(view.Uncapitalise(b.Action), title) { // else the action already names it
-			b.Documents = append(b.Documents, view.EntryDocument{Title: title, Slip: slip})
+		repeatsAction := slip == "" && strings.Contains(view.Uncapitalise(brief.Action), title)
+		if !repeatsAction {
+			brief.Documents = append(brief.Documents, view.EntryDocument{Title: title, Slip: slip})
 		}
 	}
-	for _, d := range e.Issued {
-		add(issuedTitles[d].In(c.Lang), view.SlipKind(d))
+
+	for _, issued := range e.Issued {
+		add(issuedTitles[issued].In(c.Lang), view.SlipKind(issued))
 	}
 	if len(e.Lacks) > 0 {
 		add(c.lacking(e.Lacks), "")
 	}
-	if slices.Contains(slips, view.SlipStop) {
+	if slices.Contains(printable, view.SlipStop) {
 		add(c.say("termination notice"), view.SlipStop)
 	}
-	return b
 }
 
 // briefAction says what an entry did, and where it sent the case.
-func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string) {
-	if d := &e.Deadline; d.Class != casefile.WaitOver && !d.Due.IsZero() {
-		limit := view.Uncapitalise(c.limitTitle(d.Timer))
-		switch e.Kind {
+func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to string) {
+	if deadline := &entry.Deadline; deadline.Class != casefile.WaitOver && !deadline.Due.IsZero() {
+		limit := view.Uncapitalise(c.limitTitle(deadline.Timer))
+		switch entry.Kind {
 		case casefile.Expired:
-			if c.File.IsStepTimer(d.Timer) {
+			if c.File.IsStepTimer(deadline.Timer) {
 				return c.say("step late"), ""
 			}
 			return c.say("overdue: ") + limit, ""
 		case casefile.Warned:
-			return c.say("due soon: ") + limit + ", " + c.FormatDue(d.Due), ""
+			return c.say("due soon: ") + limit + ", " + c.FormatDue(deadline.Due), ""
 		}
 	}
-	if e.Correction != nil {
-		return c.correctionAction(e), ""
+
+	if entry.Correction != nil {
+		return c.correctionAction(entry), ""
 	}
-	if e.Kind == casefile.Recomputed {
+	if entry.Kind == casefile.Recomputed {
 		return c.say("due dates recalculated with the new calendar"), ""
 	}
-	what = c.Labels.Events[e.Event].In(c.Lang)
-	if what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
+
+	// The title of the event says what happened only if the event took place. An automatic entry that is no move,
+	// or a refusal, may name an event that did not, so those get their whole message.
+	title := c.Labels.Events[entry.Event].In(c.Lang)
+	isAutomaticNote := entry.Actor == casefile.Engine && entry.Kind != casefile.Moved
+	if title == "" || isAutomaticNote || entry.Kind == casefile.RefusedByPolicy {
 		if doc.By == "" {
 			return doc.Message, ""
 		}
-		return c.messageWithoutActor(e), ""
+		return c.messageWithoutActor(entry), ""
 	}
-	switch h := doc.Handover; {
+	return title, c.briefDestination(entry, doc.Handover)
+}
+
+// briefDestination names the officer, the answer or the unit to which an entry is directed, or returns "".
+// handover may be nil.
+func (c *Case) briefDestination(e *casefile.Entry, handover *view.Handover) string {
+	switch {
 	case e.Assigns():
-		to = c.say("to ") + c.OfficerAt(e.Holder.Officer, e.At)
+		return c.say("to ") + c.OfficerAt(e.Holder.Officer, e.At)
 	case e.Officer != "":
-		to = c.OfficerAt(e.Officer, e.At)
+		return c.OfficerAt(e.Officer, e.At)
 	case e.Answer > 0:
-		to = view.Citations([]int64{e.Answer}).In(c.Lang)
-	case h != nil && h.Return > 0:
-		to = c.say("back to ") + c.UnitTitleAt(h.To, e.At)
-	case h != nil:
-		to = c.say("recipient::to ") + c.UnitTitleAt(h.To, e.At)
+		return view.Citations([]int64{e.Answer}).In(c.Lang)
+	case handover == nil:
+		return ""
+	case handover.Return > 0:
+		return c.say("back to ") + c.UnitTitleAt(handover.To, e.At)
 	}
-	return what, to
+	return c.say("recipient::to ") + c.UnitTitleAt(handover.To, e.At)
 }
 
 // FormatDue formats a due time in the district's zone, and says if it is provisional.
@@ -259,15 +380,21 @@ func jsonValue(d *casefile.Datum) any {
 	return d.Value.Text
 }
 
-func newTimerChange(t *casefile.TimerChange) view.TimerChange {
-	v := view.TimerChange{
-		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: timeOrNull(t.OldDue),
-		Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
+func newTimerChange(change *casefile.TimerChange) view.TimerChange {
+	doc := view.TimerChange{
+		Name:     change.Timer,
+		Kind:     string(change.Kind),
+		Run:      change.Run,
+		Old:      timeOrNull(change.OldDue),
+		Due:      timeOrNull(change.Due),
+		Target:   timeOrNull(change.Target),
+		Promised: timeOrNull(change.Promised),
+		Limit:    casefile.LimitText(change.Limit),
+		Since:    timeOrNull(change.KeptStart),
 	}
-	v.Limit = casefile.LimitText(t.Limit)
-	v.Since = timeOrNull(t.KeptStart)
-	if t.Kind == casefile.TimerExtend || t.Kind == casefile.TimerFollow {
-		v.Added = t.Added.String()
+
+	if change.Kind == casefile.TimerExtend || change.Kind == casefile.TimerFollow {
+		doc.Added = change.Added.String()
 	}
-	return v
+	return doc
 }

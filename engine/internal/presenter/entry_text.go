@@ -25,63 +25,91 @@ func (c *Case) message(e *casefile.Entry) string {
 // messageWithoutActor describes the action of an entry and its details.
 func (c *Case) messageWithoutActor(e *casefile.Entry) string {
 	parts := []string{c.action(e)}
-	switch e.Channel {
-	case casefile.ChannelToken:
-		parts = append(parts, c.say("via a program"))
-	case casefile.ChannelService:
-		parts = append(parts, c.say("via the service ")+e.Service)
-	case casefile.ChannelReceipt:
-		parts = append(parts, c.say("from the look-up page"))
-	case casefile.ChannelCommandLine:
-		parts = append(parts, c.say("from the command line"))
+	if channel := c.channelClause(e); channel != "" {
+		parts = append(parts, channel)
 	}
-	if e.Kind.ChangesState() && e.Outcome == "" {
-		parts = append(parts, c.say("held by ")+c.holderTitle(e))
-	}
-	if e.TakenFrom != "" {
-		parts = append(parts, c.say("taken over from %s", c.OfficerAt(e.TakenFrom, e.At)))
-	}
-	if e.Assigns() && e.Kind != casefile.Assigned {
-		parts = append(parts, c.say("assigned to %s", c.OfficerAt(e.Holder.Officer, e.At)))
-	}
-	if e.Holder.Returned && (e.Kind.ChangesState() || e.Kind == casefile.Forwarded) {
-		parts = append(parts, c.say("returns to %s", c.OfficerAt(e.Holder.Officer, e.At)))
-	}
-	if came := e.StatedSupply(); !came.IsZero() {
-		parts = append(parts, c.say("the applicant came at %s", view.FormatTime(came, c.Calendar().Zone())))
-	}
-	if h := e.Handover; h.ReturnNumber > 0 {
-		parts = append(parts, c.say("return no. ")+strconv.Itoa(h.ReturnNumber))
-	}
+	parts = append(parts, c.handoverClauses(e)...)
+
 	for i := range e.TimerChanges {
-		if t := c.timerChange(&e.TimerChanges[i]); t != "" {
-			parts = append(parts, t)
+		if clause := c.timerChange(&e.TimerChanges[i]); clause != "" {
+			parts = append(parts, clause)
 		}
 	}
-	if len(e.Lacks) > 0 {
-		parts = append(parts, c.lacking(e.Lacks))
+
+	parts = append(parts, c.contentClauses(e)...)
+	return strings.Join(parts, "; ")
+}
+
+// channelClause says by which channel the command of an entry came, or returns "" if that is not worth mentioning.
+func (c *Case) channelClause(e *casefile.Entry) string {
+	switch e.Channel {
+	case casefile.ChannelToken:
+		return c.say("via a program")
+	case casefile.ChannelService:
+		return c.say("via the service ") + e.Service
+	case casefile.ChannelReceipt:
+		return c.say("from the look-up page")
+	case casefile.ChannelCommandLine:
+		return c.say("from the command line")
 	}
+	return ""
+}
+
+// handoverClauses says who has the case after an entry, and how it came to them.
+func (c *Case) handoverClauses(e *casefile.Entry) []string {
+	var clauses []string
+	if e.Kind.ChangesState() && e.Outcome == "" {
+		clauses = append(clauses, c.say("held by ")+c.holderTitle(e))
+	}
+	if e.TakenFrom != "" {
+		clauses = append(clauses, c.say("taken over from %s", c.OfficerAt(e.TakenFrom, e.At)))
+	}
+	if e.Assigns() && e.Kind != casefile.Assigned { // the action of an assignment names the officer already
+		clauses = append(clauses, c.say("assigned to %s", c.OfficerAt(e.Holder.Officer, e.At)))
+	}
+	if e.Holder.Returned && (e.Kind.ChangesState() || e.Kind == casefile.Forwarded) {
+		clauses = append(clauses, c.say("returns to %s", c.OfficerAt(e.Holder.Officer, e.At)))
+	}
+
+	if came := e.StatedSupply(); !came.IsZero() {
+		clauses = append(clauses, c.say("the applicant came at %s", view.FormatTime(came, c.Calendar().Zone())))
+	}
+	if number := e.Handover.ReturnNumber; number > 0 {
+		clauses = append(clauses, c.say("return no. ")+strconv.Itoa(number))
+	}
+	return clauses
+}
+
+// contentClauses says what an entry asks for, records and issues, and which child cases it opens.
+func (c *Case) contentClauses(e *casefile.Entry) []string {
+	var clauses []string
+	if len(e.Lacks) > 0 {
+		clauses = append(clauses, c.lacking(e.Lacks))
+	}
+
+	// The action of a correction lists its values already. Personal values are left out.
 	if e.Kind != casefile.Opened && e.Correction == nil {
 		for i := range e.Data {
-			if d := &e.Data[i]; d.Commitment.IsZero() {
-				parts = append(parts, c.title(c.Labels.Data, d.Name)+": "+c.value(d))
+			if datum := &e.Data[i]; datum.Commitment.IsZero() {
+				clauses = append(clauses, c.title(c.Labels.Data, datum.Name)+": "+c.value(datum))
 			}
 		}
 	}
 	if e.Kind == casefile.ChildEnded && e.Child.WasActedOn {
-		parts = append(parts, c.say("this answer is used only if the case returns to its wait for this request"))
+		clauses = append(clauses, c.say("this answer is used only if the case returns to its wait for this request"))
 	}
-	for _, d := range e.Issued {
-		parts = append(parts, issuedTitles[d].In(c.Lang))
+
+	for _, issued := range e.Issued {
+		clauses = append(clauses, issuedTitles[issued].In(c.Lang))
 	}
-	for _, d := range e.IssuedFiles {
-		parts = append(parts, c.say("documents::issues: ")+c.DocumentTitle(d.Name))
+	for _, document := range e.IssuedFiles {
+		clauses = append(clauses, c.say("documents::issues: ")+c.DocumentTitle(document.Name))
 	}
-	for _, r := range e.ChildRequests {
-		title := cmp.Or(c.childTitle(r.Name, r.Procedure), r.Name)
-		parts = append(parts, c.say("opens child case: ")+title)
+	for _, request := range e.ChildRequests {
+		title := cmp.Or(c.childTitle(request.Name, request.Procedure), request.Name)
+		clauses = append(clauses, c.say("opens child case: ")+title)
 	}
-	return strings.Join(parts, "; ")
+	return clauses
 }
 
 var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
@@ -98,6 +126,7 @@ func (c *Case) erasedTitle(name string) string {
 	if title, isExtra := casefile.ExtraDocumentTitle(strings.TrimPrefix(name, "@")); isExtra {
 		return title.In(c.Lang)
 	}
+
 	switch title := c.title(c.Labels.Data, name); {
 	case name == procedure.NeedReason:
 		return c.say("reasons and notes")
@@ -116,6 +145,7 @@ func (c *Case) DocumentTitle(name string) string {
 	if !isExtra {
 		return c.title(c.Labels.Documents, name)
 	}
+
 	for _, p := range slices.Backward(c.Private) { // a request that was taken back may have used the name before
 		if p.Name == record.ExtraDocumentWords(name) && len(p.Value) > 0 {
 			return string(p.Value)
@@ -138,6 +168,7 @@ func (c *Case) written(field, text string) string {
 	if f == nil {
 		return text
 	}
+
 	switch f.Type {
 	case procedure.Money:
 		if c.Calendar().Zone().IsVietnam() {
@@ -178,69 +209,78 @@ func namesActor(e *casefile.Entry) bool {
 }
 
 // action describes what was done, or what happened automatically.
-func (c *Case) action(e *casefile.Entry) string {
-	event := c.title(c.Labels.Events, e.Event)
-	if e.Correction != nil {
-		return c.correctionAction(e)
+func (c *Case) action(entry *casefile.Entry) string {
+	if entry.Correction != nil {
+		return c.correctionAction(entry)
 	}
-	childLabel, child := c.childOf(e)
-	switch e.Kind {
+
+	event := c.title(c.Labels.Events, entry.Event)
+	childNumber, childLabels := c.childOf(entry)
+	switch entry.Kind {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
-		return event + " → " + c.titleOfTarget(e.Seq, e.To)
+		return event + " → " + c.titleOfTarget(entry.Seq, entry.To)
 	case casefile.Assigned:
-		return event + " → " + c.OfficerAt(e.Holder.Officer, e.At)
+		return event + " → " + c.OfficerAt(entry.Holder.Officer, entry.At)
 	case casefile.Reminded, casefile.Asked, casefile.Admitted, casefile.Excluded:
-		return event + " → " + cmp.Or(c.OfficerAt(e.Officer, e.At), c.holderTitle(e))
+		return event + " → " + cmp.Or(c.OfficerAt(entry.Officer, entry.At), c.holderTitle(entry))
 	case casefile.AnswerAccepted, casefile.AnswerReturned:
-		return event + " (" + view.Citations([]int64{e.Answer}).In(c.Lang) + ")"
+		return event + " (" + view.Citations([]int64{entry.Answer}).In(c.Lang) + ")"
 	case casefile.Forwarded:
-		return event + " → " + c.holderTitle(e)
+		return event + " → " + c.holderTitle(entry)
 	case casefile.Suspended:
 		return event + c.say("of_case:: (suspended)")
 	case casefile.Supplied:
 		return c.say("all requested documents received; next: ") + event
+
 	case casefile.ChildEnded:
-		return c.say("child case ended: ") + childLabel + ", " +
-			cmp.Or(child.States[e.Child.State].In(c.Lang), view.Keyword(string(e.Child.Outcome)).In(c.Lang))
+		state := childLabels.States[entry.Child.State].In(c.Lang)
+		outcome := view.Keyword(string(entry.Child.Outcome)).In(c.Lang)
+		return c.say("child case ended: ") + childNumber + ", " + cmp.Or(state, outcome)
 	case casefile.ChildReopened:
-		return c.say("child case reopened: ") + childLabel
+		return c.say("child case reopened: ") + childNumber
 	case casefile.Notified:
-		switch e.Event {
+		switch entry.Event {
 		case casefile.EventParentEnded:
 			return c.say("the parent case has ended, or no longer needs this answer")
 		case casefile.EventParentReopened:
 			return c.say("parent case reopened")
 		}
-		return c.say("child case notified: ") + childLabel + ", " + c.title(child.Events, e.Child.Event)
+		return c.say("child case notified: ") + childNumber + ", " + c.title(childLabels.Events, entry.Child.Event)
+
 	case casefile.NotTaken:
-		return event + c.say(" not taken: ") + notTakenTexts[e.Deadline.Reason].In(c.Lang)
+		return event + c.say(" not taken: ") + notTakenTexts[entry.Deadline.Reason].In(c.Lang)
 	case casefile.RefusedByPolicy:
 		return event + c.say(" refused by the limit on returns")
 	case casefile.Recomputed:
-		return c.say("due dates recalculated with calendar ") + e.Calendar + c.heldBy(e)
+		return c.say("due dates recalculated with calendar ") + entry.Calendar + c.heldBy(entry)
 	case casefile.Migrated:
-		return i18n.T("migrated from version %d to version %d of the procedure", e.Migration.From, e.Migration.Version).In(c.Lang) + c.waivedSteps(e.Migration) +
-			textIf(e.Migration.ForReceipt, c.say(", which was in force when the case was received"))
+		migration := entry.Migration
+		versions := i18n.T("migrated from version %d to version %d of the procedure", migration.From, migration.Version)
+		why := textIf(migration.ForReceipt, c.say(", which was in force when the case was received"))
+		return versions.In(c.Lang) + c.waivedSteps(migration) + why
 	case casefile.Reorganised:
-		return c.say("the organisation changed") + c.heldBy(e)
+		return c.say("the organisation changed") + c.heldBy(entry)
 	case casefile.Erased:
-		return event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", c.erasedTitle)
+		return event + ": " + joinMapped(slices.Compact(documentNames(entry)), ", ", c.erasedTitle)
 	case casefile.Answered:
-		return event + " (" + view.Citations(questionCites(e)).In(c.Lang) + ")"
+		return event + " (" + view.Citations(questionCites(entry)).In(c.Lang) + ")"
 	case casefile.TakenBack:
-		return event + " (" + view.Citations([]int64{e.TakesBack}).In(c.Lang) + ")" + c.heldBy(e)
+		return event + " (" + view.Citations([]int64{entry.TakesBack}).In(c.Lang) + ")" + c.heldBy(entry)
+
 	case casefile.Lifted:
-		return c.say("cancels entry ") + strconv.FormatInt(e.Deadline.Lifts, 10)
+		return c.say("cancels entry ") + strconv.FormatInt(entry.Deadline.Lifts, 10)
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
-		return c.deadline(e)
+		return c.deadline(entry)
 	}
 	return event
 }
 
+// actor names who made an entry, and for whom they acted.
 func (c *Case) actor(e *casefile.Entry) string {
 	if e.Migration != nil {
 		return c.migrator(e)
 	}
+
 	who := c.OfficerAt(e.Actor, e.At)
 	switch e.Actor {
 	case casefile.Engine:
@@ -252,6 +292,7 @@ func (c *Case) actor(e *casefile.Entry) string {
 	case casefile.Program:
 		who = c.say("program")
 	}
+
 	switch e.For {
 	case "":
 		return who
@@ -277,6 +318,7 @@ func (c *Case) deadline(e *casefile.Entry) string {
 	holder := c.holderTitle(e)
 	isStep := c.File.IsStepTimer(e.Deadline.Timer)
 	isReminder := e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder
+
 	switch {
 	case e.Kind == casefile.TargetMissed:
 		return c.say("district's limit missed (") + what + ", " + due + "): " + holder
@@ -303,44 +345,43 @@ func (c *Case) limitTitle(timer string) string {
 
 // timerChange describes the effect of an entry on a time limit, or returns "" if it is not
 // worth mentioning.
-func (c *Case) timerChange(t *casefile.TimerChange) string {
-	what := c.limitTitle(t.Timer)
-	due := func() string {
-		if t.Due.IsZero() {
-			return c.say("no due date")
-		}
-		return c.FormatDue(t.Due)
-	}
-	switch t.Kind {
+func (c *Case) timerChange(change *casefile.TimerChange) string {
+	what := c.limitTitle(change.Timer)
+	due := func() string { return c.formatDueOrNone(change.Due) }
+
+	switch change.Kind {
 	case casefile.TimerStart, casefile.TimerResume:
-		if t.Due.IsZero() {
+		if change.Due.IsZero() {
 			return ""
 		}
 		return what + c.say(" until ") + due()
 	case casefile.TimerPause:
 		return what + c.say(" paused")
 	case casefile.TimerInherit:
-		if !slices.ContainsFunc(c.File.Predecessor.Clocks, func(k casefile.Timer) bool { return k.Name == t.Timer && k.Active }) {
+		wasRunning := slices.ContainsFunc(c.File.Predecessor.Clocks, func(t casefile.Timer) bool {
+			return t.Name == change.Timer && t.Active
+		})
+		if !wasRunning {
 			return "" // it had stopped, so nothing is due
 		}
 		return c.say("%s taken over from the voided case: %s", what, due())
 	case casefile.TimerRecount:
-		if t.Timer == procedure.VisitClock {
+		if change.Timer == procedure.VisitClock {
 			return c.say("a step that had ended late is due %s", due())
 		}
-		if t.Past > 0 {
+		if change.Past > 0 {
 			return c.say("the earlier limit of %s is due %s", what, due())
 		}
 		return what + c.say(" moved to ") + due()
 	case casefile.TimerExtend, casefile.TimerFollow:
 		return what + c.say(" extended until ") + due()
 	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate, casefile.TimerMigrate:
-		if t.Due.Equal(t.OldDue) {
+		if change.Due.Equal(change.OldDue) {
 			return ""
 		}
 		return what + c.say(" moved to ") + due()
 	case casefile.TimerPromise:
-		return what + c.say(" promised for ") + c.FormatDue(t.Promised)
+		return what + c.say(" promised for ") + c.FormatDue(change.Promised)
 	}
 	return ""
 }

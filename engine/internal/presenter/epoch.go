@@ -6,11 +6,19 @@ import (
 )
 
 // Epochs describes the epochs of a district, the oldest first. It returns nil if there are none.
-func Epochs(state *register.State) (all []view.Epoch) {
-	for _, e := range state.Epochs() {
+func Epochs(state *register.State) []view.Epoch {
+	var all []view.Epoch
+	for _, epoch := range state.Epochs() {
 		all = append(all, view.Epoch{
-			ID: e.ID, District: state.District, Cause: string(e.Cause), Since: e.Since, At: e.At, Position: e.Position,
-			LastNumber: e.LastNumber, AwaitsApproval: state.AwaitsApproval() && !state.IsApproved(e), Zone: state.LatestCalendar().Zone(),
+			ID:             epoch.ID,
+			District:       state.District,
+			Cause:          string(epoch.Cause),
+			Since:          epoch.Since,
+			At:             epoch.At,
+			Position:       epoch.Position,
+			LastNumber:     epoch.LastNumber,
+			AwaitsApproval: state.AwaitsApproval() && !state.IsApproved(epoch),
+			Zone:           state.LatestCalendar().Zone(),
 		})
 	}
 	return all

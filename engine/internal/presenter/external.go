@@ -40,46 +40,66 @@ func (d *ExternalCase) Code() string { return d.Last().Code }
 // Summary describes the external case as a case whose id is its code. It leaves out the applicant.
 func (d *ExternalCase) Summary() view.Case {
 	last := d.Last()
-	m := d.DailyReport
+	report := d.DailyReport
 	cal := d.Calendar()
+	firstListed := cal.Midnight(d.Seen[0].Day)
 	doc := view.Case{
-		Number: last.Code, ID: last.Code, District: d.Register.District, DistrictTitle: d.Title(), Title: last.Procedure, StateTitle: last.Status,
-		Opened: cal.Midnight(d.Seen[0].Day), At: externallist.ListTime(cal, last.Day), Zone: cal.Zone(),
-		Offset:   cal.Zone().OffsetAt(cal.Midnight(d.Seen[0].Day)),
-		External: &view.ExternalCase{System: d.System, Code: last.Code, Listed: last.Day},
+		Number:        last.Code,
+		ID:            last.Code,
+		District:      d.Register.District,
+		DistrictTitle: d.Title(),
+		Title:         last.Procedure,
+		StateTitle:    last.Status,
+		Opened:        firstListed,
+		At:            externallist.ListTime(cal, last.Day),
+		Zone:          cal.Zone(),
+		Offset:        cal.Zone().OffsetAt(firstListed),
+		External:      &view.ExternalCase{System: d.System, Code: last.Code, Listed: last.Day},
 	}
-	if t := cmp.Or(last.Received, last.Filed); !t.IsZero() {
-		doc.Opened, doc.Received = t.Time(cal), new(t.Time(cal))
+
+	if received := cmp.Or(last.Received, last.Filed); !received.IsZero() {
+		doc.Opened = received.Time(cal)
+		doc.Received = new(doc.Opened)
 	}
-	doubts := m.DoubtsAbout(last.Code)
-	for _, x := range doubts {
-		doc.External.Doubts = append(doc.External.Doubts, x.Message.In(d.Lang))
+
+	doubts := report.DoubtsAbout(last.Code)
+	for _, doubt := range doubts {
+		doc.External.Doubts = append(doc.External.Doubts, doubt.Message.In(d.Lang))
 	}
-	until := m.Today()
+
+	// The case is no longer open if a list says that it has ended, or if the latest list omits it.
+	until := report.Today()
 	switch {
 	case last.Condition == externallist.Settled:
-		doc.Outcome, until = new(view.OutcomeEnded), last.Day
+		doc.Outcome = new(view.OutcomeEnded)
+		until = last.Day
 		if !last.Ended.IsZero() {
 			until = last.Ended.Date
 		}
 		if why := d.WhyUncounted(); why != "" {
 			doc.External.Doubts = append(doc.External.Doubts, view.Capitalise(why)+".")
 		}
-	case last.Day != m.Days[len(m.Days)-1]:
-		doc.Outcome, until = new(view.OutcomeUnlisted), last.Day
+	case last.Day != report.Days[len(report.Days)-1]:
+		doc.Outcome = new(view.OutcomeUnlisted)
+		until = last.Day
 	}
+
 	doc.AgeDays = max(0, int(until-cal.DateOf(doc.Opened)))
 	if doc.Outcome != nil {
 		doc.Ended = new(doc.At)
 		return doc
 	}
+
 	if last.Unit != "" || last.Officer != "" {
 		unit := d.unitID(last.Unit)
 		doc.Holder = &view.Holder{Unit: unit, UnitTitle: d.UnitTitle(unit), Officer: orNull(last.Officer)}
 	}
 	if d.IsReminded() {
-		doc.Prompts = []view.Prompt{d.prompt(&casefile.Prompt{Seq: d.Reminder.Position, At: d.Reminder.At, Kind: casefile.Reminded, By: d.Reminder.Leader})}
+		reminder := d.Reminder
+		prompt := casefile.Prompt{Seq: reminder.Position, At: reminder.At, Kind: casefile.Reminded, By: reminder.Leader}
+		doc.Prompts = []view.Prompt{d.prompt(&prompt)}
 	}
+
 	switch {
 	case last.Condition != externallist.InProgress:
 		doc.Wait = orNull(last.Status)
@@ -92,17 +112,30 @@ func (d *ExternalCase) Summary() view.Case {
 	case len(doubts) > 0:
 		doc.Wait = new(d.say("the list is in doubt"))
 	default:
-		due := last.Due.Deadline(cal)
-		doc.Due, doc.BindingDue, doc.StepDue = new(due), new(due), new(due)
-		doc.ResultDue = new(due)
-		doc.DueText = d.FormatDue(due)
-		if i, ok := slices.BinarySearchFunc(m.Overdue, doc.ID, func(o externallist.Owed, code string) int { return cmp.Compare(o.Code, code) }); ok {
-			doc.Overdue = true
-			doc.ResultOverdue = true
-			doc.External.Origin = view.NewDailyReport(m).Origin(m.Overdue[i]).In(d.Lang)
-		}
+		d.addListedDue(&doc)
 	}
 	return doc
+}
+
+// addListedDue adds the due date of the case's last line to its summary. A list gives only one date, so it serves
+// for the step and for the result alike.
+func (d *ExternalCase) addListedDue(doc *view.Case) {
+	due := d.Last().Due.Deadline(d.Calendar())
+	doc.Due = new(due)
+	doc.BindingDue = new(due)
+	doc.StepDue = new(due)
+	doc.ResultDue = new(due)
+	doc.DueText = d.FormatDue(due)
+
+	report := d.DailyReport
+	i, isOverdue := slices.BinarySearchFunc(report.Overdue, doc.ID, func(owed externallist.Owed, code string) int {
+		return cmp.Compare(owed.Code, code)
+	})
+	if isOverdue {
+		doc.Overdue = true
+		doc.ResultOverdue = true
+		doc.External.Origin = view.NewDailyReport(report).Origin(report.Overdue[i]).In(d.Lang)
+	}
 }
 
 // unitID returns the id of the unit that a list names, or the name itself if the district has no such unit.
@@ -115,11 +148,17 @@ func (d *ExternalCase) unitID(name string) string {
 
 // Settlement returns how the case was settled, as [finding.RowOf] does for an own case.
 func (d *ExternalCase) Settlement() finding.Settlement {
-	r, _ := externallist.ResultOf(d.Seen)
-	if !r.IsCounted {
+	result, _ := externallist.ResultOf(d.Seen)
+	if !result.IsCounted {
 		return finding.Settlement{}
 	}
-	return finding.Settlement{At: r.At.Time(d.Calendar()), IsLate: r.IsLate, Month: string(view.MonthOf(r.At.Date)), Unit: d.unitID(r.Unit)}
+
+	return finding.Settlement{
+		At:     result.At.Time(d.Calendar()),
+		IsLate: result.IsLate,
+		Month:  string(view.MonthOf(result.At.Date)),
+		Unit:   d.unitID(result.Unit),
+	}
 }
 
 // WhyUncounted says which impossible date keeps an ended case out of the results, or returns "".
@@ -145,25 +184,34 @@ func (d *ExternalCase) IsReminded() bool {
 // holder's unit or one above it. If the list names no unit or officer that the district knows, any head may remind.
 func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
 	org := d.Organisation()
-	isKnown := false
-	leads := false
-	for _, u := range org.Units() {
-		if slices.Contains(d.Staff.Units(d.Last().Unit), u.ID) || slices.ContainsFunc(org.People(), func(p string) bool { return u.HasMember(p) && d.IsListedFor(p) }) {
-			isKnown, leads = true, leads || org.Oversees(officer, u.ID)
+	var isHolderKnown, overseesHolder bool
+	for _, unit := range org.Units() {
+		isListedMember := func(id string) bool { return unit.HasMember(id) && d.IsListedFor(id) }
+		isListedUnit := slices.Contains(d.Staff.Units(d.Last().Unit), unit.ID)
+		if isListedUnit || slices.ContainsFunc(org.People(), isListedMember) {
+			isHolderKnown = true
+			overseesHolder = overseesHolder || org.Oversees(officer, unit.ID)
 		}
 	}
-	r := &casefile.Refusal{Code: casefile.CodeNotYours, Event: casefile.EventRemind, Args: map[string]string{"by": casefile.ByLeader}}
+	mayRemind := org.HeadsAnyUnit(officer) && (overseesHolder || !isHolderKnown)
+
+	refusal := &casefile.Refusal{
+		Code:  casefile.CodeNotYours,
+		Event: casefile.EventRemind,
+		Args:  map[string]string{"by": casefile.ByLeader},
+	}
 	switch {
-	case !org.HeadsAnyUnit(officer) || isKnown && !leads:
-		r.Reason = i18n.T("only the head of the holding unit, or of a unit above it, can send a reminder")
+	case !mayRemind:
+		refusal.Reason = i18n.T("only the head of the holding unit, or of a unit above it, can send a reminder")
 	case d.IsListedFor(officer):
-		r.Reason = i18n.T("the list names you as the holder of this case")
+		refusal.Reason = i18n.T("the list names you as the holder of this case")
 	case d.Summary().Due == nil:
-		r.Code, r.Reason = casefile.CodeNoSuchMove, i18n.T("according to the list, no time limit runs in this case")
+		refusal.Code = casefile.CodeNoSuchMove
+		refusal.Reason = i18n.T("according to the list, no time limit runs in this case")
 	default:
 		return nil
 	}
-	return r
+	return refusal
 }
 
 // Options returns what an officer can do to the case here, which is at most to remind its holder.
@@ -171,28 +219,37 @@ func (d *ExternalCase) Options(officer string) []view.Option {
 	if d.RefuseReminder(officer) != nil {
 		return []view.Option{}
 	}
-	o := casefile.Option{Event: casefile.EventRemind, Title: casefile.BuiltinTitle(casefile.EventRemind), By: []string{casefile.ByLeader}}
+
 	return []view.Option{{
-		Event: o.Event, Title: o.Title.In(d.Lang), By: o.By, ByTitles: []string{d.say("a head of or above the holding unit")},
-		Builtin: true, Possible: true, Needs: []string{}, Fields: []view.FormField{},
+		Event:    casefile.EventRemind,
+		Title:    casefile.BuiltinTitle(casefile.EventRemind).In(d.Lang),
+		By:       []string{casefile.ByLeader},
+		ByTitles: []string{d.say("a head of or above the holding unit")},
+		Builtin:  true,
+		Possible: true,
+		Needs:    []string{},
+		Fields:   []view.FormField{},
 	}}
 }
 
 // Detail is Summary with the case's lines, warning signs and timeline up to now.
 func (d *ExternalCase) Detail(now time.Time) view.CaseDetail {
 	doc := emptyDetail(d.Summary())
-	for _, s := range d.Seen {
-		doc.Lists = append(doc.Lists, view.ListRow{Day: s.Day, Unit: s.Unit, Officer: s.Officer, Status: s.Status, Due: s.Due})
+	for _, seen := range d.Seen {
+		row := view.ListRow{Day: seen.Day, Unit: seen.Unit, Officer: seen.Officer, Status: seen.Status, Due: seen.Due}
+		doc.Lists = append(doc.Lists, row)
 	}
-	for _, s := range d.Signs {
-		f := newFinding(&s.Finding)
-		f.ID = s.ID
-		f.Title = s.Title.In(d.Lang)
-		f.Severity = s.Severity
-		f.Message = view.Evidence(s).In(d.Lang)
-		doc.Findings = append(doc.Findings, f)
+
+	for _, sign := range d.Signs {
+		found := newFinding(&sign.Finding)
+		found.ID = sign.ID
+		found.Title = sign.Title.In(d.Lang)
+		found.Severity = sign.Severity
+		found.Message = view.Evidence(sign).In(d.Lang)
+		doc.Findings = append(doc.Findings, found)
 	}
 	doc.Item = view.ItemOf(doc.Findings)
+
 	doc.Timeline = d.timeline(deref(doc.Due), now)
 	doc.Calendar = d.Calendar()
 	return doc
@@ -200,19 +257,27 @@ func (d *ExternalCase) Detail(now time.Time) view.CaseDetail {
 
 // Apology fills in what the lists know of an apology, but for the applicant. ok is false unless the
 // case has a running due date that is trusted. The district issues it, as the holder may not have caused the delay.
-func (d *ExternalCase) Apology(now time.Time) (s view.Slip, ok bool) {
-	doc, cal := d.Summary(), d.Calendar()
-	if doc.Due == nil {
-		return s, false
+func (d *ExternalCase) Apology(now time.Time) (slip view.Slip, ok bool) {
+	summary := d.Summary()
+	if summary.Due == nil {
+		return view.Slip{}, false
 	}
-	form, _ := d.formOf(view.SlipApology, cal.DateOf(doc.Opened))
-	s = view.Slip{
-		SlipForm: form, Case: doc.Number, DistrictTitle: d.Title(), Procedure: doc.Title, Day: d.slipDay(cal.DateOf(now)), Before: d.slipTime(cal, *doc.Due),
+
+	cal := d.Calendar()
+	form, _ := d.formOf(view.SlipApology, cal.DateOf(summary.Opened))
+	slip = view.Slip{
+		SlipForm:      form,
+		Case:          summary.Number,
+		DistrictTitle: d.Title(),
+		Procedure:     summary.Title,
+		Day:           d.slipDay(cal.DateOf(now)),
+		Before:        d.slipTime(cal, *summary.Due),
 	}
-	if t := cmp.Or(d.Last().Received, d.Last().Filed); !t.IsZero() {
-		s.Received = d.slipTime(cal, t.Deadline(cal))
+
+	if received := cmp.Or(d.Last().Received, d.Last().Filed); !received.IsZero() {
+		slip.Received = d.slipTime(cal, received.Deadline(cal))
 	}
-	return s, true
+	return slip, true
 }
 
 // maxDoubtedCodes is the number of external cases that a count names for each doubt.
@@ -222,27 +287,32 @@ const maxDoubtedCodes = 5
 func CountSystems(all []ExternalCase, unit string) []view.SystemCount {
 	counts := []view.SystemCount{}
 	for i := range all {
-		doc := all[i].Summary()
+		external := &all[i]
+		doc := external.Summary()
 		if unit != "" && deref(doc.Holder).Unit != unit {
 			continue
 		}
-		at := indexOrLen(counts, func(n view.SystemCount) bool { return n.System == doc.External.System })
+
+		at := indexOrLen(counts, func(count view.SystemCount) bool { return count.System == doc.External.System })
 		if at == len(counts) {
-			counts = append(counts, view.SystemCount{System: doc.External.System, Doubts: view.NewDailyReport(all[i].DailyReport).DoubtTexts(all[i].Lang, maxDoubtedCodes)})
+			doubts := view.NewDailyReport(external.DailyReport).DoubtTexts(external.Lang, maxDoubtedCodes)
+			counts = append(counts, view.SystemCount{System: doc.External.System, Doubts: doubts})
 		}
-		n := &counts[at]
-		n.Listed = max(n.Listed, doc.External.Listed)
-		n.Cases++
+
+		count := &counts[at]
+		count.Listed = max(count.Listed, doc.External.Listed)
+		count.Cases++
 		if doc.Outcome == nil {
-			n.Open++
+			count.Open++
 		}
 		if doc.Overdue {
-			n.Overdue++
+			count.Overdue++
 		}
 		if doc.WaitsFor != nil {
-			n.Waiting++
+			count.Waiting++
 		}
 	}
+
 	slices.SortFunc(counts, func(a, b view.SystemCount) int { return cmp.Compare(a.System, b.System) })
 	return counts
 }

@@ -31,12 +31,14 @@ func (c *Case) Found() []finding.Finding {
 // Findings describes Found. It takes their answers from journal, which is [Case.Journal].
 func (c *Case) Findings(journal []view.Entry) []view.Finding {
 	found := c.Found()
-	docs := make([]view.Finding, len(found))
 	answers := finding.AnswerEntries(c.History)
+	inJournal := func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] }
+
+	docs := make([]view.Finding, len(found))
 	for i := range found {
 		docs[i] = c.foundAt(found, i)
 		docs[i].IsAnswered = finding.IsAnswered(found, i, answers)
-		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
+		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), inJournal)
 	}
 	return docs
 }
@@ -58,16 +60,18 @@ func (c *Case) recipientsOf(f *finding.Finding) []string {
 	if len(f.Parties) == 0 { // the act of an outsider is a matter for the highest heads
 		return org.HeadsOver([]string{""}, nil, c.Now)
 	}
-	var units, named []string
-	for _, p := range f.Answerable() {
-		post := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return u.HasMember(p.Officer) })
-		if p.Unit == "" && post >= 0 {
-			p.Unit = org.Units()[post].ID
+
+	var units, officers []string
+	for _, party := range f.Answerable() {
+		// An officer who is named without a unit goes to the heads over the first unit of which they are a member.
+		at := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return u.HasMember(party.Officer) })
+		if party.Unit == "" && at >= 0 {
+			party.Unit = org.Units()[at].ID
 		}
-		units = append(units, p.Unit)
-		named = append(named, p.Officer)
+		units = append(units, party.Unit)
+		officers = append(officers, party.Officer)
 	}
-	return org.HeadsOver(units, named, c.Now)
+	return org.HeadsOver(units, officers, c.Now)
 }
 
 // Proved describes the findings whose evidence ends with the last entry. They have no answers yet.
@@ -108,10 +112,12 @@ func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 	if d.mayRestOnLostWork(f) {
 		doc.Message = i18n.T("%s. The database was restored in that time, so work may be missing from the journal", doc.Message).In(d.Lang)
 	}
-	doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
-	doc.Respondents = mapSlice(f.Answerable(), namer.respondent)
-	for _, p := range f.Answerable() {
-		if id := d.respondentID(p); id != "" {
+
+	answerable := f.Answerable()
+	doc.Asked = mapSlice(answerable, func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
+	doc.Respondents = mapSlice(answerable, namer.respondent)
+	for _, party := range answerable {
+		if id := d.respondentID(party); id != "" {
 			doc.RespondentIDs = append(doc.RespondentIDs, id)
 		}
 	}
@@ -132,9 +138,22 @@ func (d *District) mayRestOnLostWork(f *finding.Finding) bool {
 // newFinding returns the parts of a finding's document that have no language.
 func newFinding(f *finding.Finding) view.Finding {
 	return view.Finding{
-		Indicator: f.Indicator, Family: f.Family, Framework: f.Framework, At: f.At, Since: f.Since, From: f.From, To: f.To,
-		WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
-		Entries: nonNil(f.Cites), Parties: nonNil(f.Parties), Parameters: ParameterMap(f.Parameters), Asked: []string{}, Answers: []view.Entry{},
+		Indicator:      f.Indicator,
+		Family:         f.Family,
+		Framework:      f.Framework,
+		At:             f.At,
+		Since:          f.Since,
+		From:           f.From,
+		To:             f.To,
+		WorkingSeconds: f.Lost.Seconds(),
+		Count:          f.Count,
+		Designed:       f.Designed,
+		Clock:          orNull(f.Timer),
+		Entries:        nonNil(f.Cites),
+		Parties:        nonNil(f.Parties),
+		Parameters:     ParameterMap(f.Parameters),
+		Asked:          []string{},
+		Answers:        []view.Entry{},
 	}
 }
 
@@ -158,6 +177,7 @@ type findingNamer struct {
 func (n findingNamer) Party(p finding.Party) i18n.Text {
 	title := i18n.Verbatim(n.district.UnitTitleAt(p.Unit, n.at))
 	officer := n.district.OfficerAt(p.Officer, n.at)
+
 	switch {
 	case p.Officer == "":
 		return title

@@ -20,33 +20,41 @@ type Labels struct {
 }
 
 // NewLabels returns the labels of a procedure, with those of the built-in events and fields.
-func NewLabels(m *procedure.Machine) *Labels {
+func NewLabels(machine *procedure.Machine) *Labels {
 	labels := &Labels{
-		Title:  m.Title,
-		States: map[string]i18n.Text{}, Events: titlesByName(m.Events), Clocks: map[string]i18n.Text{},
-		Roles: titlesByName(m.Roles), Documents: map[string]i18n.Text{}, Data: map[string]i18n.Text{},
-		Choices: map[string]map[string]i18n.Text{},
+		Title:     machine.Title,
+		States:    map[string]i18n.Text{},
+		Events:    titlesByName(machine.Events),
+		Clocks:    map[string]i18n.Text{},
+		Roles:     titlesByName(machine.Roles),
+		Documents: map[string]i18n.Text{},
+		Data:      map[string]i18n.Text{},
+		Choices:   map[string]map[string]i18n.Text{},
 	}
-	if m.IsOpinion() {
-		labels.Roles[organisation.AnyRole] = m.Roles[0].Title
+
+	if machine.IsOpinion() {
+		labels.Roles[organisation.AnyRole] = machine.Roles[0].Title
 	}
-	labels.Events[procedure.OpenEvent] = m.Open.Title
+
+	labels.Events[procedure.OpenEvent] = machine.Open.Title
 	for _, event := range casefile.BuiltinEvents() {
-		if m.Event(event) == nil { // a move may have the name of a later built-in event
+		if machine.Event(event) == nil { // a move may have the name of a later built-in event
 			labels.Events[event] = casefile.BuiltinTitle(event)
 		}
 	}
-	for _, s := range m.States {
-		labels.States[s.Name] = s.Title
+
+	for _, state := range machine.States {
+		labels.States[state.Name] = state.Title
 	}
-	for _, c := range m.Clocks {
-		labels.Clocks[c.Name] = c.Title
+	for _, clock := range machine.Clocks {
+		labels.Clocks[clock.Name] = clock.Title
 	}
-	for _, d := range m.Documents {
-		labels.Documents[d.Name] = d.Title
+	for _, document := range machine.Documents {
+		labels.Documents[document.Name] = document.Title
 	}
-	for _, f := range slices.Concat(procedure.ContactFields, m.Fields) {
-		labels.Data[f.Name], labels.Choices[f.Name] = f.Title, f.Titles
+	for _, field := range slices.Concat(procedure.ContactFields, machine.Fields) {
+		labels.Data[field.Name] = field.Title
+		labels.Choices[field.Name] = field.Titles
 	}
 	return labels
 }
@@ -59,6 +67,7 @@ func (l *Labels) Or(earlier *Labels) *Labels {
 		maps.Copy(all, own)
 		return all
 	}
+
 	all := *l
 	all.States = merge(l.States, earlier.States)
 	all.Events = merge(l.Events, earlier.Events)

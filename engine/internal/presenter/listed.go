@@ -36,36 +36,46 @@ func (s *Staff) Units(title string) []string {
 
 // Candidates returns the officers whom a name in a list may mean. What the administrator has said
 // comes first, then full names, then ids and logins. Among several, the list's unit decides.
-func (s *Staff) Candidates(h externallist.Holder) []string {
-	if found, ok := s.known[h]; ok {
+func (s *Staff) Candidates(holder externallist.Holder) []string {
+	if found, ok := s.known[holder]; ok {
 		return found
 	}
-	org := s.district.Organisation()
+
 	people := s.district.Names.Officers
 	isListedAs := func(id, name string) bool {
-		return slices.ContainsFunc(splitNames(people[id].ListedAs), func(x string) bool { return strings.EqualFold(x, name) })
+		return slices.ContainsFunc(splitNames(people[id].ListedAs), func(listedAs string) bool {
+			return strings.EqualFold(listedAs, name)
+		})
 	}
+
+	name := holder.Officer
+	matchers := []func(id string) bool{
+		func(id string) bool { return isListedAs(id, NameWithUnit(holder)) },
+		func(id string) bool { return isListedAs(id, name) },
+		func(id string) bool { return isSameName(people[id].Name, name) },
+		func(id string) bool { return isSameName(id, name) || isSameName(people[id].Login, name) },
+	}
+
 	var found []string
-	for _, fits := range []func(id string) bool{
-		func(id string) bool { return isListedAs(id, NameWithUnit(h)) },
-		func(id string) bool { return isListedAs(id, h.Officer) },
-		func(id string) bool { return isSameName(people[id].Name, h.Officer) },
-		func(id string) bool { return isSameName(id, h.Officer) || isSameName(people[id].Login, h.Officer) },
-	} {
-		if found = filter(org.People(), fits); len(found) > 0 {
+	for _, matches := range matchers {
+		found = filter(s.district.Organisation().People(), matches)
+		if len(found) > 0 {
 			break
 		}
 	}
-	if inUnit := filter(found, func(id string) bool { return s.isInUnit(id, h.Unit) }); len(inUnit) > 0 {
+
+	if inUnit := filter(found, func(id string) bool { return s.isInUnit(id, holder.Unit) }); len(inUnit) > 0 {
 		found = inUnit
 	}
-	s.known[h] = found
+
+	s.known[holder] = found
 	return found
 }
 
 // isInUnit reports whether an officer belongs to the unit that a list names.
 func (s *Staff) isInUnit(officer, title string) bool {
-	return slices.ContainsFunc(s.Units(title), func(id string) bool { return s.district.Organisation().Unit(id).HasMember(officer) })
+	org := s.district.Organisation()
+	return slices.ContainsFunc(s.Units(title), func(id string) bool { return org.Unit(id).HasMember(officer) })
 }
 
 func filter(ids []string, keep func(string) bool) []string {
@@ -73,9 +83,10 @@ func filter(ids []string, keep func(string) bool) []string {
 }
 
 // splitNames returns the names in a cell, which has several if officers share a case.
-func splitNames(cell string) (names []string) {
-	for name := range strings.SplitSeq(cell, ";") {
-		if name = strings.TrimSpace(name); name != "" {
+func splitNames(cell string) []string {
+	var names []string
+	for part := range strings.SplitSeq(cell, ";") {
+		if name := strings.TrimSpace(part); name != "" {
 			names = append(names, name)
 		}
 	}
@@ -97,9 +108,11 @@ func isSameName(a, b string) bool {
 			return r
 		}, norm.NFD.String(name))
 	}
+
 	if folded := i18n.Fold(a); folded == "" || folded != i18n.Fold(b) {
 		return false
 	}
+
 	x, y := accents(a), accents(b)
 	return x == y || x == "" || y == ""
 }
@@ -123,12 +136,15 @@ func (d *ExternalCase) Holders() (all []externallist.Holder) {
 // IsListedFor reports whether the case is open and the latest list names an officer as its holder.
 // A name that fits several officers names none.
 func (d *ExternalCase) IsListedFor(officer string) bool {
-	return slices.ContainsFunc(d.Holders(), func(h externallist.Holder) bool { return slices.Equal(d.Staff.Candidates(h), []string{officer}) })
+	return slices.ContainsFunc(d.Holders(), func(holder externallist.Holder) bool {
+		return slices.Equal(d.Staff.Candidates(holder), []string{officer})
+	})
 }
 
 // IsUnclaimedFor reports whether the case is in progress, and the latest list names only a unit
 // to which an officer belongs.
 func (d *ExternalCase) IsUnclaimedFor(officer string) bool {
 	last := d.Last()
-	return d.isOpen() && last.Condition == externallist.InProgress && last.Officer == "" && d.Staff.isInUnit(officer, last.Unit)
+	isUnclaimed := d.isOpen() && last.Condition == externallist.InProgress && last.Officer == ""
+	return isUnclaimed && d.Staff.isInUnit(officer, last.Unit)
 }

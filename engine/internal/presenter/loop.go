@@ -18,23 +18,30 @@ func IsCirculating(g store.Group) bool {
 
 // IsCirculating reports whether the case is open and in a loop. It needs History.
 func (c *Case) IsCirculating() bool {
-	return !c.File.Ended() && slices.ContainsFunc(c.Found(), func(f finding.Finding) bool { return finding.IsLoop(f.Indicator) })
+	if c.File.Ended() {
+		return false
+	}
+	return slices.ContainsFunc(c.Found(), func(f finding.Finding) bool { return finding.IsLoop(f.Indicator) })
 }
 
 // Loop returns the two units between which the case came back most often, among those that a
 // finding of a loop names together. The first is the one that sent it first. Only Units, Cases,
 // Sent and Returned are set, and none of them if there are no such units. It needs History.
-func (c *Case) Loop() (worst view.Loop) {
+func (c *Case) Loop() view.Loop {
 	var loops []view.Loop
 	periods := c.History.HoldingPeriods[history.Units]
 	for i := 1; i < len(periods); i++ {
 		loops = AddLoop(loops, view.Loop{Units: [2]string{periods[i-1].Holder, periods[i].Holder}, Sent: 1})
 	}
-	for _, l := range loops {
-		if l.Cases = 1; l.Returned > worst.Returned && slices.ContainsFunc(c.Found(), func(f finding.Finding) bool {
-			return finding.IsLoop(f.Indicator) && hasParty(&f, l.Units[0]) && hasParty(&f, l.Units[1])
-		}) {
-			worst = l
+
+	var worst view.Loop
+	for _, loop := range loops {
+		namesBothUnits := func(f finding.Finding) bool {
+			return finding.IsLoop(f.Indicator) && hasParty(&f, loop.Units[0]) && hasParty(&f, loop.Units[1])
+		}
+		if loop.Returned > worst.Returned && slices.ContainsFunc(c.Found(), namesBothUnits) {
+			worst = loop
+			worst.Cases = 1
 		}
 	}
 	return worst
@@ -52,19 +59,22 @@ func IsBetween(l *view.Loop, units [2]string) bool {
 func sortedPair(a, b string) [2]string { return [2]string{min(a, b), max(a, b)} }
 
 // AddLoop adds the figures of a loop to those of the same two units, or else appends it.
-func AddLoop(loops []view.Loop, l view.Loop) []view.Loop {
+func AddLoop(loops []view.Loop, loop view.Loop) []view.Loop {
 	for i := range loops {
-		if sum := &loops[i]; IsBetween(sum, l.Units) {
-			if sum.Units != l.Units {
-				l.Sent, l.Returned = l.Returned, l.Sent
-			}
-			sum.Cases = sum.Cases + l.Cases
-			sum.Sent = sum.Sent + l.Sent
-			sum.Returned = sum.Returned + l.Returned
-			return loops
+		sum := &loops[i]
+		if !IsBetween(sum, loop.Units) {
+			continue
 		}
+
+		if sum.Units != loop.Units { // the same units in the other order
+			loop.Sent, loop.Returned = loop.Returned, loop.Sent
+		}
+		sum.Cases += loop.Cases
+		sum.Sent += loop.Sent
+		sum.Returned += loop.Returned
+		return loops
 	}
-	return append(loops, l)
+	return append(loops, loop)
 }
 
 // WorstLoop returns the district's loop with the most cases, and then the most returns, or nil.
@@ -72,9 +82,11 @@ func (d *District) WorstLoop(loops []view.Loop) *view.Loop {
 	if len(loops) == 0 {
 		return nil
 	}
+
 	l := slices.MaxFunc(loops, func(a, b view.Loop) int {
 		return cmp.Or(cmp.Compare(a.Cases, b.Cases), cmp.Compare(a.Returned, b.Returned))
 	})
+
 	l.District = d.Register.District
 	l.DistrictTitle = d.Title()
 	l.Titles = [2]string{d.UnitTitle(l.Units[0]), d.UnitTitle(l.Units[1])}

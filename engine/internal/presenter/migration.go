@@ -27,58 +27,85 @@ type MigrationResult struct {
 }
 
 // AddMigration counts a case, as it was before its migration to a version, and names it if isShown.
-func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r MigrationResult, isShown bool) {
-	s := c.Summary()
-	x := view.MigrationCase{
-		ID: s.ID, Number: s.Number, District: s.District, State: s.State, StateTitle: s.StateTitle, Holder: s.Holder, Overdue: s.Overdue,
-		ResultOverdue: s.ResultOverdue, Migrated: r.Refusal == nil, DueBefore: s.BindingDue, DueAfter: s.BindingDue,
+func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result MigrationResult, isShown bool) {
+	summary := c.Summary()
+	row := view.MigrationCase{
+		ID:            summary.ID,
+		Number:        summary.Number,
+		District:      summary.District,
+		State:         summary.State,
+		StateTitle:    summary.StateTitle,
+		Holder:        summary.Holder,
+		Overdue:       summary.Overdue,
+		ResultOverdue: summary.ResultOverdue,
+		Migrated:      result.Refusal == nil,
+		DueBefore:     summary.BindingDue,
+		DueAfter:      summary.BindingDue,
 	}
-	if x.Migrated {
-		if doc.Migrated++; r.Entry.AllowsMoreTime() {
-			doc.Later++
-		}
-		x.DueAfter = timeOrNull(casefile.StatusOf(to, r.After).Limit)
-		x.Dues = c.movedDues(r.Entry)
-		for _, name := range r.Entry.Migration.Waived {
-			i := indexOrLen(doc.Waived, func(w view.WaivedStep) bool { return w.State == name })
-			if i == len(doc.Waived) {
-				doc.Waived = append(doc.Waived, view.WaivedStep{State: name, Title: c.Machine.State(name).Title.In(c.Lang)})
-			}
-			doc.Waived[i].Cases++
-		}
+
+	if row.Migrated {
+		row.DueAfter = timeOrNull(casefile.StatusOf(to, result.After).Limit)
+		row.Dues = c.movedDues(result.Entry)
+		c.countMigrated(doc, result.Entry)
 	} else {
-		x.Code = cmp.Or(r.Refusal.Args["obstacle"], string(r.Refusal.Code))
-		x.Reason = new(r.Refusal.Reason.In(c.Lang))
-		i := indexOrLen(doc.Reasons, func(o view.MigrationReason) bool { return o.Reason == *x.Reason })
-		if i == len(doc.Reasons) {
-			doc.Reasons = append(doc.Reasons, view.MigrationReason{Code: x.Code, Reason: *x.Reason})
-		}
-		doc.Advice = adviceOnStaying.In(c.Lang)
-		doc.Stayed++
-		doc.Reasons[i].Cases++
+		row.Code = cmp.Or(result.Refusal.Args["obstacle"], string(result.Refusal.Code))
+		row.Reason = new(result.Refusal.Reason.In(c.Lang))
+		c.countStayed(doc, row.Code, *row.Reason)
 	}
-	if x.Dues == nil {
-		x.Dues = []string{cmp.Or(s.DueText, c.say("no due date"))}
+
+	if row.Dues == nil {
+		row.Dues = []string{cmp.Or(summary.DueText, c.say("no due date"))}
 	}
 	if isShown {
-		doc.Cases = append(doc.Cases, x)
+		doc.Cases = append(doc.Cases, row)
 	}
+}
+
+// countMigrated counts a case that an entry migrated, and the steps that were waived for it.
+func (c *Case) countMigrated(doc *view.Migration, e *casefile.Entry) {
+	doc.Migrated++
+	if e.AllowsMoreTime() {
+		doc.Later++
+	}
+
+	for _, name := range e.Migration.Waived {
+		i := indexOrLen(doc.Waived, func(w view.WaivedStep) bool { return w.State == name })
+		if i == len(doc.Waived) {
+			doc.Waived = append(doc.Waived, view.WaivedStep{State: name, Title: c.Machine.State(name).Title.In(c.Lang)})
+		}
+		doc.Waived[i].Cases++
+	}
+}
+
+// countStayed counts a case that could not migrate, together with the others that have the same reason.
+func (c *Case) countStayed(doc *view.Migration, code, reason string) {
+	doc.Stayed++
+	doc.Advice = adviceOnStaying.In(c.Lang)
+
+	i := indexOrLen(doc.Reasons, func(r view.MigrationReason) bool { return r.Reason == reason })
+	if i == len(doc.Reasons) {
+		doc.Reasons = append(doc.Reasons, view.MigrationReason{Code: code, Reason: reason})
+	}
+	doc.Reasons[i].Cases++
 }
 
 var adviceOnStaying = i18n.T("A case that does not migrate continues under the old version, even if that version is withdrawn; tell its holder now.\nIf a step was renamed, map its state to the new name. To waive a step that the case has yet to reach, map it to an empty name.")
 
 // movedDues describes the dues that a migration moves. A paused timer has none, so it shows its limit.
-func (c *Case) movedDues(e *casefile.Entry) (dues []string) {
+func (c *Case) movedDues(e *casefile.Entry) []string {
+	var dues []string
 	for i := range e.TimerChanges {
-		t := &e.TimerChanges[i]
+		change := &e.TimerChanges[i]
 		title := i18n.T("Limit of the step")
-		if k := c.Machine.Clock(t.Timer); k != nil {
-			title = k.Title
+		if clock := c.Machine.Clock(change.Timer); clock != nil {
+			title = clock.Title
 		}
-		if was := c.File.Timer(t.Timer); !t.Due.Equal(t.OldDue) {
-			dues = append(dues, c.RecomputedDue("", "", t.Timer, title, t.OldDue, t.Due).Message)
-		} else if t.Limit != was.Limit {
-			dues = append(dues, i18n.T("%s: %s → %s", title, was.Limit.Text(), t.Limit.Text()).In(c.Lang))
+
+		old := c.File.Timer(change.Timer)
+		if !change.Due.Equal(change.OldDue) {
+			dues = append(dues, c.RecomputedDue("", "", change.Timer, title, change.OldDue, change.Due).Message)
+		} else if change.Limit != old.Limit {
+			dues = append(dues, i18n.T("%s: %s → %s", title, old.Limit.Text(), change.Limit.Text()).In(c.Lang))
 		}
 	}
 	return dues
@@ -89,20 +116,30 @@ func SortMigration(doc *view.Migration) {
 	slices.SortFunc(doc.Cases, func(a, b view.MigrationCase) int {
 		return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Number, b.Number))
 	})
+
 	slices.SortFunc(doc.Waived, func(a, b view.WaivedStep) int { return cmp.Compare(a.State, b.State) })
+
+	// The most frequent reason comes first.
 	slices.SortFunc(doc.Reasons, func(a, b view.MigrationReason) int {
 		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.Reason, b.Reason))
 	})
 }
 
 // versionChange describes the part of an entry that migrates its case.
-func versionChange(x *casefile.Migration) *view.VersionChange {
-	doc := &view.VersionChange{From: x.From, To: x.Version, RulesHash: x.RulesHash, By: x.By, Waived: x.Waived}
-	if len(x.States) > 0 {
+func versionChange(migration *casefile.Migration) *view.VersionChange {
+	doc := &view.VersionChange{
+		From:      migration.From,
+		To:        migration.Version,
+		RulesHash: migration.RulesHash,
+		By:        migration.By,
+		Waived:    migration.Waived,
+	}
+
+	if len(migration.States) > 0 {
 		doc.States = map[string]string{}
 	}
-	for _, s := range x.States {
-		doc.States[s.From] = s.To
+	for _, state := range migration.States {
+		doc.States[state.From] = state.To
 	}
 	return doc
 }
@@ -111,34 +148,45 @@ func versionChange(x *casefile.Migration) *view.VersionChange {
 // another state.
 func (c *Case) titleOfTarget(seq int64, state string) string {
 	for i := range c.Entries {
-		if x := c.Entries[i].Migration; x != nil && len(x.States) > 0 && c.Entries[i].Seq > seq {
-			return c.formerTitle(x, state)
+		e := &c.Entries[i]
+		mapsStates := e.Migration != nil && len(e.Migration.States) > 0
+		if mapsStates && e.Seq > seq {
+			return c.formerTitle(e.Migration, state)
+		}
+	}
+
+	return c.title(c.Labels.States, state)
+}
+
+// formerTitle returns the title of a state in the version that a migration left.
+func (c *Case) formerTitle(migration *casefile.Migration, state string) string {
+	i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.Version == migration.From })
+	if i >= 0 {
+		if former := c.Former[i].State(state); former != nil {
+			return former.Title.In(c.Lang)
 		}
 	}
 	return c.title(c.Labels.States, state)
 }
 
-// formerTitle returns the title of a state in the version that a migration left.
-func (c *Case) formerTitle(x *casefile.Migration, state string) string {
-	if i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.Version == x.From }); i >= 0 && c.Former[i].State(state) != nil {
-		return c.Former[i].State(state).Title.In(c.Lang)
-	}
-	return c.title(c.Labels.States, state)
-}
-
 // waivedSteps words the steps that a migration waived, or returns "".
-func (c *Case) waivedSteps(x *casefile.Migration) string {
-	return textIf(len(x.Waived) > 0, c.say("; waives: ")+joinMapped(x.Waived, ", ", func(name string) string { return c.formerTitle(x, name) }))
+func (c *Case) waivedSteps(migration *casefile.Migration) string {
+	if len(migration.Waived) == 0 {
+		return ""
+	}
+	title := func(state string) string { return c.formerTitle(migration, state) }
+	return c.say("; waives: ") + joinMapped(migration.Waived, ", ", title)
 }
 
 // migrator names who migrated a case.
 func (c *Case) migrator(e *casefile.Entry) string {
-	x := e.Migration
-	if x.By == "" {
+	by := e.Migration.By
+	if by == "" {
 		return c.say("operator")
 	}
-	if strings.Contains(x.By, ":") {
-		return x.By
+
+	if strings.Contains(by, ":") { // "district:id" names an administrator of another district
+		return by
 	}
-	return c.OfficerAt(x.By, e.At)
+	return c.OfficerAt(by, e.At)
 }

@@ -16,27 +16,35 @@ import (
 // that lead onward come first, and built-in events last.
 func (c *Case) Options(options []casefile.Option) []view.Option {
 	moves := c.Definition.Everywhere
-	if i := slices.IndexFunc(c.Definition.States, func(s procedure.StateDef) bool { return s.Name == c.File.State }); i >= 0 {
-		moves = slices.Concat(c.Definition.States[i].Moves, moves)
+	states := c.Definition.States
+	if i := slices.IndexFunc(states, func(s procedure.StateDef) bool { return s.Name == c.File.State }); i >= 0 {
+		moves = slices.Concat(states[i].Moves, moves)
 	}
-	moveIndex := func(event string) int {
-		return indexOrLen(moves, func(mv procedure.MoveDef) bool { return mv.Event == event })
+	moveIndex := func(event string) int { // len(moves) for an event that is none of these moves
+		return indexOrLen(moves, func(move procedure.MoveDef) bool { return move.Event == event })
 	}
-	docs := mapSlice(options, func(o casefile.Option) view.Option {
+
+	docs := mapSlice(options, func(option casefile.Option) view.Option {
+		i := moveIndex(option.Event)
 		var needs []procedure.Need
-		if i := moveIndex(o.Event); i < len(moves) {
+		switch {
+		case i < len(moves):
 			needs = withBranchNeeds(moves[i].Needs, &moves[i])
-		} else if o.Event == procedure.OpenEvent {
+		case option.Event == procedure.OpenEvent:
 			needs = c.openingNeeds()
-		} else if o.Event == casefile.EventCorrect {
-			needs = slices.DeleteFunc(slices.Clone(c.openingNeeds()), func(n procedure.Need) bool { return n.Name == procedure.NeedReason })
+		case option.Event == casefile.EventCorrect:
+			// A correction has the fields in the order of the opening, but its reason comes after them.
+			isReason := func(need procedure.Need) bool { return need.Name == procedure.NeedReason }
+			needs = slices.DeleteFunc(slices.Clone(c.openingNeeds()), isReason)
 		}
-		doc := c.option(&o, needs)
-		if o.Move != nil && moveIndex(o.Event) == 0 && issuesRefusal(o.Move) {
+
+		doc := c.option(&option, needs)
+		if option.Move != nil && i == 0 && issuesRefusal(option.Move) {
 			doc.Reason = c.proposedReason(c.Entries)
 		}
 		return doc
 	})
+
 	rank := func(o *view.Option) int {
 		if o.Onward {
 			return moveIndex(o.Event)
@@ -67,11 +75,18 @@ func withBranchNeeds(needs []procedure.Need, mv *procedure.MoveDef) []procedure.
 // option describes one option, with the fields of its form in the order of needs.
 func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 	doc := view.Option{
-		Event: o.Event, Title: o.Title.In(c.Lang), Builtin: o.IsBuiltin(), By: nonNil(o.By), For: orNull(o.For),
+		Event:    o.Event,
+		Title:    o.Title.In(c.Lang),
+		Builtin:  o.IsBuiltin(),
+		By:       nonNil(o.By),
+		For:      orNull(o.For),
 		ByTitles: mapSlice(o.By, func(by string) string { return c.actorTitle(o, by) }),
 		Needs:    mapSlice(o.Needs, func(n procedure.Need) string { return n.Name + textIf(n.Optional, "?") }),
-		Fields:   mapSlice(o.Fields, c.formField), Possible: o.Refusal == nil, IsSpent: o.IsSpent,
+		Fields:   mapSlice(o.Fields, c.formField),
+		Possible: o.Refusal == nil,
+		IsSpent:  o.IsSpent,
 	}
+
 	if o.Refusal != nil {
 		doc.Refusal = new(Refusal(o.Refusal, c.Lang))
 		doc.Refusal.Machine = c.Machine
@@ -82,6 +97,7 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 	if o.Move != nil {
 		c.classify(&doc, o.Move)
 	}
+
 	position := func(f *view.FormField) int {
 		return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == f.Name })
 	}
@@ -89,60 +105,90 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 	return doc
 }
 
-func (c *Case) formField(f casefile.Field) view.FormField {
+// formField describes one input of an option's form.
+func (c *Case) formField(field casefile.Field) view.FormField {
 	doc := view.FormField{
-		Name: f.Name, Title: f.Title.In(c.Lang), Kind: f.Kind, Type: orNull(string(f.Type)), Need: f.Need, Given: f.Filled,
-		Min: orNull(f.Min), Max: orNull(f.Max), MaxBytes: f.MaxBytes,
-		IsAwaited: f.Kind == casefile.DocumentField && slices.Contains(c.File.Lacks, f.Name),
+		Name:      field.Name,
+		Title:     field.Title.In(c.Lang),
+		Kind:      field.Kind,
+		Type:      orNull(string(field.Type)),
+		Need:      field.Need,
+		Given:     field.Filled,
+		Min:       orNull(field.Min),
+		Max:       orNull(field.Max),
+		MaxBytes:  field.MaxBytes,
+		IsAwaited: field.Kind == casefile.DocumentField && slices.Contains(c.File.Lacks, field.Name),
 	}
-	if _, isExtra := casefile.ExtraDocumentTitle(f.Name); isExtra {
-		doc.Title = c.DocumentTitle(f.Name)
+
+	if _, isExtra := casefile.ExtraDocumentTitle(field.Name); isExtra {
+		doc.Title = c.DocumentTitle(field.Name)
 	}
-	for _, choice := range f.Choices {
-		name := textIf(f.Kind == casefile.OfficerField, c.NameAt(choice.Value, c.present()))
-		if seq, _ := strconv.Atoi(choice.Value); f.Kind == casefile.AnswerField && seq <= len(c.Entries) {
-			name = c.actor(&c.Entries[seq-1]) + ", " + choice.Title.In(c.Lang)
+
+	for _, choice := range field.Choices {
+		title := choice.Title.In(c.Lang)
+
+		// Package casefile knows neither the names of officers nor private values, so some titles are completed here.
+		switch field.Kind {
+		case casefile.OfficerField:
+			title = cmp.Or(c.NameAt(choice.Value, c.present()), title)
+		case casefile.AnswerField:
+			if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.Entries) {
+				title = c.actor(&c.Entries[seq-1]) + ", " + title
+			}
+		case casefile.LacksField:
+			if _, isExtra := casefile.ExtraDocumentTitle(choice.Value); isExtra {
+				title = cmp.Or(c.DocumentTitle(choice.Value), title)
+			}
 		}
-		if _, isExtra := casefile.ExtraDocumentTitle(choice.Value); isExtra && f.Kind == casefile.LacksField {
-			name = c.DocumentTitle(choice.Value)
-		}
-		doc.Choices = append(doc.Choices, view.Choice{Value: choice.Value, Title: cmp.Or(name, choice.Title.In(c.Lang), choice.Value)})
+		doc.Choices = append(doc.Choices, view.Choice{Value: choice.Value, Title: cmp.Or(title, choice.Value)})
 	}
 	return doc
 }
 
 // classify sets Onward, Ends, AskedBefore and IsApology.
-func (c *Case) classify(doc *view.Option, mv *procedure.Move) {
-	doc.IsApology = slices.Contains(mv.Issues, procedure.Apology)
-	asksForDocuments := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.NeedLacks })
-	if asksForDocuments && c.History != nil {
-		if i := slices.IndexFunc(c.History.Entries, func(e history.Entry) bool { return len(e.Lacks) > 0 && e.Kind != casefile.Erased }); i >= 0 {
+func (c *Case) classify(doc *view.Option, move *procedure.Move) {
+	needs := func(name string) bool {
+		return slices.ContainsFunc(move.Needs, func(need procedure.Need) bool { return need.Name == name })
+	}
+	doc.IsApology = slices.Contains(move.Issues, procedure.Apology)
+
+	if needs(procedure.NeedLacks) && c.History != nil {
+		asksForDocuments := func(e history.Entry) bool { return len(e.Lacks) > 0 && e.Kind != casefile.Erased }
+		if i := slices.IndexFunc(c.History.Entries, asksForDocuments); i >= 0 {
 			doc.AskedBefore = c.History.Entries[i].Seq
 		}
 	}
+
 	canSucceed := false // a branch leaves the case open or gives it a result
-	for i := range mv.Branches {
-		b := &mv.Branches[i]
-		if !b.Refuse.IsZero() {
+	for i := range move.Branches {
+		branch := &move.Branches[i]
+		if !branch.Refuse.IsZero() {
 			continue
 		}
-		to := c.Machine.State(b.To) // nil if the case stays in its state
+
+		to := c.Machine.State(branch.To) // nil if the case stays in its state
 		fails := to != nil && to.Final() && to.Outcome != procedure.Done
 		if fails && !slices.Contains(doc.Ends, to.Title.In(c.Lang)) {
 			doc.Ends = append(doc.Ends, to.Title.In(c.Lang))
 		}
 		canSucceed = canSucceed || !fails
-		doc.Onward = doc.Onward || c.Machine.IsOnward(c.Machine.State(c.File.State), mv, b)
+		doc.Onward = doc.Onward || c.Machine.IsOnward(c.Machine.State(c.File.State), move, branch)
 	}
-	handsOver := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.CollectedBy })
+
+	handsOver := needs(procedure.CollectedBy)
 	if canSucceed || handsOver {
 		doc.Ends = nil
 	}
 }
 
-func issuesRefusal(mv *procedure.Move) bool {
-	return slices.Contains(mv.Issues, procedure.Refusal) ||
-		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Refusal) })
+// issuesRefusal reports whether a move, or one of its branches, issues a refusal.
+func issuesRefusal(move *procedure.Move) bool {
+	if slices.Contains(move.Issues, procedure.Refusal) {
+		return true
+	}
+	return slices.ContainsFunc(move.Branches, func(b procedure.Branch) bool {
+		return slices.Contains(b.Issues, procedure.Refusal)
+	})
 }
 
 // actorTitle returns the title for an element of Option.By. A role may have the name of one of
@@ -178,15 +224,24 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 }
 
 // Refusal describes why a command is not possible.
-func Refusal(r *casefile.Refusal, lang i18n.Lang) view.RefusalDetail {
-	doc := view.RefusalDetail{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Args: map[string]string{}, Allowed: r.Allowed}
-	for _, key := range casefile.RefusalArgs[r.Code] {
-		switch doc.Args[key] = r.Args[key]; {
-		case key == "text" && r.Args["condition"] == "":
-			doc.Args[key] = doc.Reason
-		case key == "problem":
-			doc.Args[key] = cmp.Or(r.Args[key], "invalid")
+func Refusal(refusal *casefile.Refusal, lang i18n.Lang) view.RefusalDetail {
+	doc := view.RefusalDetail{
+		Code:    refusal.Code,
+		Reason:  refusal.Reason.In(lang),
+		Names:   refusal.Names,
+		Args:    map[string]string{},
+		Allowed: refusal.Allowed,
+	}
+
+	for _, key := range casefile.RefusalArgs[refusal.Code] {
+		value := refusal.Args[key]
+		switch {
+		case key == "text" && refusal.Args["condition"] == "":
+			value = doc.Reason // the procedure has worded the refusal itself
+		case key == "problem" && value == "":
+			value = "invalid"
 		}
+		doc.Args[key] = value
 	}
 	return doc
 }

@@ -14,30 +14,35 @@ import (
 // Overdue describes an overdue case by the limit that expired first among those still overdue.
 // It needs History.
 func (c *Case) Overdue() view.OverdueCase {
-	var first casefile.DeadlineEvent // in the current visit, until a clock is earlier
-	var clocks []casefile.DeadlineEvent
+	var missedStep casefile.DeadlineEvent // of the current visit
+	var missedClocks []casefile.DeadlineEvent
 	for _, e := range casefile.WithoutTakenBack(c.Entries) {
+		isMissed := e.Kind == casefile.Expired && e.Deadline.Class == casefile.Overdue
 		switch {
 		case e.Kind.ChangesState():
-			first = casefile.DeadlineEvent{}
-		case e.Kind != casefile.Expired || e.Deadline.Class != casefile.Overdue:
-		case e.Deadline.Timer == procedure.VisitClock:
-			first = e.Deadline
-		default:
-			clocks = append(clocks, e.Deadline)
+			missedStep = casefile.DeadlineEvent{}
+		case isMissed && e.Deadline.Timer == procedure.VisitClock:
+			missedStep = e.Deadline
+		case isMissed:
+			missedClocks = append(missedClocks, e.Deadline)
 		}
 	}
+
+	first := missedStep
 	title := i18n.T("this step")
-	for _, missed := range clocks {
-		isRunning := func(k casefile.Timer) bool {
-			return k.Name == missed.Timer && k.Run == missed.Run && k.Active && k.Expired
-		}
-		if slices.ContainsFunc(c.File.Clocks, isRunning) && CompareTimes(missed.Due, first.Due) < 0 {
-			first, title = missed, c.Machine.Clock(missed.Timer).Title
+	for _, missed := range missedClocks {
+		isStillOverdue := slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool {
+			return t.Name == missed.Timer && t.Run == missed.Run && t.Active && t.Expired
+		})
+		if isStillOverdue && CompareTimes(missed.Due, first.Due) < 0 {
+			first = missed
+			title = c.Machine.Clock(missed.Timer).Title
 		}
 	}
+
 	doc := overdueSince(c.Summary(), c.Calendar(), first.Due, c.Now)
-	doc.Limit, doc.LimitTitle = first.Timer, title.In(c.Lang)
+	doc.Limit = first.Timer
+	doc.LimitTitle = title.In(c.Lang)
 	return doc
 }
 

@@ -18,6 +18,8 @@ func (d *District) NameAt(officer string, at time.Time) string {
 	if stored, ok := d.Names.Histories[officer]; ok {
 		return d.Register.NameAt(officer, stored, at)
 	}
+
+	// An officer of the district that took the case in is "district:id". That district knows their earlier names.
 	name := d.Names.Officers[officer].Name
 	_, id, isForeign := strings.Cut(officer, ":")
 	if name != "" && isForeign && d.Receiver != nil {
@@ -41,20 +43,25 @@ func (d *District) officer(id string) string { return d.OfficerAt(id, d.present(
 // UnitTitleAt returns the title that a unit of the lineage had at an instant. If the unit did not exist yet, it
 // returns the latest title.
 func (d *District) UnitTitleAt(id string, at time.Time) string {
-	u := d.Register.Timeline.UnitAt(id, at)
-	for i := 0; u == nil && i < len(d.Continued); i++ {
-		u = d.Continued[i].Timeline.UnitAt(id, at)
+	unit := d.Register.Timeline.UnitAt(id, at)
+	for i := 0; unit == nil && i < len(d.Continued); i++ {
+		unit = d.Continued[i].Timeline.UnitAt(id, at)
 	}
-	if u == nil {
+
+	if unit == nil {
 		return d.UnitTitle(id)
 	}
-	return u.Title.In(d.Lang)
+	return unit.Title.In(d.Lang)
 }
 
 // holderAt describes a holder by the names in force at an instant.
 func (d *District) holderAt(h casefile.Holder, at time.Time) view.Holder {
 	return view.Holder{
-		Unit: h.Unit, UnitTitle: d.UnitTitleAt(h.Unit, at), Role: h.Role, Officer: orNull(h.Officer), OfficerName: d.NameAt(h.Officer, at),
-		Returned: h.Returned,
+		Unit:        h.Unit,
+		UnitTitle:   d.UnitTitleAt(h.Unit, at),
+		Role:        h.Role,
+		Officer:     orNull(h.Officer),
+		OfficerName: d.NameAt(h.Officer, at),
+		Returned:    h.Returned,
 	}
 }

@@ -16,39 +16,40 @@ func (c *Case) Progress() view.Progress { return c.ProgressWith(c.FirstWaiting()
 
 // ProgressWith is Progress with what waiting needs from the applicant. That is the case itself or one of its Parts.
 func (c *Case) ProgressWith(waiting *Case) view.Progress {
-	doc := view.Progress{Case: WithoutOfficers(c.Summary()), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
-	doc.Desk, doc.Now = c.desk(), c.Now
-	doc.CountsFrom = c.File.CountsFrom()
-	if doc.IsConfidential = c.Machine.Confidential; doc.IsConfidential {
+	doc := view.Progress{
+		Case:           WithoutOfficers(c.Summary()),
+		Stages:         c.stages(),
+		Lacks:          []string{},
+		Calendar:       c.Calendar(),
+		Desk:           c.desk(),
+		Now:            c.Now,
+		CountsFrom:     c.File.CountsFrom(),
+		IsConfidential: c.Machine.Confidential,
+	}
+
+	if doc.IsConfidential {
 		doc.Subject = ""
+	} else if refusal := c.refusal(); refusal != nil {
+		doc.Why = c.withoutNames(c.reasonForApplicant(refusal))
 	}
-	if e := c.refusal(); e != nil && !doc.IsConfidential {
-		doc.Why = c.withoutNames(c.reasonForApplicant(e))
-	}
+
 	if c.File.Ended() {
 		doc.IsVoided = slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.Voided })
 		return doc
 	}
+
 	doc.IsReady = !c.History.Settled.IsZero()
 	if doc.IsReady {
 		doc.CollectFrom = c.collectFrom()
 	}
-	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
-		due, _ := PromisedDue(c.File.Clocks)
-		doc.Promised = timeOrNull(due)
-		doc.PromisedIsProvisional = view.IsProvisional(c.Calendar(), due)
-		if printed := c.printedDue(); !printed.Equal(due) && !due.IsZero() {
-			doc.PromisedBefore = timeOrNull(printed)
-		}
-	}
-	if doc.IsLate = doc.Overdue; doc.Promised != nil {
-		doc.IsLate = doc.Promised.Before(c.Now)
-	}
+	c.addPromise(&doc)
+
 	doc.IsIncomplete = c.HasUnreadParts
 	waiting.addWait(&doc)
 	if waiting == c {
 		return doc
 	}
+
 	// The officers of a descendant may have named people whom only this case knows.
 	doc.Why = c.withoutNames(doc.Why)
 	for i := range doc.Lacks {
@@ -59,6 +60,24 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 	}
 	doc.Base = waiting.Base()
 	return doc
+}
+
+// addPromise adds the date by which the result of an open case is promised, and whether the case is late.
+func (c *Case) addPromise(doc *view.Progress) {
+	if slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool { return t.Active }) {
+		due, _ := PromisedDue(c.File.Clocks)
+		doc.Promised = timeOrNull(due)
+		doc.PromisedIsProvisional = view.IsProvisional(c.Calendar(), due)
+		if printed := c.printedDue(); !printed.Equal(due) && !due.IsZero() {
+			doc.PromisedBefore = timeOrNull(printed)
+		}
+	}
+
+	// If a date is promised, only that date counts: a late step alone does not make the case late for the applicant.
+	doc.IsLate = doc.Overdue
+	if doc.Promised != nil {
+		doc.IsLate = doc.Promised.Before(c.Now)
+	}
 }
 
 // collectFrom returns the title of the unit that hands a result over. If that is the work of a desk, the result
@@ -79,6 +98,7 @@ func (c *Case) addWait(doc *view.Progress) {
 			doc.Awaits = status.Text().In(c.Lang)
 		}
 	}
+
 	for _, name := range c.File.Lacks {
 		doc.Lacks = append(doc.Lacks, c.withoutNames(c.DocumentTitle(name)))
 	}
@@ -87,8 +107,13 @@ func (c *Case) addWait(doc *view.Progress) {
 			doc.Uploads = append(doc.Uploads, view.Choice{Value: name, Title: doc.Lacks[i]})
 		}
 	}
+	if len(doc.Lacks) == 0 {
+		return
+	}
+
+	// The reason is that of the latest request for documents.
 	for _, e := range slices.Backward(c.History.Entries) {
-		if len(doc.Lacks) > 0 && len(e.Lacks) > 0 {
+		if len(e.Lacks) > 0 {
 			doc.Why = c.withoutNames(c.reasons()[e.Seq])
 			break
 		}
@@ -121,7 +146,7 @@ func (c *Case) HasWordsForApplicant() bool {
 func (c *Case) withoutNames(words string) string {
 	names := []string{c.Applicant()}
 	for name, value := range c.Values() {
-		if f := c.Machine.Field(name); f != nil && f.Personal && f.Type == procedure.String {
+		if field := c.Machine.Field(name); field != nil && field.Personal && field.Type == procedure.String {
 			names = append(names, value)
 		}
 	}
@@ -129,11 +154,18 @@ func (c *Case) withoutNames(words string) string {
 		e := &c.Entries[i]
 		names = append(names, c.NameAt(e.Actor, e.At), c.Names.Officers[e.Actor].Name)
 	}
-	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) }) // one may contain another
+
+	// Blank the longest names first, because one name may contain another.
+	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) })
 	for _, name := range slices.Compact(names) {
-		if whole, err := regexp.Compile(`(?i)(^|[^\pL\pN])` + regexp.QuoteMeta(name) + `($|[^\pL\pN])`); err == nil && name != "" {
-			words = whole.ReplaceAllString(words, "${1}…${2}")
+		if name == "" {
+			continue
 		}
+		wholeWord, err := regexp.Compile(`(?i)(^|[^\pL\pN])` + regexp.QuoteMeta(name) + `($|[^\pL\pN])`)
+		if err != nil {
+			continue
+		}
+		words = wholeWord.ReplaceAllString(words, "${1}…${2}")
 	}
 	return words
 }
@@ -177,7 +209,7 @@ func (c *Case) desk() view.Desk {
 // unitOfReceiver returns the unit of another district that took the case in: the one in which the officer who opened
 // it has a role for that, or else the first that is bound to such a role. It returns "" if there is none, or if that
 // district no longer receives for this one.
-func (c *Case) unitOfReceiver() (first string) {
+func (c *Case) unitOfReceiver() string {
 	if c.Receiver == nil {
 		return ""
 	}
@@ -185,7 +217,9 @@ func (c *Case) unitOfReceiver() (first string) {
 	if org.Province() == "" || org.Province() != c.Organisation().Province() {
 		return ""
 	}
+
 	_, officer := c.File.TakenInBy()
+	var first string
 	for _, role := range c.Machine.Open.By {
 		for _, unit := range org.BoundUnits(c.Machine.Name, role) {
 			if org.HasRole(officer, unit, role) {
@@ -201,6 +235,7 @@ func (c *Case) unitOfReceiver() (first string) {
 func (d *District) deskOf(unit string) view.Desk {
 	org := d.Organisation()
 	id := cmp.Or(org.CurrentUnit(unit), unit)
+
 	desk := view.Desk{Title: d.UnitTitle(id)}
 	for u := org.Unit(id); u != nil; u = org.Unit(u.Parent) {
 		desk.Phone = cmp.Or(desk.Phone, u.Phone)

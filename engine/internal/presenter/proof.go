@@ -15,80 +15,104 @@ import (
 
 // Proved describes the case of a proof that holds, as of its last entry. state and entries are those of the proof.
 func Proved(proof *view.CaseProof, state *register.State, entries []casefile.Entry, lang i18n.Lang) view.ProvedCase {
-	c := &Case{
-		District: &District{Lang: lang, Register: state, Names: &Names{District: i18n.Verbatim(state.District)}},
-		File:     &casefile.Case{}, Number: proof.Number, Entries: entries,
-	}
-	for i := range entries {
-		_ = casefile.Apply(c.File, &entries[i]) // the check has applied it
-	}
-	for i, definition := range slices.Concat([]string{proof.Definition}, proof.Migrations) {
-		var texts provedTexts
-		if i < len(proof.Texts) {
-			_ = json.Unmarshal([]byte(proof.Texts[i]), &texts) // a text that cannot be read is missing
-		}
-		if c.Machine != nil {
-			c.Former = append(c.Former, c.Machine)
-		}
-		c.Machine = texts.machine(definition)
-	}
-	c.Labels = NewLabels(c.Machine)
-	for _, m := range slices.Backward(c.Former) {
-		c.Labels = c.Labels.Or(NewLabels(m))
+	proved := caseOfProof(proof, state, entries, lang)
+	doc := view.ProvedCase{Basis: proved.Machine.Legal.Basis, HasTexts: len(proof.Texts) > 0}
+	doc.Case = proved.provedSummary()
+	doc.Journal = proved.Journal()
+	doc.Holders, doc.Time = proved.holderTimes()
+
+	doc.Titles = map[string]string{}
+	for _, value := range proof.Values {
+		doc.Titles[value.Name] = view.Capitalise(proved.erasedTitle(value.Name))
 	}
 
-	f := c.File
-	doc := view.ProvedCase{Basis: c.Machine.Legal.Basis, HasTexts: len(proof.Texts) > 0}
-	doc.Case = c.provedSummary()
-	doc.Journal = c.Journal()
-	doc.Holders, doc.Time = c.holderTimes()
-	doc.Titles = map[string]string{}
-	for _, v := range proof.Values {
-		doc.Titles[v.Name] = view.Capitalise(c.erasedTitle(v.Name))
-	}
-	for i := range f.Clocks {
-		t := &f.Clocks[i]
-		limit := view.ProvedLimit{Clock: c.clock(t), Started: t.Started}
-		if t.Limit.Unit != 0 {
-			limit.Length = t.Limit.Text().In(lang)
+	for i := range proved.File.Clocks {
+		timer := &proved.File.Clocks[i]
+		limit := view.ProvedLimit{Clock: proved.clock(timer), Started: timer.Started}
+		if timer.Limit.Unit != 0 {
+			limit.Length = timer.Limit.Text().In(lang)
 		}
-		if k := c.Machine.Clock(t.Name); k != nil {
-			limit.Basis = k.Basis
+		if clock := proved.Machine.Clock(timer.Name); clock != nil {
+			limit.Basis = clock.Basis
 		}
 		doc.Limits = append(doc.Limits, limit)
 	}
 	return doc
 }
 
+// caseOfProof rebuilds a case from a proof that has been checked. Its procedure has titles, but no rules.
+func caseOfProof(proof *view.CaseProof, state *register.State, entries []casefile.Entry, lang i18n.Lang) *Case {
+	proved := &Case{
+		District: &District{Lang: lang, Register: state, Names: &Names{District: i18n.Verbatim(state.District)}},
+		File:     &casefile.Case{},
+		Number:   proof.Number,
+		Entries:  entries,
+	}
+
+	for i := range entries {
+		_ = casefile.Apply(proved.File, &entries[i]) // the check has applied it
+	}
+
+	for i, definition := range slices.Concat([]string{proof.Definition}, proof.Migrations) {
+		var texts provedTexts
+		if i < len(proof.Texts) {
+			_ = json.Unmarshal([]byte(proof.Texts[i]), &texts) // a text that cannot be read is missing
+		}
+		if proved.Machine != nil {
+			proved.Former = append(proved.Former, proved.Machine)
+		}
+		proved.Machine = texts.machine(definition)
+	}
+
+	proved.Labels = NewLabels(proved.Machine)
+	for _, former := range slices.Backward(proved.Former) {
+		proved.Labels = proved.Labels.Or(NewLabels(former))
+	}
+	return proved
+}
+
 // provedSummary is the part of [Case.Summary] that needs only the titles of the procedure.
 func (c *Case) provedSummary() view.Case {
-	f := c.File
+	file := c.File
 	doc := view.Case{
-		Number: c.Number, Procedure: f.Procedure, Version: f.Version, Title: cmp.Or(c.Machine.Title.In(c.Lang), f.Procedure), District: f.District,
-		State: f.State, StateTitle: c.title(c.Labels.States, f.State), Outcome: orNull(string(f.Outcome)), At: f.At, Received: new(f.CountsFrom()), Zone: c.Calendar().Zone(),
+		Number:     c.Number,
+		Procedure:  file.Procedure,
+		Version:    file.Version,
+		Title:      cmp.Or(c.Machine.Title.In(c.Lang), file.Procedure),
+		District:   file.District,
+		State:      file.State,
+		StateTitle: c.title(c.Labels.States, file.State),
+		Outcome:    orNull(string(file.Outcome)),
+		At:         file.At,
+		Received:   new(file.CountsFrom()),
+		Zone:       c.Calendar().Zone(),
 	}
-	if f.Voided {
+
+	if file.Voided {
 		doc.StateTitle = casefile.VoidedTitle.In(c.Lang)
 	}
-	if f.Ended() {
-		doc.Ended = &f.Visit.Stopped
+	if file.Ended() {
+		doc.Ended = &file.Visit.Stopped
 		return doc
 	}
-	doc.Holder = new(c.Holder(f.Holder))
+
+	doc.Holder = new(c.Holder(file.Holder))
+	doc.Holder.RoleTitle = c.title(c.Labels.Roles, file.Holder.Role)
 	doc.Duty = &doc.StateTitle
-	doc.Holder.RoleTitle = c.title(c.Labels.Roles, f.Holder.Role)
-	if i := slices.IndexFunc(c.Machine.States, func(s *procedure.State) bool { return s.Name == f.State }); i >= 0 {
+	if i := slices.IndexFunc(c.Machine.States, func(s *procedure.State) bool { return s.Name == file.State }); i >= 0 {
 		doc.Duty = new(c.Machine.States[i].Duty.In(c.Lang))
 	}
+
 	doc.DueText = c.say("none for this step")
-	doc.Overdue = f.Visit.Expired && f.Wait == ""
-	if f.IsResultOverdue() {
+	if !file.Visit.Due.IsZero() {
+		doc.DueText = c.FormatDue(file.Visit.Due) + c.say(" (this step)")
+	}
+
+	doc.Overdue = file.Visit.Expired && file.Wait == ""
+	if file.IsResultOverdue() {
 		doc.Overdue = true
 		doc.ResultOverdue = true
-		doc.ResultDueText = c.FormatDue(f.ResultTimer().Due)
-	}
-	if !f.Visit.Due.IsZero() {
-		doc.DueText = c.FormatDue(f.Visit.Due) + c.say(" (this step)")
+		doc.ResultDueText = c.FormatDue(file.ResultTimer().Due)
 	}
 	return doc
 }
@@ -126,34 +150,43 @@ func (t provedTexts) machine(canonical string) *procedure.Machine {
 		States map[string]struct{ Moves map[string]struct{} }
 	}
 	_ = json.Unmarshal([]byte(canonical), &form) // what cannot be read gets no title
+
 	title := func(kind, name string) i18n.Text { return t.text(kind+"."+name, i18n.Verbatim(name)) }
-	m := &procedure.Machine{
-		RulesHash: procedure.RulesHashOf([]byte(canonical)), Title: t.text("title", i18n.Text{}), Legal: procedure.Legal{Basis: t.list("legal.basis")},
-		Open: &procedure.Move{Title: t.text("open", i18n.Verbatim(procedure.OpenEvent))},
+	machine := &procedure.Machine{
+		RulesHash: procedure.RulesHashOf([]byte(canonical)),
+		Title:     t.text("title", i18n.Text{}),
+		Legal:     procedure.Legal{Basis: t.list("legal.basis")},
+		Open:      &procedure.Move{Title: t.text("open", i18n.Verbatim(procedure.OpenEvent))},
 	}
+
 	for _, name := range form.Roles {
-		m.Roles = append(m.Roles, procedure.Named{Name: name, Title: title("roles", name)})
+		machine.Roles = append(machine.Roles, procedure.Named{Name: name, Title: title("roles", name)})
 	}
 	for _, name := range form.Documents {
-		m.Documents = append(m.Documents, procedure.Document{Name: name, Title: title("documents", name)})
+		machine.Documents = append(machine.Documents, procedure.Document{Name: name, Title: title("documents", name)})
 	}
-	for name, f := range form.Data {
-		field := procedure.Field{Name: name, Type: f.Type, Title: title("data", name), Titles: map[string]i18n.Text{}}
-		for _, v := range f.Values {
-			field.Titles[v] = title("data."+name+".values", v)
+
+	for name, def := range form.Data {
+		field := procedure.Field{Name: name, Type: def.Type, Title: title("data", name), Titles: map[string]i18n.Text{}}
+		for _, value := range def.Values {
+			field.Titles[value] = title("data."+name+".values", value)
 		}
-		m.Fields = append(m.Fields, field)
+		machine.Fields = append(machine.Fields, field)
 	}
+
 	for name := range form.Clocks {
-		m.Clocks = append(m.Clocks, &procedure.Clock{Name: name, Title: title("clocks", name), Basis: t.list("clocks." + name + ".basis")})
+		clock := &procedure.Clock{Name: name, Title: title("clocks", name), Basis: t.list("clocks." + name + ".basis")}
+		machine.Clocks = append(machine.Clocks, clock)
 	}
-	for name, s := range form.States {
+
+	for name, def := range form.States {
 		duty := t.text("states."+name+".duty", i18n.Verbatim(name))
-		m.States = append(m.States, &procedure.State{Name: name, Title: t.text("states."+name, duty), Duty: duty})
-		for event := range s.Moves {
-			m.Events = append(m.Events, procedure.Named{Name: event, Title: title("events", event)})
+		state := &procedure.State{Name: name, Title: t.text("states."+name, duty), Duty: duty}
+		machine.States = append(machine.States, state)
+		for event := range def.Moves {
+			machine.Events = append(machine.Events, procedure.Named{Name: event, Title: title("events", event)})
 		}
 	}
-	slices.SortFunc(m.Events, func(a, b procedure.Named) int { return cmp.Compare(a.Name, b.Name) })
-	return m
+	slices.SortFunc(machine.Events, func(a, b procedure.Named) int { return cmp.Compare(a.Name, b.Name) })
+	return machine
 }

@@ -17,99 +17,154 @@ import (
 // issued the slip, or 0 for the latest one; it is ignored for the control sheet, which every
 // case has. ok is false if there is no such slip. In Viet Nam the forms are prescribed, so Lang
 // must be Vietnamese there.
-func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
-	h := c.History
-	at := len(h.Entries) - 1
-	for kind != view.SlipControl && at >= 0 && (seq != 0 && h.Entries[at].Seq != seq || !slices.Contains(issuedSlips(h.Entries[at].Entry), kind)) {
-		at--
+func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
+	hist := c.History
+	at := c.issuingEntry(kind, seq)
+	form, isKnown := c.formOf(kind, hist.Calendar.DateOf(c.File.Opened))
+	if !isKnown || at < 0 {
+		return view.Slip{}, false
 	}
-	form, known := c.formOf(kind, h.Calendar.DateOf(c.File.Opened))
-	if !known || at < 0 {
-		return s, false
-	}
-	e, after := &h.Entries[at], h.Case
-	if at+1 < len(h.Entries) {
-		after = h.Entries[at+1].Before
-	}
+
+	entry := &hist.Entries[at]
+	after := c.caseAfter(at)
 	due, limit := PromisedDue(after.Clocks)
-	s = view.Slip{
-		SlipForm: form, Case: c.Number, DistrictTitle: c.Title(), Procedure: c.Machine.Title.In(c.Lang), Limit: limit.In(c.Lang),
-		Received: c.slipTime(h.Calendar, c.File.CountsFrom()), Day: c.slipDay(h.Calendar.DateOf(e.At)),
+	slip = view.Slip{
+		SlipForm:      form,
+		Case:          c.Number,
+		DistrictTitle: c.Title(),
+		Procedure:     c.Machine.Title.In(c.Lang),
+		Limit:         limit.In(c.Lang),
+		Received:      c.slipTime(hist.Calendar, c.File.CountsFrom()),
+		Day:           c.slipDay(hist.Calendar.DateOf(entry.At)),
 	}
+
 	if kind == view.SlipControl {
-		s.Day = c.slipDay(h.Calendar.DateOf(h.Until))
-		s.Due = c.slipDue(h.Calendar, due)
-		s.Office = c.UnitTitleAt(c.receivingUnit(), h.Entries[0].At)
-		s.Handovers = c.handovers()
-		return s, true
+		slip.Day = c.slipDay(hist.Calendar.DateOf(hist.Until))
+		slip.Due = c.slipDue(hist.Calendar, due)
+		slip.Office = c.UnitTitleAt(c.receivingUnit(), hist.Entries[0].At)
+		slip.Handovers = c.handovers()
+		return slip, true
 	}
-	for i := at + 1; i < len(h.Entries); i++ {
-		x := &h.Entries[i]
-		if x.Kind != casefile.Corrected && (x.Migration == nil || !x.Migration.ForReceipt) {
+
+	// A slip shows the values as they are now, so it says when they were last corrected. If a correction
+	// changed a clock, a receipt also promises the new date.
+	changesClock := func(change casefile.TimerChange) bool { return change.Timer != procedure.VisitClock }
+	for i := at + 1; i < len(hist.Entries); i++ {
+		later := &hist.Entries[i]
+		migratesForReceipt := later.Migration != nil && later.Migration.ForReceipt
+		if later.Kind != casefile.Corrected && !migratesForReceipt {
 			continue
 		}
-		s.Corrected = h.Calendar.Zone().FormatDate(h.Calendar.DateOf(x.At))
-		if kind == view.SlipReceipt && slices.ContainsFunc(x.TimerChanges, func(t casefile.TimerChange) bool { return t.Timer != procedure.VisitClock }) {
-			clocks := h.Case.Clocks
-			if i+1 < len(h.Entries) {
-				clocks = h.Entries[i+1].Before.Clocks
-			}
-			due, limit = PromisedDue(clocks)
-			s.Limit = limit.In(c.Lang)
+
+		slip.Corrected = hist.Calendar.Zone().FormatDate(hist.Calendar.DateOf(later.At))
+		if kind == view.SlipReceipt && slices.ContainsFunc(later.TimerChanges, changesClock) {
+			due, limit = PromisedDue(c.caseAfter(i).Clocks)
+			slip.Limit = limit.In(c.Lang)
 		}
 	}
-	unit := cmp.Or(e.Before.Holder.Unit, c.receivingUnit())
-	s.Office = c.UnitTitleAt(unit, e.At)
-	if u := c.Register.Timeline.At(e.At).Unit(unit); form.HeadSigns && u != nil && u.Head != "" {
-		s.Signer = c.signerFor(u.Head, e)
-	} else if !form.HeadSigns && e.ByOfficer() {
-		s.Signer = c.OfficerAt(e.Actor, e.At)
-	}
+
+	c.addIssuer(&slip, entry)
 	switch kind {
 	case view.SlipReceipt:
-		if isReception := e.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
+		if isReception := entry.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
 			due = cmp.Or(c.backdatedDue(), due)
-		} else if e.Kind != casefile.Opened {
-			s.Received = c.slipTime(h.Calendar, cmp.Or(e.StatedSupply(), c.File.Predecessor.Receipt, e.At))
+		} else if entry.Kind != casefile.Opened {
+			slip.Received = c.slipTime(hist.Calendar, cmp.Or(entry.StatedSupply(), c.File.Predecessor.Receipt, entry.At))
 		}
-		for i := range h.Entries[:at+1] {
-			for _, d := range h.Entries[i].Documents {
-				if t := c.DocumentTitle(d.Name); !slices.Contains(s.Documents, t) {
-					s.Documents = append(s.Documents, t)
-				}
-			}
-		}
+		slip.Documents = c.titlesOfDocumentsIn(hist.Entries[:at+1])
 	case view.SlipSupplement:
-		due = after.Visit.Due
-		for _, name := range e.Lacks {
-			s.Documents = append(s.Documents, c.DocumentTitle(name))
+		due = after.Visit.Due // the applicant's limit, and not the date of the result
+		for _, name := range entry.Lacks {
+			slip.Documents = append(slip.Documents, c.DocumentTitle(name))
 		}
 	case view.SlipRefusal:
-		if signed := c.History.SignatureOf(at); signed != nil { // the prescribed form is for refusing to receive a case
-			s.Number = ""
-			s.Title = c.say("signed::Notice of refusal")
-			s.HeadSigns = true
-			s.Office = ""
-			s.Signer = c.OfficerAt(signed.Actor, signed.At)
-			s.SignerTitle = c.signerTitle(signed)
-			if by := signed.Before.Holder; by.Role != procedure.RankSigner { // a body that decides in its own name
-				s.Office = c.UnitTitleAt(by.Unit, signed.At)
-			}
-			s.ResultNumber = c.Values()[procedure.ResultNumber]
+		if signature := hist.SignatureOf(at); signature != nil {
+			c.makeSignedRefusal(&slip, signature)
 		}
 	case view.SlipApology:
-		before, _ := PromisedDue(e.Before.Clocks)
-		s.Before = c.slipTime(h.Calendar, before)
+		before, _ := PromisedDue(entry.Before.Clocks)
+		slip.Before = c.slipTime(hist.Calendar, before)
 	}
-	s.Due = c.slipDue(h.Calendar, due)
-	s.Applicant = c.Applicant()
-	s.Reason = c.reasonForApplicant(e.Entry)
-	s.Address, s.Phone, s.ResultBy = c.contact()
-	s.Values, s.Desk = c.entered(), c.desk()
+
+	slip.Due = c.slipDue(hist.Calendar, due)
+	slip.Applicant = c.Applicant()
+	slip.Reason = c.reasonForApplicant(entry.Entry)
+	slip.Address, slip.Phone, slip.ResultBy = c.contact()
+	slip.Values = c.entered()
+	slip.Desk = c.desk()
 	if c.Root != nil {
-		c.addressToRoot(&s, e.At)
+		c.addressToRoot(&slip, entry.At)
 	}
-	return s, true
+	return slip, true
+}
+
+// issuingEntry returns the index in History of the entry that issued a slip, or -1. Its arguments are those of
+// [Case.Slip]. For the control sheet it returns the last entry.
+func (c *Case) issuingEntry(kind view.SlipKind, seq int64) int {
+	entries := c.History.Entries
+	if kind == view.SlipControl {
+		return len(entries) - 1
+	}
+
+	for i, e := range slices.Backward(entries) {
+		isWanted := seq == 0 || e.Seq == seq
+		if isWanted && slices.Contains(issuedSlips(e.Entry), kind) {
+			return i
+		}
+	}
+	return -1
+}
+
+// caseAfter returns the case as it was just after the entry with the index i in History.
+func (c *Case) caseAfter(i int) *casefile.Case {
+	if i+1 < len(c.History.Entries) {
+		return c.History.Entries[i+1].Before
+	}
+	return c.History.Case
+}
+
+// addIssuer names the office that issued a slip in an entry, and who signs it: the head of that office if the form
+// says so, or else the officer who made the entry.
+func (c *Case) addIssuer(slip *view.Slip, e *history.Entry) {
+	unitID := cmp.Or(e.Before.Holder.Unit, c.receivingUnit())
+	slip.Office = c.UnitTitleAt(unitID, e.At)
+
+	unit := c.Register.Timeline.At(e.At).Unit(unitID)
+	switch {
+	case slip.HeadSigns && unit != nil && unit.Head != "":
+		slip.Signer = c.signerFor(unit.Head, e)
+	case !slip.HeadSigns && e.ByOfficer():
+		slip.Signer = c.OfficerAt(e.Actor, e.At)
+	}
+}
+
+// titlesOfDocumentsIn returns the titles of the documents that some entries brought, each once.
+func (c *Case) titlesOfDocumentsIn(entries []history.Entry) []string {
+	var titles []string
+	for i := range entries {
+		for _, document := range entries[i].Documents {
+			if title := c.DocumentTitle(document.Name); !slices.Contains(titles, title) {
+				titles = append(titles, title)
+			}
+		}
+	}
+	return titles
+}
+
+// makeSignedRefusal turns a slip into the notice of a refusal that was signed. The prescribed form does not apply,
+// because it is for refusing to receive a case.
+func (c *Case) makeSignedRefusal(slip *view.Slip, signature *history.Entry) {
+	slip.Number = ""
+	slip.Title = c.say("signed::Notice of refusal")
+	slip.ResultNumber = c.Values()[procedure.ResultNumber]
+
+	slip.HeadSigns = true
+	slip.Signer = c.OfficerAt(signature.Actor, signature.At)
+	slip.SignerTitle = c.signerTitle(signature)
+	slip.Office = ""
+	if holder := signature.Before.Holder; holder.Role != procedure.RankSigner { // a body that decides in its own name
+		slip.Office = c.UnitTitleAt(holder.Unit, signature.At)
+	}
 }
 
 // signerFor returns the name of whoever signs the slip of an entry for a head: the head or, during the head's leave, a
@@ -119,6 +174,7 @@ func (c *Case) signerFor(head string, e *history.Entry) string {
 	if e.Actor == head || org.AwayUntil(head, e.At).IsZero() {
 		return c.OfficerAt(head, e.At)
 	}
+
 	for _, officer := range append([]string{e.Actor}, org.People()...) {
 		if org.IsSubstitute(officer, head, e.At) && org.AwayUntil(officer, e.At).IsZero() {
 			return c.OfficerAt(officer, e.At)
@@ -129,20 +185,25 @@ func (c *Case) signerFor(head string, e *history.Entry) string {
 
 // countsFromStatedReceipt reports whether a clock of the case starts at a confirmed, earlier time of receipt.
 func (c *Case) countsFromStatedReceipt() bool {
-	f := c.File
-	return f.Arrived.Before(f.Opened) && slices.ContainsFunc(f.Clocks, func(t casefile.Timer) bool { return t.FirstStarted.Equal(f.Arrived) })
+	file := c.File
+	startsAtArrival := func(t casefile.Timer) bool { return t.FirstStarted.Equal(file.Arrived) }
+	return file.Arrived.Before(file.Opened) && slices.ContainsFunc(file.Clocks, startsAtArrival)
 }
 
 // backdatedDue returns the due that a receipt promises when it counts from the confirmed, earlier time.
 func (c *Case) backdatedDue() time.Time {
-	clocks := slices.Clone(c.File.Clocks)
-	for i := range clocks {
-		t := &clocks[i]
-		t.Active = t.FirstStarted.Equal(c.File.Arrived)
-		t.Due = t.FirstDue
-		t.Promised = time.Time{}
+	// Take the clocks that count from that time, as they were when they first started.
+	var clocks []casefile.Timer
+	for _, timer := range c.File.Clocks {
+		if timer.FirstStarted.Equal(c.File.Arrived) {
+			timer.Active = true
+			timer.Due = timer.FirstDue
+			timer.Promised = time.Time{}
+			clocks = append(clocks, timer)
+		}
 	}
-	due, _ := PromisedDue(slices.DeleteFunc(clocks, func(t casefile.Timer) bool { return !t.Active }))
+
+	due, _ := PromisedDue(clocks)
 	return due
 }
 
@@ -155,16 +216,20 @@ func (c *Case) slipDue(cal *calendar.Calendar, due time.Time) string {
 // entered returns the values that were entered at the opening, as they are now, without those
 // for which the forms have a line of their own.
 func (c *Case) entered() []view.Value {
-	return slices.DeleteFunc(c.fields(c.Values()), func(v view.Value) bool {
-		return slices.Contains([]string{c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy}, v.Name) ||
-			!slices.ContainsFunc(c.Entries[0].Data, func(d casefile.Datum) bool { return d.Name == v.Name })
+	withOwnLine := []string{c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy}
+	return slices.DeleteFunc(c.fields(c.Values()), func(value view.Value) bool {
+		if slices.Contains(withOwnLine, value.Name) {
+			return true
+		}
+		return !slices.ContainsFunc(c.Entries[0].Data, func(d casefile.Datum) bool { return d.Name == value.Name })
 	})
 }
 
 // contact returns the applicant's contact details, and how they want to get the result.
 func (c *Case) contact() (address, phone, resultBy string) {
 	values := c.Values()
-	return values[procedure.Address], values[procedure.Phone], c.title(c.Labels.Choices[procedure.ResultBy], values[procedure.ResultBy])
+	resultBy = c.title(c.Labels.Choices[procedure.ResultBy], values[procedure.ResultBy])
+	return values[procedure.Address], values[procedure.Phone], resultBy
 }
 
 // RegisterSlip returns the register of cases without its rows, on the form in force on a date.
@@ -176,29 +241,40 @@ func (d *District) RegisterSlip(on calendar.Date) view.Slip {
 // RegisterRow returns the row of the case in the register.
 func (c *Case) RegisterRow() view.SlipCase {
 	cal := c.Calendar()
-	row := view.SlipCase{
-		Number: c.Number, Procedure: c.Machine.Title.In(c.Lang), Received: cal.Zone().FormatDate(cal.DateOf(c.File.CountsFrom())), Applicant: c.Applicant(),
-	}
-	address, phone, resultBy := c.contact()
-	row.Contact = address + textIf(address != "" && phone != "", ", ") + phone
-	row.ResultBy = resultBy
-	if due, _ := PromisedDue(c.File.Clocks); !due.IsZero() {
-		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
-	}
 	day := func(t time.Time) string { return textIf(!t.IsZero(), cal.Zone().Format(t, "{date}")) }
-	row.Decided = day(c.History.Decided())
-	row.HandedOver = day(c.History.HandedOver())
+	address, phone, resultBy := c.contact()
+	row := view.SlipCase{
+		Number:     c.Number,
+		Procedure:  c.Machine.Title.In(c.Lang),
+		Received:   cal.Zone().FormatDate(cal.DateOf(c.File.CountsFrom())),
+		Applicant:  c.Applicant(),
+		Contact:    address + textIf(address != "" && phone != "", ", ") + phone,
+		ResultBy:   resultBy,
+		Decided:    day(c.History.Decided()),
+		HandedOver: day(c.History.HandedOver()),
+	}
+
+	if due, _ := PromisedDue(c.File.Clocks); !due.IsZero() {
+		note := view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
+		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note
+	}
+
 	if c.File.Ended() {
-		row.Notes = []string{casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang) + textIf(row.Decided == "", ", "+day(c.File.Visit.Stopped))}
+		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
+		if row.Decided == "" {
+			ending += ", " + day(c.File.Visit.Stopped)
+		}
+		row.Notes = []string{ending}
 	} else if c.Ending().IsRefusal {
 		row.Notes = []string{c.say("Refused")}
 	}
-	for _, v := range c.fields(c.Values()) {
-		switch v.Name {
+
+	for _, field := range c.fields(c.Values()) {
+		switch field.Name {
 		case procedure.CollectedBy:
-			row.Recipient = v.Value
+			row.Recipient = field.Value
 		case procedure.ResultNumber, procedure.PostalCode, procedure.FeePaid:
-			row.Notes = append(row.Notes, v.Title+": "+v.Value)
+			row.Notes = append(row.Notes, field.Title+": "+field.Value)
 		}
 	}
 	return row
@@ -247,13 +323,14 @@ var circulars = []struct {
 
 // formOf is slipForm for a district. Outside Viet Nam nothing is prescribed, and a form has only a title.
 func (d *District) formOf(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) {
-	f, ok := slipForm(kind, received)
-	if f.Language = d.Lang; !d.Calendar().Zone().IsVietnam() {
-		f.Number = ""
-		f.Source = ""
-		f.Title = plainTitles[kind].In(d.Lang)
+	form, ok := slipForm(kind, received)
+	form.Language = d.Lang
+	if !d.Calendar().Zone().IsVietnam() {
+		form.Number = ""
+		form.Source = ""
+		form.Title = plainTitles[kind].In(d.Lang)
 	}
-	return f, ok
+	return form, ok
 }
 
 // slipForm returns the form in force for a case received on a date. Earlier dates get the
@@ -263,18 +340,20 @@ func slipForm(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) 
 	if i < 0 {
 		return view.SlipForm{}, false
 	}
-	c := &circulars[0]
-	for j := range circulars {
-		if circulars[j].from <= received {
-			c = &circulars[j]
+
+	inForce := circulars[0]
+	for _, circular := range circulars {
+		if circular.from <= received {
+			inForce = circular
 		}
 	}
+
 	return view.SlipForm{
 		Kind:      kind,
 		Title:     forms[i].title.In(i18n.VI),
 		HeadSigns: forms[i].headSigns,
-		Number:    c.numbers[i],
-		Source:    i18n.T("prescribed::Circular %s", c.source).In(i18n.VI),
+		Number:    inForce.numbers[i],
+		Source:    i18n.T("prescribed::Circular %s", inForce.source).In(i18n.VI),
 	}, true
 }
 
@@ -296,75 +375,103 @@ func issuedSlips(e *casefile.Entry) (kinds []view.SlipKind) {
 // That is the latest date among the running clocks, or among all if none runs, including a
 // date promised in an apology.
 func PromisedDue(clocks []casefile.Timer) (due time.Time, limit i18n.Text) {
-	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.Active })
+	anyRuns := slices.ContainsFunc(clocks, func(t casefile.Timer) bool { return t.Active })
 	for i := range clocks {
-		k := &clocks[i]
-		last := calendar.Later(k.Due, k.Promised)
-		if k.Active == runs && last.After(due) {
-			due, limit = last, limitForApplicants(k.Limit)
+		timer := &clocks[i]
+		if anyRuns && !timer.Active {
+			continue
+		}
+
+		if last := calendar.Later(timer.Due, timer.Promised); last.After(due) {
+			due = last
+			limit = limitForApplicants(timer.Limit)
 		}
 	}
 	return due, limit
 }
 
 // limitForApplicants formats a limit, and explains its cut-off.
-func limitForApplicants(l procedure.Limit) i18n.Text {
-	if l.CutOff <= 0 {
-		return l.Text()
+func limitForApplicants(limit procedure.Limit) i18n.Text {
+	if limit.CutOff <= 0 {
+		return limit.Text()
 	}
-	hour, minute := l.CutOff/60, l.CutOff%60
-	at := i18n.T("time_of_day::%02d:%02d", hour, minute)
+
+	hour := limit.CutOff / 60
+	minute := limit.CutOff % 60
+	cutOff := i18n.T("time_of_day::%02d:%02d", hour, minute)
 	if minute == 0 {
-		at = i18n.T("time_of_day::%02d:00", hour)
+		cutOff = i18n.T("time_of_day::%02d:00", hour)
 	}
-	if l.CutOff = 0; l.Unit == calendar.SameDay {
-		return i18n.T("%s; the next working day if received after %s", l.Text(), at)
+
+	limit.CutOff = 0 // or its text would name the cut-off too
+	if limit.Unit == calendar.SameDay {
+		return i18n.T("%s; the next working day if received after %s", limit.Text(), cutOff)
 	}
-	return i18n.T("%s; a case received after %s counts as the next day's", l.Text(), at)
+	return i18n.T("%s; a case received after %s counts as the next day's", limit.Text(), cutOff)
 }
 
-// handovers returns the rows of the control sheet. A unit was late if a visit expired while it
-// held the case.
-func (c *Case) handovers() (rows []view.SlipHandover) {
-	h := c.History
-	periods := h.HoldingPeriods[history.Units]
+// handovers returns the rows of the control sheet, one for each time that the case passed to another unit.
+func (c *Case) handovers() []view.SlipHandover {
+	hist := c.History
+	periods := hist.HoldingPeriods[history.Units]
+
+	var rows []view.SlipHandover
 	for i := 1; i < len(periods); i++ {
-		from, to := &periods[i-1], &periods[i]
-		e := &h.Entries[to.Seq-1]
-		x := view.SlipHandover{
-			From: c.UnitTitleAt(from.Holder, to.At), To: c.UnitTitleAt(to.Holder, to.At), At: c.slipTime(h.Calendar, to.At),
+		from := &periods[i-1]
+		to := &periods[i]
+		entry := &hist.Entries[to.Seq-1]
+		row := view.SlipHandover{
+			From:   c.UnitTitleAt(from.Holder, to.At),
+			To:     c.UnitTitleAt(to.Holder, to.At),
+			At:     c.slipTime(hist.Calendar, to.At),
+			Result: c.timeliness(from, to),
+			Note:   c.Labels.Events[entry.Event].In(c.Lang),
 		}
-		if e.ByOfficer() {
-			x.Giver = c.OfficerAt(e.Actor, e.At)
+
+		if entry.ByOfficer() {
+			row.Giver = c.OfficerAt(entry.Actor, entry.At)
 		}
-		for _, o := range h.HoldingPeriods[history.Officers] {
-			if o.Unit == to.Holder && !o.At.Before(to.At) && (i+1 == len(periods) || o.At.Before(periods[i+1].At)) {
-				x.Taker = c.OfficerAt(o.Holder, o.At)
+
+		// The taker is the first officer of the new unit who had the case before it left that unit again.
+		isLast := i+1 == len(periods)
+		for _, officer := range hist.HoldingPeriods[history.Officers] {
+			isDuringPeriod := !officer.At.Before(to.At) && (isLast || officer.At.Before(periods[i+1].At))
+			if officer.Unit == to.Holder && isDuringPeriod {
+				row.Taker = c.OfficerAt(officer.Holder, officer.At)
 				break
 			}
 		}
-		if due := h.DueOf(&e.Before.Visit); !due.IsZero() {
-			x.Result = c.say("Early")
-			if h.Calendar.DueDate(due) == h.Calendar.DateOf(to.At) {
-				x.Result = c.say("On time")
-			}
-		}
-		if slices.ContainsFunc(h.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
-			return e.Kind == casefile.Expired && !e.Refuted && e.Deadline.Timer == procedure.VisitClock && e.Deadline.Class == casefile.Overdue
-		}) {
-			x.Result = c.say("Late")
-		}
-		x.Note = c.Labels.Events[e.Event].In(c.Lang)
-		if stated := e.StatedSupply(); !stated.IsZero() {
-			x.Result = "" // the limit was the applicant's, and says nothing of the time until the entry
-			x.Note += c.say(" (the applicant came at %s)", c.slipTime(h.Calendar, stated))
+
+		if stated := entry.StatedSupply(); !stated.IsZero() {
+			row.Result = "" // the limit was the applicant's, and says nothing of the time until the entry
+			row.Note += c.say(" (the applicant came at %s)", c.slipTime(hist.Calendar, stated))
 		}
 		if to.Return > 0 {
-			x.Note += c.say(" (return %d)", to.Return)
+			row.Note += c.say(" (return %d)", to.Return)
 		}
-		rows = append(rows, x)
+		rows = append(rows, row)
 	}
 	return rows
+}
+
+// timeliness says whether a unit passed the case on early, on time or late, or returns "" if it had no due date.
+// A unit was late if a visit expired while it held the case.
+func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
+	hist := c.History
+	wasLate := slices.ContainsFunc(hist.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
+		return e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock
+	})
+	due := hist.DueOf(&hist.Entries[to.Seq-1].Before.Visit)
+
+	switch {
+	case wasLate:
+		return c.say("Late")
+	case due.IsZero():
+		return ""
+	case hist.Calendar.DueDate(due) == hist.Calendar.DateOf(to.At):
+		return c.say("On time")
+	}
+	return c.say("Early")
 }
 
 // slipDay formats a date as official forms do.
@@ -378,9 +485,11 @@ func (d *District) slipTime(cal *calendar.Calendar, t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
+
 	date := cal.DueDate(t)
 	written := i18n.Text{VI: cal.Zone().FormatDate(date), EN: d.slipDay(date)}
 	day := d.say("weekday_and_date::%s %s", i18n.Weekday(date.Weekday()), written)
+
 	if t.Equal(cal.Midnight(date + 1)) {
 		return day
 	}

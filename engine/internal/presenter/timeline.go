@@ -18,6 +18,7 @@ import (
 // timeline returns the picture of the case, which follows the corrected history.
 func (c *Case) timeline(summary *view.Case) view.Timeline {
 	b := timelineBuilder{c: c, use: finding.TimeUseOf(c.History)}
+
 	b.addVoidedPath()
 	b.addPath()
 	b.addTimeUsed()
@@ -25,6 +26,7 @@ func (c *Case) timeline(summary *view.Case) view.Timeline {
 	b.addLoops()
 	b.addDue(summary)
 	b.addHeading()
+
 	if !c.History.Case.Ended() {
 		b.Now = c.History.Until
 	}
@@ -50,6 +52,7 @@ func (b *timelineBuilder) laneOf(key laneKey, at time.Time) int {
 	if lane := slices.Index(b.keys, key); lane >= 0 {
 		return lane
 	}
+
 	title := cmp.Or(key.title, b.c.UnitTitleAt(key.unit, at))
 	b.keys = append(b.keys, key)
 	b.Lanes = append(b.Lanes, view.TimelineLane{Title: title, Short: shortUnitTitle(title), IsAsked: key.isAsked})
@@ -69,74 +72,88 @@ func shortUnitTitle(title string) string {
 
 // addVoidedPath adds the segments of the voided cases that this one replaces.
 func (b *timelineBuilder) addVoidedPath() {
-	for _, x := range b.c.History.Case.InheritedStints() {
-		if x.Gap == casefile.Voided {
-			b.addTimeVoided(x.From, x.To)
+	for _, span := range b.c.History.Case.InheritedStints() {
+		if span.Gap == casefile.Voided {
+			b.addTimeVoided(span.From, span.To)
 			continue
 		}
-		s := view.TimelineSegment{From: x.From, To: x.To, Entry: 1, Title: b.c.say("In the voided case")}
-		s.Lane = b.laneOf(laneKey{unit: x.Holder.Unit}, x.From)
-		if x.IsAsked || x.IsOutside {
-			s.Kind = view.SegmentWaiting
+
+		segment := view.TimelineSegment{From: span.From, To: span.To, Entry: 1, Title: b.c.say("In the voided case")}
+		segment.Lane = b.laneOf(laneKey{unit: span.Holder.Unit}, span.From)
+		if span.IsAsked || span.IsOutside {
+			segment.Kind = view.SegmentWaiting
 		}
-		b.Segments = append(b.Segments, s)
+		b.Segments = append(b.Segments, segment)
 	}
 }
 
 // addTimeVoided adds the time between a void and the replacement, in the lane of the unit that is charged with it.
 func (b *timelineBuilder) addTimeVoided(from, to time.Time) {
 	for _, step := range b.use.Steps {
-		if slices.ContainsFunc(step.Starts, from.Equal) {
-			lane := b.laneOf(laneKey{unit: step.Unit}, from)
-			b.Segments = append(b.Segments, view.TimelineSegment{Lane: lane, From: from, To: to, Entry: 1, Title: b.c.say("Voided, and not yet entered again")})
-			return
+		if !slices.ContainsFunc(step.Starts, from.Equal) {
+			continue
 		}
+		segment := view.TimelineSegment{From: from, To: to, Entry: 1, Title: b.c.say("Voided, and not yet entered again")}
+		segment.Lane = b.laneOf(laneKey{unit: step.Unit}, from)
+		b.Segments = append(b.Segments, segment)
+		return
 	}
 }
 
-// addPath adds the segments.
+// addPath adds the segments: for each entry, where the case was until the next one.
 func (b *timelineBuilder) addPath() {
-	h := b.c.History
-	var now time.Time
-	for i := range h.Entries {
-		e := &h.Entries[i]
-		m, after, end := h.Machine, h.Case, h.Until
-		if i+1 < len(h.Entries) {
-			next := &h.Entries[i+1]
-			m, after, end = next.Machine, next.Before, next.EffectiveAt()
+	hist := b.c.History
+	var start time.Time
+	for i := range hist.Entries {
+		entry := &hist.Entries[i]
+		after := b.c.caseAfter(i)
+		machine := hist.Machine
+		end := hist.Until
+		if i+1 < len(hist.Entries) {
+			next := &hist.Entries[i+1]
+			machine = next.Machine
+			end = next.EffectiveAt()
 		}
-		now = calendar.Later(now, e.EffectiveAt())
-		if e.Kind.ChangesState() || e.Kind == casefile.Supplied { // these may take effect before earlier entries
-			now = e.EffectiveAt()
-			b.cutPath(now)
+
+		start = calendar.Later(start, entry.EffectiveAt())
+		if entry.Kind.ChangesState() || entry.Kind == casefile.Supplied {
+			// These may take effect before earlier entries.
+			start = entry.EffectiveAt()
+			b.cutPath(start)
 		}
-		b.addGap(e)
+		b.addGap(entry)
 		if after.Ended() {
 			continue
 		}
-		s := view.TimelineSegment{From: now, To: calendar.Later(now, end), Entry: e.Seq}
-		s.Lane = b.laneOf(laneKey{unit: after.Holder.Unit}, e.At)
-		s.Kind, s.Title = b.status(m, after)
-		b.addSegment(s, e.Route, after.Visits == e.Before.Visits)
+
+		segment := view.TimelineSegment{From: start, To: calendar.Later(start, end), Entry: entry.Seq}
+		segment.Lane = b.laneOf(laneKey{unit: after.Holder.Unit}, entry.At)
+		segment.Kind, segment.Title = b.status(machine, after)
+		b.addSegment(segment, entry.Route, after.Visits == entry.Before.Visits)
 	}
 }
 
-// addSegment appends s, or prolongs the last segment if s continues it.
-func (b *timelineBuilder) addSegment(s view.TimelineSegment, route history.Route, isSameVisit bool) {
-	if n := len(b.Segments); n > 0 {
-		last := &b.Segments[n-1]
-		if isSameVisit && last.Lane == s.Lane && last.Title == s.Title && last.To.Equal(s.From) {
-			last.To = s.To
-			return
-		}
-		if last.Kind == view.SegmentWaiting && last.Lane == s.Lane && last.From.Equal(s.From) { // the answers had already come
-			s.Returned = last.Returned
-			*last = s
-			return
-		}
-		s.Returned = route.IsReturn() || route == history.Forwarded && s.Lane < last.Lane
+// addSegment appends a segment, or prolongs the last one if the segment continues it.
+func (b *timelineBuilder) addSegment(segment view.TimelineSegment, route history.Route, isSameVisit bool) {
+	if len(b.Segments) == 0 {
+		b.Segments = append(b.Segments, segment)
+		return
 	}
-	b.Segments = append(b.Segments, s)
+
+	last := &b.Segments[len(b.Segments)-1]
+	isSameLane := last.Lane == segment.Lane
+	switch {
+	case isSameVisit && isSameLane && last.Title == segment.Title && last.To.Equal(segment.From):
+		last.To = segment.To
+	case last.Kind == view.SegmentWaiting && isSameLane && last.From.Equal(segment.From):
+		// The wait took no time, because the answers had already come.
+		segment.Returned = last.Returned
+		*last = segment
+	default:
+		isForwardedBack := route == history.Forwarded && segment.Lane < last.Lane // lanes are in the order of first use
+		segment.Returned = route.IsReturn() || isForwardedBack
+		b.Segments = append(b.Segments, segment)
+	}
 }
 
 // cutPath removes the time after an instant.
@@ -147,60 +164,74 @@ func (b *timelineBuilder) cutPath(at time.Time) {
 	}
 }
 
-// addGap adds the time that e accounts for in hindsight, if there is any.
-func (b *timelineBuilder) addGap(e *history.Entry) {
-	if e.HasGapAtOtherDesk() {
-		b.addGapAtOtherDesk(e)
+// addGap adds the time that an entry accounts for in hindsight, if there is any.
+func (b *timelineBuilder) addGap(entry *history.Entry) {
+	if entry.HasGapAtOtherDesk() {
+		b.addGapAtOtherDesk(entry)
 		return
 	}
-	if e.Gap.Holder.IsZero() {
+	if entry.Gap.Holder.IsZero() {
 		return
 	}
-	s := view.TimelineSegment{From: e.Gap.From, To: e.Gap.To, Entry: e.Seq}
-	s.Lane = b.laneOf(laneKey{unit: e.Gap.Holder.Unit}, e.At)
-	if e.Kind == casefile.ReceivedEarlier {
-		s.Title = b.c.say("Received, but not yet entered")
+
+	segment := view.TimelineSegment{From: entry.Gap.From, To: entry.Gap.To, Entry: entry.Seq}
+	segment.Lane = b.laneOf(laneKey{unit: entry.Gap.Holder.Unit}, entry.At)
+
+	// The gap of an earlier receipt lies before the whole path.
+	if entry.Kind == casefile.ReceivedEarlier {
+		segment.Title = b.c.say("Received, but not yet entered")
 		if len(b.Segments) > 0 { // a voided case may account for some of that time
-			s.To = calendar.Sooner(s.To, b.Segments[0].From)
+			segment.To = calendar.Sooner(segment.To, b.Segments[0].From)
 		}
-		if s.To.After(s.From) {
-			b.Segments = slices.Insert(b.Segments, 0, s)
+		if segment.To.After(segment.From) {
+			b.Segments = slices.Insert(b.Segments, 0, segment)
 		}
 		return
 	}
-	s.Title = b.c.say("Until a mistake was put right")
-	if !e.StatedSupply().IsZero() {
-		s.Title = b.c.say("Received, but not yet entered")
+
+	// Any other gap replaces the end of the path.
+	segment.Title = b.c.say("Until a mistake was put right")
+	if !entry.StatedSupply().IsZero() {
+		segment.Title = b.c.say("Received, but not yet entered")
 	}
-	if e.Gap.Wait != "" {
-		s.Kind = view.SegmentPaused
+	if entry.Gap.Wait != "" {
+		segment.Kind = view.SegmentPaused
 	}
-	b.cutPath(s.From)
-	b.Segments = append(b.Segments, s)
+	b.cutPath(segment.From)
+	b.Segments = append(b.Segments, segment)
 }
 
 // addGapAtOtherDesk adds the time for which documents lay at the desk of another district, in a lane of that desk.
 func (b *timelineBuilder) addGapAtOtherDesk(e *history.Entry) {
-	title := b.c.say("The desk that received the case")
+	desk := b.c.say("The desk that received the case")
 	if b.c.unitOfReceiver() != "" {
-		title = b.c.desk().Title
+		desk = b.c.desk().Title
 	}
-	s := view.TimelineSegment{From: e.Gap.From, To: e.Gap.To, Entry: e.Seq, Title: b.c.say("Received, but not yet entered")}
-	s.Lane = b.laneOf(laneKey{title: title}, e.At)
-	used := b.c.History.Calendar.Between(s.From, s.To)
-	b.Lanes[s.Lane].Used += used
+	segment := view.TimelineSegment{
+		Lane:  b.laneOf(laneKey{title: desk}, e.At),
+		From:  e.Gap.From,
+		To:    e.Gap.To,
+		Entry: e.Seq,
+		Title: b.c.say("Received, but not yet entered"),
+	}
+
+	lane := &b.Lanes[segment.Lane]
+	used := b.c.History.Calendar.Between(segment.From, segment.To)
+	lane.Used += used
 	if b.use.IsLate { // as for any other gap
-		b.Lanes[s.Lane].Excess += used
-		s.OverAt = s.From
+		lane.Excess += used
+		segment.OverAt = segment.From
 	}
-	b.cutPath(s.From)
-	b.Segments = append(b.Segments, s)
+
+	b.cutPath(segment.From)
+	b.Segments = append(b.Segments, segment)
 }
 
 // status says what a case was doing.
 func (b *timelineBuilder) status(m *procedure.Machine, f *casefile.Case) (view.SegmentKind, string) {
 	step := m.State(f.State).Title.In(b.c.Lang)
 	step = cmp.Or(step, f.State)
+
 	switch {
 	case f.Suspended():
 		return view.SegmentPaused, b.c.say("of_case::Suspended")
@@ -219,11 +250,14 @@ func (b *timelineBuilder) addTimeUsed() {
 	for _, step := range b.use.Steps {
 		lane := b.laneOf(laneKey{unit: step.Unit, isAsked: step.IsAsked}, step.Starts[0])
 		addUse(&b.Lanes[lane], step)
+
 		for i := range b.Segments {
-			s := &b.Segments[i]
-			isOfStep := slices.ContainsFunc(step.Starts, func(at time.Time) bool { return !at.Before(s.From) && at.Before(s.To) })
-			if isOfStep && s.Lane == lane && step.OverAt.Before(s.To) {
-				s.OverAt = step.OverAt
+			segment := &b.Segments[i]
+			isOfStep := slices.ContainsFunc(step.Starts, func(at time.Time) bool {
+				return !at.Before(segment.From) && at.Before(segment.To)
+			})
+			if isOfStep && segment.Lane == lane && step.OverAt.Before(segment.To) {
+				segment.OverAt = step.OverAt
 			}
 		}
 	}
@@ -231,27 +265,32 @@ func (b *timelineBuilder) addTimeUsed() {
 
 // addUse adds a step to a lane. Once time was used without a limit, the lane has no allowance.
 func addUse(lane *view.TimelineLane, step finding.StepUse) {
-	isUnlimited := lane.Used > lane.Excess && lane.Allowed == 0 || step.Used > 0 && !step.HasLimit
+	wasUnlimited := lane.Used > lane.Excess && lane.Allowed == 0
+	isStepUnlimited := step.Used > 0 && !step.HasLimit
+
 	lane.Used += step.Used
 	lane.Excess += step.Excess()
 	lane.Allowed += step.Allowed
-	if isUnlimited {
+	if wasUnlimited || isStepUnlimited {
 		lane.Allowed = 0
 	}
 }
 
+// addRequests adds a segment for each child case, in the lane of the office that was asked.
 func (b *timelineBuilder) addRequests() {
 	for _, e := range b.c.History.Entries {
 		for _, request := range e.ChildRequests {
 			key := laneKey{unit: request.Unit, isAsked: true}
 			if request.InOtherDistrict || request.Unit == "" {
-				key = laneKey{title: cmp.Or(b.c.childTitle(request.Name, request.Procedure), request.Name), isAsked: true}
+				title := cmp.Or(b.c.childTitle(request.Name, request.Procedure), request.Name)
+				key = laneKey{title: title, isAsked: true}
 			}
+
 			use := b.use.Requests[request.ID]
-			s := view.TimelineSegment{Lane: b.laneOf(key, e.At), From: e.At, Entry: e.Seq, OverAt: use.OverAt}
-			s.To, s.Title = b.requestStatus(request.ID)
-			addUse(&b.Lanes[s.Lane], use)
-			b.Requests = append(b.Requests, s)
+			segment := view.TimelineSegment{Lane: b.laneOf(key, e.At), From: e.At, Entry: e.Seq, OverAt: use.OverAt}
+			segment.To, segment.Title = b.requestStatus(request.ID)
+			addUse(&b.Lanes[segment.Lane], use)
+			b.Requests = append(b.Requests, segment)
 		}
 	}
 }
@@ -261,6 +300,7 @@ func (b *timelineBuilder) requestStatus(id string) (time.Time, string) {
 	h := b.c.History
 	child := h.Case.Child(id)
 	isOpen := child == nil || child.Open()
+
 	switch {
 	case isOpen && h.Case.Ended():
 		return h.FinalEntry().At, b.c.say("timeline::No answer")
@@ -274,23 +314,30 @@ func (b *timelineBuilder) requestStatus(id string) (time.Time, string) {
 
 // addLoops adds the findings of loops, and joins those that overlap.
 func (b *timelineBuilder) addLoops() {
+	if len(b.Segments) == 0 {
+		return
+	}
+
 	var loops []view.TimelineLoop
 	for _, f := range b.c.Found() {
-		if finding.IsLoop(f.Indicator) && len(b.Segments) > 0 {
-			loops = append(loops, view.TimelineLoop{First: b.segmentOf(f.Cites[0]), Last: b.segmentOf(f.Seq), Returns: f.Count})
+		if finding.IsLoop(f.Indicator) {
+			loop := view.TimelineLoop{First: b.segmentOf(f.Cites[0]), Last: b.segmentOf(f.Seq), Returns: f.Count}
+			loops = append(loops, loop)
 		}
 	}
 	slices.SortStableFunc(loops, func(x, y view.TimelineLoop) int { return cmp.Compare(x.First, y.First) })
+
 	for _, loop := range loops {
-		if n := len(b.Loops); n > 0 && loop.First <= b.Loops[n-1].Last {
-			loop.First = b.Loops[n-1].First
-			loop.Last = max(loop.Last, b.Loops[n-1].Last)
-			b.Loops = b.Loops[:n-1]
+		if last := len(b.Loops) - 1; last >= 0 && loop.First <= b.Loops[last].Last {
+			loop.First = b.Loops[last].First
+			loop.Last = max(loop.Last, b.Loops[last].Last)
+			b.Loops = b.Loops[:last]
 		}
-		// A finding counts the returns to one party, or whole turns, so its frame may hold more of them.
+
+		// A finding counts the returns to one party, or whole rounds, so its frame may contain more returns.
 		returns := 0
-		for _, s := range b.Segments[loop.First : loop.Last+1] {
-			if s.Returned {
+		for _, segment := range b.Segments[loop.First : loop.Last+1] {
+			if segment.Returned {
 				returns++
 			}
 		}
@@ -311,24 +358,29 @@ func (b *timelineBuilder) segmentOf(seq int64) int {
 
 // addDue adds the applicant's due date and, once the result is ready, how early or late it was.
 func (b *timelineBuilder) addDue(summary *view.Case) {
-	h := b.c.History
+	hist := b.c.History
 	b.Due = deref(summary.ResultDue)
 	b.IsOverdue = summary.ResultOverdue
-	for _, k := range h.Case.Clocks {
-		if !k.Active && k.Stopped.Equal(h.Settled) && !k.Due.IsZero() {
-			b.Due = k.Due
-			b.IsOverdue = k.Due.Before(h.Settled)
-			if !b.IsOverdue && endedWithoutResult(h) {
-				return
-			}
-			b.Result = h.Settled
-			b.ResultText = view.TimeSaved(h.Calendar, h.Settled, k.Due).In(b.c.Lang)
-			return
-		}
+
+	i := slices.IndexFunc(hist.Case.Clocks, func(t casefile.Timer) bool {
+		return !t.Active && t.Stopped.Equal(hist.Settled) && !t.Due.IsZero()
+	})
+	if i < 0 {
+		return
 	}
+
+	// That clock stopped when the case was settled, so its due date is the one to compare with.
+	b.Due = hist.Case.Clocks[i].Due
+	b.IsOverdue = b.Due.Before(hist.Settled)
+	if !b.IsOverdue && endedWithoutResult(hist) {
+		return
+	}
+	b.Result = hist.Settled
+	b.ResultText = view.TimeSaved(hist.Calendar, hist.Settled, b.Due).In(b.c.Lang)
 }
 
-// endedWithoutResult reports whether a case was withdrawn, cancelled or ended by silence, so that nothing was done early.
+// endedWithoutResult reports whether a case was withdrawn, cancelled or ended by silence, so that nothing was done
+// early.
 func endedWithoutResult(h *history.History) bool {
 	switch h.Case.Outcome {
 	case "":
@@ -342,14 +394,14 @@ func endedWithoutResult(h *history.History) bool {
 }
 
 // slowestElsewhere returns the title of the lane of another district that went furthest over its time, or "".
-func (b *timelineBuilder) slowestElsewhere() (title string) {
-	var most time.Duration
+func (b *timelineBuilder) slowestElsewhere() string {
+	var slowest view.TimelineLane
 	for i, lane := range b.Lanes {
-		if b.keys[i].unit == "" && lane.Excess > most {
-			title, most = lane.Title, lane.Excess
+		if b.keys[i].unit == "" && lane.Excess > slowest.Excess {
+			slowest = lane
 		}
 	}
-	return title
+	return slowest.Title
 }
 
 func (b *timelineBuilder) addHeading() {
@@ -374,9 +426,11 @@ func (b *timelineBuilder) addCause(cause *finding.StepUse) {
 	lane := b.laneOf(laneKey{unit: cause.Unit, isAsked: cause.IsAsked}, c.History.Until)
 	b.Lanes[lane].IsResponsible = true
 	unit := b.Lanes[lane].Title
+
 	day := b.Workday(c.History.Calendar)
 	used := view.WorkingSpan(cause.Used, day)
-	b.Cause = &view.TimelineCause{Unit: unit, Detail: c.say("Used %s, allowed %s", used, view.WorkingSpan(cause.Allowed, day))}
+	allowed := view.WorkingSpan(cause.Allowed, day)
+	b.Cause = &view.TimelineCause{Unit: unit, Detail: c.say("Used %s, allowed %s", used, allowed)}
 	switch {
 	case cause.OverAt.IsZero():
 		b.Cause.Summary = c.say("%s: held for %s", unit, used)
@@ -386,6 +440,7 @@ func (b *timelineBuilder) addCause(cause *finding.StepUse) {
 	default:
 		b.Cause.Summary = c.say("%s: %s over", unit, view.WorkingSpan(cause.Excess(), day))
 	}
+
 	b.Heading = c.say("A step took too long at %s", b.Cause.Summary)
 	if b.use.IsLate {
 		b.Heading = c.say("The time was lost at %s", b.Cause.Summary)
@@ -396,33 +451,37 @@ func (b *timelineBuilder) addCause(cause *finding.StepUse) {
 // its steps nor what happened between two lists, so no unit is blamed.
 func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
 	cal := d.Calendar()
-	var b timelineBuilder
-	b.Heading = d.say("Who had the case, according to the daily lists")
-	b.Due = due
+	var builder timelineBuilder
+	builder.Heading = d.say("Who had the case, according to the daily lists")
+	builder.Due = due
 	if d.Last().Condition.IsOpen() {
-		b.Now = now
-		b.IsOverdue = !due.IsZero() && due.Before(now)
+		builder.Now = now
+		builder.IsOverdue = !due.IsZero() && due.Before(now)
 	}
+
 	for _, seen := range d.Seen {
 		if !seen.Condition.IsOpen() {
 			continue
 		}
-		lane := slices.IndexFunc(b.Lanes, func(l view.TimelineLane) bool { return l.Title == seen.Unit })
-		if lane < 0 {
-			lane = len(b.Lanes)
-			b.Lanes = append(b.Lanes, view.TimelineLane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
+
+		lane := indexOrLen(builder.Lanes, func(l view.TimelineLane) bool { return l.Title == seen.Unit })
+		if lane == len(builder.Lanes) {
+			builder.Lanes = append(builder.Lanes, view.TimelineLane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
 		}
-		s := view.TimelineSegment{Lane: lane, From: cal.Midnight(seen.Day), Kind: view.SegmentListed, Title: seen.Status}
-		s.To = calendar.Later(s.From, calendar.Sooner(cal.Midnight(seen.Day+1), now))
-		if n := len(b.Segments); n > 0 && cal.Between(b.Segments[n-1].To, s.From) == 0 {
-			b.Segments[n-1].To = s.From // no list is missing over a weekend
+
+		from := cal.Midnight(seen.Day)
+		to := calendar.Later(from, calendar.Sooner(cal.Midnight(seen.Day+1), now))
+		if last := len(builder.Segments) - 1; last >= 0 && cal.Between(builder.Segments[last].To, from) == 0 {
+			builder.Segments[last].To = from // no list is missing over a weekend
 		}
+
+		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Kind: view.SegmentListed, Title: seen.Status}
 		if seen.Condition.IsWaiting() || seen.Condition == externallist.Suspended {
-			s.Kind = view.SegmentPaused
+			segment.Kind = view.SegmentPaused
 		} else {
-			b.Lanes[lane].Used += cal.Between(s.From, s.To)
+			builder.Lanes[lane].Used += cal.Between(from, to)
 		}
-		b.addSegment(s, history.Designed, true)
+		builder.addSegment(segment, history.Designed, true)
 	}
-	return b.Timeline
+	return builder.Timeline
 }

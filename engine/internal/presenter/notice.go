@@ -1,0 +1,87 @@
+package presenter
+
+import (
+	"cmp"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Notice returns the warning for the sender of the command that made an entry, or nil.
+func (c *Case) Notice(e *casefile.Entry) *string {
+	switch e.Kind {
+	case casefile.Erased:
+		return new(c.erasureNotice())
+	case casefile.CorrectionRequested:
+		if heads := c.confirmers(e.At); heads != "" {
+			return new(c.say("Nothing changes until %s confirms", heads))
+		}
+	case casefile.Opened:
+		return c.openingNotice()
+	}
+	return nil
+}
+
+// erasureNotice says which other copies of the data an erasure reaches, and which remain.
+func (c *Case) erasureNotice() string {
+	var text string
+	if len(c.File.Relatives()) > 0 {
+		text += c.say("The data is also erased in the parent and child cases that share it. ")
+	}
+	if c.File.Follows != "" {
+		text += c.say("The earlier case that this one follows has its own copy; erase that too. ")
+	}
+	return text + c.say("Earlier backups still contain this data; delete or replace them too")
+}
+
+// openingNotice warns that the time limits of a new case do not count from its opening, or else
+// that its procedure version has expired. It returns nil if there is nothing to warn of.
+func (c *Case) openingNotice() *string {
+	zone := c.Calendar().Zone()
+	if pending := c.File.Pending; pending != nil {
+		from := view.FormatTime(pending.Stated, zone)
+		return new(c.say("The time limits will count from %s once %s confirms", from, c.confirmers(c.Now)))
+	}
+
+	voided := &c.File.Predecessor
+	if len(voided.Clocks) > 0 {
+		return new(c.say("This case replaces a voided one of the same applicant, and takes over its time limits as they stood"))
+	}
+	if voided.TakesOver(c.Calendar(), c.File.Opened) {
+		from := view.FormatTime(voided.Receipt, zone)
+		return new(c.say("This case replaces a voided one of the same applicant, so its time limits count from %s", from))
+	}
+
+	return orNull(view.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
+}
+
+// WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.
+func (c *Case) WithCalendarNotice(notice *string) *string {
+	if len(c.File.BeyondCalendar()) == 0 {
+		return notice
+	}
+
+	last := c.Calendar().Zone().FormatDate(c.Calendar().Data().To)
+	text := c.say("A time limit has no due date yet, because the calendar ends on %s; ask an administrator to load a longer one", last)
+	return extendNotice(notice, text)
+}
+
+// WithVoidedNotice adds to the notice of a replay, which may be nil, that the case has been voided since.
+func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
+	if isFollowed {
+		return extendNotice(notice, c.say("This case has since been voided, and another case follows it"))
+	}
+
+	name := cmp.Or(c.File.Key, c.Number)
+	text := i18n.T("This case has since been voided; to enter it again, name «%s» as the case that the new one follows", name)
+	return extendNotice(notice, text.In(c.Lang))
+}
+
+// extendNotice returns a notice, which may be nil, with one more sentence.
+func extendNotice(notice *string, sentence string) *string {
+	if notice == nil {
+		return &sentence
+	}
+	return new(*notice + ". " + sentence)
+}

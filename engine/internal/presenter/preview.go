@@ -1,0 +1,272 @@
+package presenter
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// preview describes what the correction of an option would do.
+func (c *Case) preview(option *casefile.Option) *view.Preview {
+	preview := option.Preview
+	after := preview.After
+	doc := &view.Preview{
+		Dues:       []view.MovedDue{},
+		Ends:       after.Ended() && !c.File.Ended(),
+		Confirmers: mapSlice(preview.Confirmers, c.person),
+		Alone:      preview.Alone,
+	}
+	c.previewDues(doc, after)
+
+	version, versionAside := c.versionEffect(option)
+	if !version.IsZero() {
+		addEffect(doc, c.say("Procedure"), version.In(c.Lang), versionAside.In(c.Lang))
+	}
+	c.previewOutcome(doc, preview)
+
+	// The receipt shows the due date of a clock, but not that of a step.
+	movesClock := slices.ContainsFunc(doc.Dues, func(due view.MovedDue) bool { return due.Clock != procedure.VisitClock })
+	doc.Reprint = !after.Ended() && (movesClock || c.changesValueOnReceipt(after))
+	if doc.Reprint {
+		awaitsConfirmation := len(preview.Confirmers) > 0 && option.Event != casefile.EventConfirm
+		when := textIf(awaitsConfirmation, c.say(" once this is confirmed"))
+		addEffect(doc, c.say("Receipt"), c.say("Print it again")+when, "")
+	}
+
+	if preview.Event == casefile.EventCorrect {
+		c.previewReach(doc, after)
+	}
+
+	answersRequest := option.Event == casefile.EventConfirm || option.Event == casefile.EventDecline
+	if !answersRequest {
+		hasVersionAlready := !version.IsZero() && after.Version == c.File.Version
+		c.previewConfirmation(doc, preview, hasVersionAlready)
+	}
+	return doc
+}
+
+// previewDues adds the due dates that a correction would move. after is the case as the correction would leave it.
+func (c *Case) previewDues(doc *view.Preview, after *casefile.Case) {
+	for _, timer := range append(slices.Clip(after.Clocks), after.Visit) {
+		old := c.File.Timer(timer.Name)
+		if old == nil {
+			continue
+		}
+
+		var oldText, newText string
+		switch {
+		case !old.Due.Equal(timer.Due):
+			oldText = c.formatDueOrNone(old.Due)
+			newText = c.formatDueOrNone(timer.Due)
+		case timer.Active && timer.Due.IsZero() && old.Limit != timer.Limit:
+			// A paused timer has no due date before or after, so show its limits.
+			oldText = old.Limit.Text().In(c.Lang)
+			newText = timer.Limit.Text().In(c.Lang)
+		default:
+			continue
+		}
+		if timer.Expired || stoppedAfterDue(&timer) {
+			newText += c.missedNote(!after.IsStepTimer(timer.Name))
+		}
+
+		moved := view.MovedDue{Clock: timer.Name, Old: timeOrNull(old.Due), New: timeOrNull(timer.Due)}
+		doc.Dues = append(doc.Dues, moved)
+		doc.Effects = append(doc.Effects, newReplacement(c.limitTitle(timer.Name), oldText, newText))
+	}
+}
+
+// previewOutcome says what becomes of a case that is reopened or voided. For any other correction that moves no due
+// date, it says so. doc must have its Dues already.
+func (c *Case) previewOutcome(doc *view.Preview, preview *casefile.Preview) {
+	title := c.say("label::Case")
+	isOverdue := slices.ContainsFunc(preview.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
+
+	switch {
+	case preview.Event == casefile.EventReopen:
+		outcome, aside := c.reopening(preview)
+		addEffect(doc, title, outcome, aside)
+		c.previewRelatives(doc, preview.After)
+	case preview.DuplicateOf != "":
+		uncounted := c.say("counted in no rate") + textIf(isOverdue, c.say(", although it is overdue"))
+		outcome, aside := c.twoClauses(c.say("Voided as a duplicate of %s", preview.DuplicateOf), uncounted)
+		addEffect(doc, title, outcome, aside)
+	case doc.Ends && isOverdue:
+		aside := c.say("it is overdue and stays late, unless it is a duplicate or another case follows it")
+		addEffect(doc, title, c.say("Voided"), aside)
+	case doc.Ends:
+		aside := c.say("a case that follows it keeps the time of receipt")
+		addEffect(doc, title, c.say("Voided and counted in no rate"), aside)
+	case len(doc.Dues) == 0:
+		aside := textIf(isOverdue, c.say("a due date that has passed is never moved later"))
+		addEffect(doc, c.say("Time limits"), c.say("Unchanged"), aside)
+	}
+}
+
+// changesValueOnReceipt reports whether after differs from the case in the applicant's name or in a contact field.
+func (c *Case) changesValueOnReceipt(after *casefile.Case) bool {
+	return slices.ContainsFunc(after.Data, func(d casefile.Datum) bool {
+		isContact := slices.Contains(c.Machine.Open.Contact, procedure.Need{Name: d.Name, Optional: true})
+		isOnReceipt := d.Name == c.ApplicantField() || isContact
+		return isOnReceipt && !slices.Contains(c.File.Data, d)
+	})
+}
+
+// previewConfirmation says who must confirm a correction. hasVersionAlready means that the case follows the version
+// of its stated time of receipt even before that time is confirmed.
+func (c *Case) previewConfirmation(doc *view.Preview, preview *casefile.Preview, hasVersionAlready bool) {
+	title := c.say("Confirmed by")
+	switch {
+	case preview.Alone:
+		addEffect(doc, title, c.say("Nobody is above you"), c.say("the journal will say that you acted alone"))
+	case len(preview.Confirmers) == 0:
+		addEffect(doc, title, c.say("Not needed"), "")
+	default:
+		until := c.say("nothing changes until then")
+		if hasVersionAlready {
+			until = c.say("until then the time limits count from when the case was entered")
+		}
+		addEffect(doc, title, joinMapped(preview.Confirmers, c.say(" or "), c.officer), until)
+	}
+}
+
+// addEffect adds a line to a preview. aside is a remark on the outcome, or "".
+func addEffect(doc *view.Preview, title, outcome, aside string) {
+	text := outcome + textIf(aside != "", "; "+aside)
+	doc.Effects = append(doc.Effects, view.Effect{Title: title, Text: text, Outcome: outcome, Aside: aside})
+}
+
+// twoClauses words two clauses about one subject. Vietnamese sets the second apart; other languages join them.
+func (c *Case) twoClauses(first, second string) (outcome, aside string) {
+	if c.Lang.Known() == i18n.VI {
+		return first, second
+	}
+	return c.say("clauses::%s, and %s", first, second), ""
+}
+
+// newReplacement returns the line of a preview in which one value takes the place of another.
+func newReplacement(title, before, after string) view.Effect {
+	return view.Effect{Title: title, Text: before + " → " + after, Old: before, Outcome: after}
+}
+
+// versionEffect says what stating, confirming or declining an earlier receipt means for the version of the
+// case. It returns zero texts if it means nothing.
+func (c *Case) versionEffect(option *casefile.Option) (outcome, aside i18n.Text) {
+	version := option.Preview.After.Version
+	migrates := version != c.File.Version
+	declines := option.Event == casefile.EventDecline
+	isEarlierReceipt := option.Preview.Event == casefile.EventReceivedEarlier
+
+	switch {
+	case migrates && declines:
+		return i18n.T("Migrates to version %d, which applies without the stated time", version), i18n.Text{}
+	case migrates:
+		return i18n.T("Migrates to version %d, which was in force then", version), i18n.Text{}
+	case !isEarlierReceipt || !c.File.HasVersionOfStatedReceipt(c.Register.Timeline):
+		return i18n.Text{}, i18n.Text{}
+	case declines:
+		return i18n.T("Stays on version %d, because it cannot migrate", version),
+			i18n.T("the case will say that its version is in doubt")
+	}
+	return i18n.T("Follows version %d, which was in force then, from the start", version),
+		i18n.T("it may keep that version's steps and time limits only if this time is confirmed")
+}
+
+// previewReach says how far new values reach: to which relatives, and not into the past.
+func (c *Case) previewReach(doc *view.Preview, after *casefile.Case) {
+	// changed stands in for the entry that the correction would make.
+	changed := casefile.Entry{Seq: after.Seq, Rules: casefile.RulesEdition}
+	changed.Data = slices.DeleteFunc(slices.Clone(after.Data), func(d casefile.Datum) bool {
+		return slices.Contains(c.File.Data, d)
+	})
+	changed.Documents = slices.DeleteFunc(slices.Clone(after.Documents), func(d casefile.Document) bool {
+		return slices.Contains(c.File.Documents, d)
+	})
+
+	isReadByRules := func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }
+	if c.File.Visits > 1 && slices.ContainsFunc(changed.Data, isReadByRules) {
+		aside := c.say("no step is repeated, and no child case is opened or closed")
+		addEffect(doc, c.say("Past steps"), c.say("They remain valid"), aside)
+	}
+
+	isChanged := func(need procedure.Need) bool {
+		return slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return d.Name == need.Name })
+	}
+	if c.File.Parent.Case != "" && slices.ContainsFunc(c.Machine.Open.Needs, isChanged) {
+		aside := c.say("ask its desk to correct the value there, which also corrects all its child cases")
+		addEffect(doc, c.say("Parent case"), c.say("It keeps the old value"), aside)
+	}
+
+	for _, passed := range casefile.PassOn(c.Machine, after, &changed) {
+		i := slices.IndexFunc(c.File.Children, func(ch casefile.Child) bool { return ch.ID == passed.To.Case })
+		if i < 0 { // it goes to the parent
+			continue
+		}
+
+		title := c.say("Child case ") + c.Child(i).Number
+		if c.File.Children[i].Open() {
+			addEffect(doc, title, c.say("Corrected too"), c.say("its time limits stay"))
+		} else {
+			addEffect(doc, title, c.say("Ended with the old value"), c.say("ask its office to correct it"))
+		}
+	}
+}
+
+// reopening says where a reopened case would stand, and what becomes of the time or the moves since.
+func (c *Case) reopening(preview *casefile.Preview) (outcome, aside string) {
+	after := preview.After
+	status := casefile.StatusOf(c.Machine, after)
+
+	outcome = c.say("Back in step «")
+	if preview.MovesOn {
+		outcome = c.say("Restored, and moves on at once to «")
+	}
+	outcome += status.Title.In(c.Lang) + "»" + textIf(!after.Ended(), ", "+c.UnitTitle(after.Holder.Unit))
+	if !status.Limit.IsZero() {
+		outcome += c.say(", due ") + c.FormatDue(status.Limit)
+		if status.Limit.Before(after.At) {
+			outcome += c.missedNote(!after.IsStepTimer(status.LimitTimer))
+		}
+	}
+
+	returnsToWait := c.File.Pending != nil && c.File.Pending.Child != ""
+	if !returnsToWait {
+		return outcome, c.say("the time since its ending counts")
+	}
+
+	aside = c.say("the moves and slips since it left the wait are cancelled")
+	if c.File.Ended() {
+		aside += c.say(", and so is its ending «") + casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang) + "»"
+	}
+	return outcome, aside
+}
+
+// previewRelatives says what a reopening does to the parent and the children of the case.
+func (c *Case) previewRelatives(doc *view.Preview, after *casefile.Case) {
+	if c.File.Parent.Case != "" && c.File.Ended() {
+		aside := c.say("if it has moved on, the head of the unit that holds the parent case, or held it last, decides whether it returns to that wait")
+		addEffect(doc, c.say("Parent case"), c.say("It waits for this case again"), aside)
+	}
+
+	for i := range c.File.Children {
+		was := &c.File.Children[i]
+		is := &after.Children[i]
+		switch {
+		case is.IsDropped && !was.IsDropped:
+			outcome, aside := c.twoClauses(c.say("It no longer counts"), c.say("is recalled if it is still open"))
+			addEffect(doc, c.say("Child case ")+c.Child(i).Number, outcome, aside)
+		case is.Open() && !was.Open():
+			addEffect(doc, c.say("Child case ")+c.Child(i).Number, c.say("Reopened too"), c.say("its time limits stay"))
+		}
+	}
+}
+
+// missedNote returns the suffix for a due date that has passed, which is either that of a clock or that of a step.
+func (c *Case) missedNote(isClock bool) string {
+	if isClock {
+		return c.say(", already overdue")
+	}
+	return c.say(", step already late")
+}

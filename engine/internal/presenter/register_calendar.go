@@ -1,0 +1,115 @@
+package presenter
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// calendar describes changes of edition, hours and closures.
+func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
+	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Say(", edition ") + d.Edition }
+	what := r.Say("calendar")
+	if old == nil {
+		return r.nowAndBefore(what, "", edition(now))
+	}
+
+	var parts []string
+	if edition(old) != edition(now) {
+		parts = append(parts, edition(now)+r.Say("; before: ")+edition(old))
+	}
+	if was, is := r.hours(old.Sessions), r.hours(now.Sessions); was != is {
+		parts = append(parts, r.nowAndBefore(r.Say("hours"), was, is))
+	}
+	if was, is := r.hours(old.Counter), r.hours(now.Counter); was != is {
+		parts = append(parts, r.nowAndBefore(r.Say("counter hours"), was, is))
+	}
+
+	parts = append(parts, r.changedDays(old, now)...)
+	if len(parts) == 0 {
+		parts = append(parts, r.Say("corrected, with the same closures"))
+	}
+
+	r.calendarParts = parts
+	return what + ": " + strings.Join(parts, "; ")
+}
+
+// changedDays describes how two calendars differ in their closures, their swapped days and their provisional years.
+func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
+	parts := r.closures(r.Say("closed "), closuresNotIn(now.Closures, old.Closures))
+
+	// A day has not reopened if another closure now covers all of it.
+	reopened := slices.DeleteFunc(closuresNotIn(old.Closures, now.Closures), func(removed calendar.Closure) bool {
+		return slices.ContainsFunc(now.Closures, func(c calendar.Closure) bool {
+			return c.Date == removed.Date && len(c.Hours) == 0
+		})
+	})
+	parts = append(parts, r.closures(r.Say("no longer closed "), reopened)...)
+
+	for _, day := range workedNotIn(now.Worked, old.Worked) {
+		parts = append(parts, r.Say("worked by swap ")+r.dateRange(day.Date, day.Date))
+	}
+	for _, day := range workedNotIn(old.Worked, now.Worked) {
+		parts = append(parts, r.Say("no longer worked ")+r.dateRange(day.Date, day.Date))
+	}
+
+	for _, year := range old.Provisional {
+		if !slices.Contains(now.Provisional, year) {
+			parts = append(parts, r.Say("the days off of %d are no longer provisional", year))
+		}
+	}
+	for _, year := range now.Provisional {
+		wasFinal := !slices.Contains(old.Provisional, year) && year <= old.To.Year()
+		if wasFinal {
+			parts = append(parts, r.Say("the days off of %d are provisional again", year))
+		}
+	}
+	return parts
+}
+
+// closures describes each run of days that are closed alike.
+func (r *changeDescriber) closures(what string, list []calendar.Closure) []string {
+	var parts []string
+	for len(list) > 0 {
+		first := list[0]
+		continuesRun := func(i int) bool {
+			isNextDay := list[i].Date == first.Date+calendar.Date(i)
+			return isNextDay && list[i].Title == first.Title && slices.Equal(list[i].Hours, first.Hours)
+		}
+		days := 1
+		for days < len(list) && continuesRun(days) {
+			days++
+		}
+
+		when := r.dateRange(first.Date, list[days-1].Date) + view.FormatSpans(first.Hours)
+		why := textIf(!first.Title.IsZero(), " ("+first.Title.In(r.Lang)+")")
+		parts = append(parts, what+when+why)
+		list = list[days:]
+	}
+	return parts
+}
+
+func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
+	return joinMapped(sessions, "; ", func(s calendar.Sessions) string {
+		season := s.Season.String()
+		return s.Days.String() + view.FormatSpans(s.Hours) + textIf(season != "", " ("+season+")")
+	})
+}
+
+// closuresNotIn returns the closures that others lacks.
+func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
+	return slices.DeleteFunc(slices.Clone(closures), func(c calendar.Closure) bool {
+		return slices.ContainsFunc(others, func(o calendar.Closure) bool {
+			return o.Date == c.Date && (o.Title.VI == c.Title.VI || o.Title.EN == c.Title.EN) && slices.Equal(o.Hours, c.Hours)
+		})
+	})
+}
+
+// workedNotIn returns the worked days that others lacks.
+func workedNotIn(worked, others []calendar.WorkedDay) []calendar.WorkedDay {
+	return slices.DeleteFunc(slices.Clone(worked), func(w calendar.WorkedDay) bool {
+		return slices.ContainsFunc(others, func(o calendar.WorkedDay) bool { return o.Date == w.Date })
+	})
+}

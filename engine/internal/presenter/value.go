@@ -1,0 +1,91 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Values returns the current value of each field, written as a command gives it. A personal
+// value that is not in Private is missing.
+func (c *Case) Values() map[string]string {
+	values := map[string]string{}
+	for i := range c.File.Data {
+		if d := &c.File.Data[i]; d.Commitment.IsZero() {
+			values[d.Name] = d.Input().Text
+		} else if value := c.PrivateValue(d.Name, d.Commitment); value != nil {
+			values[d.Name] = string(value)
+		}
+	}
+	return values
+}
+
+// PrivateValue returns the value of that name behind a commitment, or nil.
+func (c *Case) PrivateValue(name string, commitment casefile.Commitment) []byte {
+	for _, p := range c.Private {
+		if p.Name == name && len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == commitment {
+			return p.Value
+		}
+	}
+	return nil
+}
+
+// fields describes values for people: those of the opening as its form orders them, then the others.
+func (c *Case) fields(values map[string]string) []view.Value {
+	var list []view.Value
+	for i := range c.File.Data {
+		datum := &c.File.Data[i]
+		value, ok := values[datum.Name]
+		if !ok {
+			continue
+		}
+
+		field := view.Value{
+			Name:       datum.Name,
+			Title:      c.title(c.Labels.Data, datum.Name),
+			IsPersonal: !datum.Commitment.IsZero(),
+		}
+		if field.IsPersonal {
+			field.Value = c.written(datum.Name, value)
+		} else {
+			field.Value = c.value(datum)
+		}
+		list = append(list, field)
+	}
+
+	needs := c.openingNeeds()
+	position := func(v view.Value) int {
+		return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == v.Name })
+	}
+	slices.SortStableFunc(list, func(a, b view.Value) int { return cmp.Compare(position(a), position(b)) })
+	return list
+}
+
+// ApplicantField returns the field that holds the applicant's name: the first personal text
+// field that the opening asks for, in the order of the procedure's file. It may be "".
+func (c *Case) ApplicantField() string { return c.firstPersonal(procedure.String) }
+
+// ApplicantNumberField returns the first personal number that the opening needs, or "".
+func (c *Case) ApplicantNumberField() string { return c.firstPersonal(procedure.PersonalNumber) }
+
+func (c *Case) firstPersonal(t procedure.Type) string {
+	for _, n := range c.Definition.Open.Needs {
+		if f := c.Machine.Field(n.Name); f != nil && f.Personal && f.Type == t {
+			return f.Name
+		}
+	}
+	return ""
+}
+
+// Applicant returns the name of the applicant, or "" if it is not in Private.
+func (c *Case) Applicant() string {
+	field := c.ApplicantField()
+	if i := slices.IndexFunc(c.File.Data, func(d casefile.Datum) bool { return d.Name == field }); i >= 0 {
+		return string(c.PrivateValue(field, c.File.Data[i].Commitment))
+	}
+	return ""
+}
