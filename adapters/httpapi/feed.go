@@ -133,14 +133,13 @@ func (t *tail) poll(ctx context.Context, s *server, key tailKey) {
 	reader := s.engine.Operator().In(key.lang).Within(key.district)
 	for {
 		events, err := readEvents(ctx, reader, view.FeedID{Epoch: key.epoch, Position: t.end})
-		if errors.Is(err, engine.ErrGone) {
+		switch {
+		case errors.Is(err, engine.ErrGone):
 			close(t.lost)
 			return
-		}
-		if err != nil {
-			if ctx.Err() == nil { // being stopped is no failure
-				s.Log.ErrorContext(ctx, "cannot follow a log", "district", key.district, "error", err)
-			}
+		case ctx.Err() != nil: // being stopped is no failure
+		case err != nil:
+			s.Log.ErrorContext(ctx, "cannot follow a log", "district", key.district, "error", err)
 		}
 
 		// Events that were read before an error count too. More may follow, so read again at once.

@@ -70,7 +70,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 		return problem
 	}
 
-	// Of the server's own failures, only these two are explained to the caller.
+	// These two are explained to the caller, although they have the status of a server error.
 	if web.IsClockUntrusted(err) || code == web.CodeUnapproved {
 		problem.Detail = i18n.ErrorText(err).In(c.lang)
 		return problem

@@ -124,13 +124,10 @@ func Sealed(
 	}
 
 	before, err := readProgress(ctx, db)
-	isDamaged := errors.Is(err, store.ErrCorrupt)
-	if isDamaged {
-		err = nil // the audit reports damage as a discrepancy
-	}
-	if err != nil {
+	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return view.Audit{}, errmap.Wrap(err)
 	}
+	isDamaged := err != nil // the audit reports damage as a discrepancy
 
 	source := &storeSource{
 		ctx:         ctx,

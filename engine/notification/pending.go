@@ -58,18 +58,18 @@ func topicsOf(e *casefile.Entry, m *procedure.Machine) (topics []view.Topic) {
 	return topics
 }
 
-// handleOfficers is the handler of the officers' subscription.
-func (nf *notifier) handleOfficers(ctx context.Context, delivery subscription.Delivery) error {
-	return nf.CallHandler(ctx, officerSubscription, delivery, func(ctx context.Context) error {
-		return nf.recordPending(ctx, delivery)
-	})
-}
-
 // maySendBack reports whether an event can send work back in any state of a procedure.
 func maySendBack(m *procedure.Machine, event string) bool {
 	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
 		mv := s.Move(event)
 		return mv != nil && slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.SendsBack })
+	})
+}
+
+// handleOfficers is the handler of the officers' subscription.
+func (nf *notifier) handleOfficers(ctx context.Context, delivery subscription.Delivery) error {
+	return nf.CallHandler(ctx, officerSubscription, delivery, func(ctx context.Context) error {
+		return nf.recordPending(ctx, delivery)
 	})
 }
 

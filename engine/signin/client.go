@@ -64,7 +64,8 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 	return c.issueToken(ctx, token, life)
 }
 
-// isOperator reports whether the client acts for no officer, like one from [Access.Operator].
+// isOperator reports whether the client is one from [Access.Operator]. A service may name no officer either, so ask
+// only after checking a right that no service has.
 func (c *Client) isOperator() bool { return c.who.Officer == "" }
 
 // issueToken stores a token and describes it, with its secret. The caller has checked the right to issue it.

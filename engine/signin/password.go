@@ -146,7 +146,7 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 		return engine.Identity{}, account{}, err
 	}
 
-	// A browser is limited by itself only if it has this account's mark.
+	// A browser with this account's mark has a limit of its own, so a stranger's guesses cannot lock it out.
 	in.Device = acc.markIn(in.Device)
 	sources := sourcesOf(in)
 	if !a.limiter.take(now, sources) {

@@ -61,10 +61,10 @@ func StartDemo(
 	ended := make(chan error, 1)
 	go func() {
 		_, err := town.Run(ctx)
-		if err != nil {
-			if ctx.Err() == nil { // being stopped is no failure
-				log.Error("the simulation of the sample city failed", "error", err)
-			}
+		switch {
+		case ctx.Err() != nil: // being stopped is no failure
+		case err != nil:
+			log.Error("the simulation of the sample city failed", "error", err)
 		}
 		ended <- err
 	}()
