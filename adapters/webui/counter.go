@@ -129,10 +129,9 @@ func (req *request) newCounterPage(notice *banner) (*counterPage, error) {
 
 // usualProcedure returns the procedure that the user received last, or else the most frequent one, or "".
 func (req *request) usualProcedure(page *counterPage) string {
-	if last, err := req.r.Cookie(procedureCookie); err == nil {
-		if hasChoice(page.Procedures, last.Value) {
-			return last.Value
-		}
+	last, _ := req.r.Cookie(procedureCookie) // nil if the browser has none
+	if last != nil && hasChoice(page.Procedures, last.Value) {
+		return last.Value
 	}
 	if len(page.Frequent) == 0 {
 		return ""

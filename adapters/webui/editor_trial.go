@@ -249,7 +249,7 @@ func (t *trialRun) execute(event string, step url.Values) error {
 	cmd := engine.Command{Actor: step.Get("actor"), Documents: documents}
 	readFields(&cmd, step)
 
-	if isOpening := t.current.ID == ""; isOpening {
+	if t.current.ID == "" { // the first step opens the case
 		opened, err := t.client.OpenCase(t.ctx(), engine.Opening{Procedure: t.current.Procedure, Command: cmd})
 		if err != nil {
 			return err

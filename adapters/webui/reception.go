@@ -365,11 +365,8 @@ func (req *request) postReception() error {
 		return req.renderReloadedOpening(opening.Procedure)
 	}
 	if form.Get("despite") == "" {
-		// An opening that cannot be examined fails below, with its reason.
-		if numbers, err := competent.client.Duplicates(req.ctx(), opening); err == nil {
-			if len(numbers) > 0 {
-				return req.renderDuplicate(opening.Procedure, numbers)
-			}
+		if numbers := competent.knownDuplicates(opening); len(numbers) > 0 {
+			return req.renderDuplicate(opening.Procedure, numbers)
 		}
 	}
 
@@ -410,6 +407,15 @@ func (req *request) renderReloadedOpening(name string) error {
 		return err
 	}
 	return req.renderReception(http.StatusOK, nil, form)
+}
+
+// knownDuplicates returns the numbers of the open cases that an opening seems to repeat.
+func (req *request) knownDuplicates(opening engine.Opening) []string {
+	numbers, err := req.client.Duplicates(req.ctx(), opening)
+	if err != nil {
+		return nil // an opening that cannot be examined fails when it is made, with its reason
+	}
+	return numbers
 }
 
 // renderDuplicate shows the form again with the open cases that it seems to repeat, and asks first.
