@@ -162,7 +162,7 @@ func (c *compiler) checkChoose(path string, move *MoveDef) {
 		c.fault("C13", path+".choose")
 	}
 
-	// buildMove passes sends_back on only to the branches with a destination, so checkMoveInState would miss this.
+	// buildBranches passes sends_back on only to branches with a destination, so checkMoveInState would miss this.
 	if move.SendsBack && len(move.destinations()) == 0 {
 		c.fault("C29 stays", path)
 	}

@@ -19,7 +19,8 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	}
 
 	// Only a state or a step may share the time of another, or have a share of the total.
-	if isOfState := want == wantReason; isOfState {
+	isOfState := want == wantReason
+	if isOfState {
 		name, isShared := strings.CutPrefix(n.text, "as ")
 		isValidName := name != "" && len(name) <= maxName
 		if isShared && isValidName && !isProse(n) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -246,17 +247,9 @@ func (r *reader) positiveInt(n *node, path string) int {
 		r.fault("C04", path, excerpt(n.text), wantNumber).Hint = hintUnquote
 		return 0
 	}
-	if n.kind != intNode {
-		r.expected(n, path, wantNumber)
-		return 0
-	}
 
-	value, err := strconv.ParseInt(n.text, 10, 32)
-	if err != nil { // too large
-		r.expected(n, path, wantNumber)
-		return 0
-	}
-	if value < 1 {
+	value, _ := strconv.ParseInt(n.text, 10, 64) // an intNode always fits: see isDecimal
+	if n.kind != intNode || value < 1 || value > math.MaxInt32 {
 		r.expected(n, path, wantNumber)
 		return 0
 	}
