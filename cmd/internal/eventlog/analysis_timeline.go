@@ -42,8 +42,8 @@ func (l *timeline) read(trace *Trace, opts *AnalysisOptions) {
 	for i := range trace.Events {
 		event := &trace.Events[i]
 		transition, _ := lastText(event.Attrs, opts.Lifecycle)
-		isFiltered := len(opts.Transitions) > 0 && transition != ""
-		if isFiltered && !slices.Contains(opts.Transitions, strings.ToLower(transition)) {
+		filterApplies := len(opts.Transitions) > 0 && transition != ""
+		if filterApplies && !slices.Contains(opts.Transitions, strings.ToLower(transition)) {
 			l.leftOut++
 			continue
 		}
