@@ -1,0 +1,405 @@
+package casefile
+
+import (
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// rank orders the alarms of one instant. Ties are broken by name.
+type rank uint8
+
+const (
+	rankNone rank = iota
+	rankSupplied
+	rankExpiry
+	rankTarget
+	rankResume
+	rankMove
+	rankWarning
+)
+
+// alarm is something that happens by itself at an instant. No entry can be dated before
+// the previous one, so an alarm that is discovered late (a child's end delivered late, a
+// date moved into the past) is written at the last entry's instant, with its own as
+// Entry.Effective.
+type alarm struct {
+	at    time.Time
+	rank  rank
+	name  string // clock, visit or event
+	timer *Timer
+	// For a warning: its index in the procedure's list, and whether it comes after the due.
+	warningIndex int
+	isReminder   bool
+	// For a move: the move, the child whose end triggers it, and whether the parent's end
+	// does.
+	move     *procedure.Move
+	child    *Child
+	byParent bool
+}
+
+// before reports whether a happens before b.
+func (a *alarm) before(b *alarm) bool {
+	if c := a.at.Compare(b.at); c != 0 {
+		return c < 0
+	}
+	if a.rank != b.rank {
+		return a.rank < b.rank
+	}
+	if c := strings.Compare(a.name, b.name); c != 0 {
+		return c < 0
+	}
+	return a.warningIndex < b.warningIndex
+}
+
+// nextAlarm returns the earliest alarm. Its rank is rankNone if there is none.
+func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
+	first := alarm{}
+	if !d.c.Started() || d.c.Ended() {
+		return first, nil
+	}
+
+	state := d.m.State(d.c.State)
+	offerTimer := func(t *Timer, warnings []procedure.Warning) error {
+		if !withWarnings {
+			warnings = nil
+		}
+		return d.offerTimerAlarms(&first, t, warnings)
+	}
+
+	if err := offerTimer(&d.c.Visit, state.WarnAt); err != nil {
+		return first, err
+	}
+	for i := range d.c.Clocks {
+		clock := &d.c.Clocks[i]
+		if !clock.Active {
+			continue
+		}
+		if err := offerTimer(clock, d.m.Clock(clock.Name).WarnAt); err != nil {
+			return first, err
+		}
+	}
+
+	// A suspended case makes no move. It can only resume, if the suspension has a limit.
+	if d.c.Suspended() {
+		if due := d.c.Suspension.Due; !due.IsZero() {
+			d.offer(&first, alarm{at: due.Add(calendar.Tick), rank: rankResume, name: EventResume})
+		}
+		return first, nil
+	}
+
+	// The wait ends with the last requested document, and not when an officer notices it.
+	hasAllDocuments := d.c.fold.awaitsDocuments && len(d.c.Lacks) == 0
+	if hasAllDocuments && !d.c.Supplied && d.m.SupplementMove(state) != nil {
+		d.offer(&first, alarm{at: d.c.fold.notBefore, rank: rankSupplied})
+	}
+
+	err := d.offerMoveAlarms(&first, state)
+	return first, err
+}
+
+// offer replaces first by a if a is earlier. No alarm takes effect before
+// foldState.notBefore.
+func (d *decider) offer(first *alarm, a alarm) {
+	a.at = calendar.Later(a.at, d.c.fold.notBefore)
+	if first.rank == rankNone || a.before(first) {
+		*first = a
+	}
+}
+
+// offerTimerAlarms offers the expiry, the missed target and the warnings of an active
+// timer.
+func (d *decider) offerTimerAlarms(first *alarm, t *Timer, warnings []procedure.Warning) error {
+	if !t.Due.IsZero() && !t.Expired {
+		d.offer(first, alarm{at: t.Due.Add(calendar.Tick), rank: rankExpiry, name: t.Name, timer: t})
+	}
+	if !t.Target.IsZero() && !t.TargetMissed {
+		d.offer(first, alarm{at: t.Target.Add(calendar.Tick), rank: rankTarget, name: t.Name, timer: t})
+	}
+
+	for i := range warnings {
+		at, err := d.warningAt(t, &warnings[i], i)
+		if err != nil {
+			return err
+		}
+		if at.IsZero() {
+			continue
+		}
+
+		d.offer(first, alarm{
+			at:           at,
+			rank:         rankWarning,
+			name:         t.Name,
+			timer:        t,
+			warningIndex: i,
+			isReminder:   warnings[i].After,
+		})
+	}
+	return nil
+}
+
+// warningAt returns when a warning is to be given, or zero if it is not pending. Each
+// warning is given once for each due date in force: an advance warning only before expiry,
+// and a reminder only while the timer is late.
+func (d *decider) warningAt(t *Timer, w *procedure.Warning, index int) (time.Time, error) {
+	isReminder := w.After
+	givenForDue, givenInRun := d.c.fold.hasWarned(t, index)
+	if givenForDue || t.Expired != isReminder {
+		return time.Time{}, nil
+	}
+
+	at, err := d.warningInOfficeHours(t, w)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	// A warning whose time had already passed when the due date was set is given at once,
+	// unless this run has had it before.
+	if givenInRun && at.Before(d.c.fold.notBefore) {
+		return time.Time{}, nil
+	}
+	return at, nil
+}
+
+// warningInOfficeHours returns the instant of a warning, or zero if it has none. Outside office hours, an advance
+// warning moves back to the last close, and a reminder on to the next opening.
+func (d *decider) warningInOfficeHours(t *Timer, w *procedure.Warning) (time.Time, error) {
+	if isReminder := w.After; isReminder {
+		return d.reminderAt(t, w)
+	}
+
+	at, err := d.advanceWarningAt(t, w)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if at.IsZero() {
+		return time.Time{}, nil
+	}
+	return d.cal.LastOpen(at), nil
+}
+
+// reminderAt returns the instant, in office hours, of a warning after the due date, or zero if it has none.
+func (d *decider) reminderAt(t *Timer, w *procedure.Warning) (time.Time, error) {
+	if t.Due.IsZero() {
+		return time.Time{}, nil
+	}
+
+	at, err := ignoreRange(d.cal.AfterDue(w.Limit, t.Due, pausesAfter(t)))
+	if err != nil {
+		return time.Time{}, err
+	}
+	if at.IsZero() {
+		return time.Time{}, nil
+	}
+	return d.cal.NextOpen(at), nil
+}
+
+// advanceWarningAt returns the instant of a warning before the due date, not yet moved into
+// office hours. It returns zero if the timer gives the warning nothing to count from.
+func (d *decider) advanceWarningAt(t *Timer, w *procedure.Warning) (time.Time, error) {
+	// A warning cannot be subtracted from a date, or from a limit in another kind of unit.
+	// It then counts back from the due date.
+	isUntilDate := t.Limit.Until != ""
+	hasOtherUnit := w.Percent == 0 && w.Limit.Unit.Kind() != t.Limit.Unit.Kind()
+	if isUntilDate || hasOtherUnit {
+		due := t.Due
+		if due.IsZero() {
+			return time.Time{}, nil
+		}
+		countsMinutes := w.Limit.Unit == calendar.Minute || w.Limit.Unit == calendar.WorkingMinute
+		if !isUntilDate && !countsMinutes {
+			due = due.Add(-calendar.Tick) // a due time of 24:00 belongs to the date that it ends
+		}
+		return ignoreRange(d.cal.BeforeDue(w.Limit, due))
+	}
+
+	if t.Limit.N == 0 {
+		return time.Time{}, nil
+	}
+	if w.Percent > 0 {
+		return ignoreRange(d.cal.AtPercent(t.Limit.Limit, w.Percent, t.Started, t.Pauses))
+	}
+	base, units := splitLimit(t.Limit.Limit)
+	return ignoreRange(d.cal.AtCount(base, units-w.Limit.N, t.Started, t.Pauses))
+}
+
+// hasWarned reports whether a warning was given for the due date in force, and whether it was
+// given at all in the current run.
+func (f *foldState) hasWarned(t *Timer, index int) (forDue, inRun bool) {
+	for i := range f.deadlines {
+		passed := &f.deadlines[i]
+		isWarningOfRun := passed.kind == Warned && passed.Timer == t.Name && passed.Run == t.Run
+		if isWarningOfRun && passed.WarningIndex == index {
+			inRun = true
+			forDue = forDue || passed.Due.Equal(t.Due)
+		}
+	}
+	return forDue, inRun
+}
+
+// pausesAfter returns the timer's pauses that end after its due.
+func pausesAfter(t *Timer) []calendar.Pause {
+	p := t.Pauses
+	for len(p) > 0 && !p[0].To.IsZero() && !p[0].To.After(t.Due) {
+		p = p[1:]
+	}
+	return p
+}
+
+// offerMoveAlarms offers the automatic moves of the current state and the move that the
+// parent's end calls for.
+func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
+	asSoonAsPossible := d.c.fold.notBefore
+	if event := d.c.fold.parentMove; event != "" {
+		move := state.Move(event)
+		d.offer(first, alarm{at: asSoonAsPossible, rank: rankMove, name: event, move: move, byParent: true})
+	}
+
+	for _, mv := range state.Moves {
+		if !mv.Automatic() {
+			continue
+		}
+
+		// The time stays zero if the move is not pending.
+		a := alarm{rank: rankMove, name: mv.Event, move: mv}
+		switch mv.After.Kind {
+		case procedure.TriggerAnyChild:
+			a.at, a.child = d.nextEndedChild(mv.Event)
+		case procedure.TriggerAllChildren:
+			a.at, a.child = d.allChildrenEndedAt(state, mv)
+		case procedure.TriggerSupplied:
+			if d.c.Supplied && !d.isUsed(mv.Event, "", time.Time{}) {
+				a.at = asSoonAsPossible
+			}
+		case procedure.TriggerLimit:
+			timeout, err := d.afterLimit(mv)
+			if err != nil {
+				return err
+			}
+			a.at = d.afterTimeToAnswer(timeout)
+		default: // the expiry of the visit or of a clock
+			a.at = d.afterTimeToAnswer(d.afterExpiry(mv))
+		}
+
+		if !a.at.IsZero() {
+			d.offer(first, a)
+		}
+	}
+	return nil
+}
+
+// answerWithin is how long an office has to answer a request that it has reopened, before a timeout applies again.
+var answerWithin = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
+
+// afterTimeToAnswer postpones a timeout, unless it is zero, until the office that has reopened a request could
+// answer it. Its answer may have been lost in a restore, or cut off by a closure that was entered late.
+func (d *decider) afterTimeToAnswer(timeout time.Time) time.Time {
+	reopened := d.c.fold.requestReopened
+	if timeout.IsZero() || reopened.IsZero() {
+		return timeout
+	}
+
+	due, _, err := d.cal.Due(answerWithin, reopened, nil)
+	if err != nil { // the calendar ends sooner
+		return time.Time{}
+	}
+	return calendar.Later(timeout, due.Add(calendar.Tick))
+}
+
+// isUsed reports whether an automatic move was used up in this visit for the given child
+// and due date. Both are zero for a move that does not depend on them.
+func (d *decider) isUsed(event, child string, due time.Time) bool {
+	for _, used := range d.c.fold.usedMoves {
+		if used.event == event && used.child == child && used.due.Equal(due) {
+			return true
+		}
+	}
+	return false
+}
+
+// nextEndedChild returns the first child whose end arrived during this visit and has not
+// yet triggered the move, and when it ended.
+func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
+	for i := range d.c.Children {
+		child := &d.c.Children[i]
+		endedInThisVisit := child.EndedSeq > d.c.fold.visitSeq
+		if endedInThisVisit && d.takesAnswerOf(child) && !d.isUsed(event, child.ID, time.Time{}) {
+			return child.EndedAt, child
+		}
+	}
+	return time.Time{}, nil
+}
+
+// allChildrenEndedAt returns when the last child ended. It returns zero if a child is open, the move relies on an
+// answer that is in doubt, or the move is used up. If reopened children have ended again, the move is used up for
+// the last of them, which is returned too.
+func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, endedAgain *Child) {
+	last = d.c.fold.notBefore
+	for i := range d.c.Children {
+		child := &d.c.Children[i]
+		awaitsHead := child.IsInDoubt() && reliesOn(state, mv, child)
+		if d.c.IsCurrent(child) && (child.Open() || awaitsHead) {
+			return time.Time{}, nil
+		}
+		if !d.takesAnswerOf(child) {
+			continue
+		}
+
+		last = calendar.Later(last, child.EndedAt)
+		if child.wasReopened && (endedAgain == nil || child.EndedSeq > endedAgain.EndedSeq) {
+			endedAgain = child
+		}
+	}
+
+	// A move that was used up on the first answers gets another chance with a reopened child's new one.
+	usedFor := ""
+	if endedAgain != nil {
+		usedFor = endedAgain.ID
+	}
+	if d.isUsed(mv.Event, usedFor, time.Time{}) {
+		return time.Time{}, nil
+	}
+	return last, endedAgain
+}
+
+// afterExpiry returns the instant 1 microsecond after the due that triggers the move,
+// once for each due, or zero.
+func (d *decider) afterExpiry(mv *procedure.Move) time.Time {
+	t := d.triggerTimer(mv)
+	if t == nil || !t.Active || t.Due.IsZero() || d.isUsed(mv.Event, "", t.Due) {
+		return time.Time{}
+	}
+	return t.Due.Add(calendar.Tick)
+}
+
+// afterLimit returns the instant 1 microsecond after the move's own limit is due, or
+// zero. The limit is counted with the visit's start and pauses.
+func (d *decider) afterLimit(mv *procedure.Move) (time.Time, error) {
+	if d.isUsed(mv.Event, "", time.Time{}) {
+		return time.Time{}, nil
+	}
+
+	due, err := d.limitDue(mv.After.Limit, d.c.Visit.Started, d.c.Visit.Pauses)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if due.IsZero() {
+		return time.Time{}, nil
+	}
+	return due.Add(calendar.Tick), nil
+}
+
+// triggerTimer returns the timer whose expiry triggers the move, or nil.
+func (d *decider) triggerTimer(mv *procedure.Move) *Timer {
+	switch {
+	case !mv.Automatic():
+		return nil
+	case mv.After.Kind == procedure.TriggerExpiry:
+		return &d.c.Visit
+	case mv.After.Kind == procedure.TriggerExpiryOf:
+		return d.c.Clock(mv.After.Clock)
+	}
+	return nil
+}
