@@ -196,15 +196,16 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 		return c.Districts.DistrictTitle(ctx, parent.District).In(described.Lang), nil
 	}
 
-	entries, _, _, err := c.Node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
+	journal, err := c.Node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return "", errmap.Wrap(err)
 	}
 
-	for i := range entries {
-		for _, request := range entries[i].ChildRequests {
+	for i := range journal.Entries {
+		entry := &journal.Entries[i]
+		for _, request := range entry.ChildRequests {
 			if request.ID == described.File.ID {
-				return described.UnitTitle(entries[i].Holder.Unit), nil
+				return described.UnitTitle(entry.Holder.Unit), nil
 			}
 		}
 	}

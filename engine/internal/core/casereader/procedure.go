@@ -90,10 +90,11 @@ func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former 
 
 	entries := c.Entries
 	if entries == nil {
-		entries, _, _, err = r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
+		journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 		if err != nil {
 			return nil, err
 		}
+		entries = journal.Entries
 	}
 
 	// The opening and each migration pin a version. Stop before the last of them, which pins the present one.

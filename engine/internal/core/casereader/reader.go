@@ -70,7 +70,10 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 // entries, which unlike its row knows whether the last move can be taken back.
 func (r *Reader) AddEntries(ctx context.Context, c *presenter.Case) (err error) {
 	migrationsInRow := len(c.File.Former)
-	c.Entries, c.File, c.Head, err = r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
+	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
+	c.Entries = journal.Entries
+	c.File = journal.Case
+	c.Head = journal.Head
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -135,14 +138,16 @@ func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) 
 // journal up to the case's latest entry. A corrupt journal shows nothing, so that one case cannot take a whole list
 // with it.
 func (r *Reader) Inherited(ctx context.Context, c *presenter.Case) (*view.Inherited, error) {
-	entries, _, _, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
+	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	entries = entries[:min(int(c.File.Seq), len(entries))] // the journal may have grown since the row was read
+
+	// The journal may have grown since the row was read.
+	entries := journal.Entries[:min(int(c.File.Seq), len(journal.Entries))]
 
 	former, err := r.Node.Machines.Former(ctx, c.File)
 	if err != nil {

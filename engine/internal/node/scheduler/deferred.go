@@ -243,13 +243,13 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 	if err != nil {
 		return err
 	}
-	journal, _, _, err := co.cases.ReadJournal(ctx, msg.From)
+	journal, err := co.cases.ReadJournal(ctx, msg.From)
 	if err != nil {
 		return err
 	}
 
 	// No message can reach the child before its opening.
-	missed := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Seq <= msg.Entry.Seq })
+	missed := slices.DeleteFunc(journal.Entries, func(e casefile.Entry) bool { return e.Seq <= msg.Entry.Seq })
 	for i := range missed {
 		missed[i].At = calendar.Later(missed[i].At, openedAt)
 	}

@@ -158,23 +158,31 @@ func (cs *Cases) Fold(ctx context.Context, key store.Key, seq int64) (loaded *Lo
 	return loaded, err
 }
 
-// ReadJournal returns the entries of a case, the case that they make, and the hash of the last.
-func (cs *Cases) ReadJournal(
-	ctx context.Context, key store.Key,
-) (entries []casefile.Entry, c *casefile.Case, head [32]byte, err error) {
-	c = record.EmptyCase(key)
-	head, err = WalkJournal(ctx, cs.store, key, math.MaxInt64, func(e *casefile.Entry) error {
-		entries = append(entries, *e)
-		return casefile.Apply(c, e)
+// Journal is the whole history of a case.
+type Journal struct {
+	Entries []casefile.Entry
+	// Case is the fold of the entries.
+	Case *casefile.Case
+	// Head is the hash of the last entry.
+	Head [32]byte
+}
+
+// ReadJournal reads and folds the whole journal of a case.
+func (cs *Cases) ReadJournal(ctx context.Context, key store.Key) (Journal, error) {
+	journal := Journal{Case: record.EmptyCase(key)}
+	head, err := WalkJournal(ctx, cs.store, key, math.MaxInt64, func(e *casefile.Entry) error {
+		journal.Entries = append(journal.Entries, *e)
+		return casefile.Apply(journal.Case, e)
 	})
+	journal.Head = head
 	if err != nil {
-		return entries, c, head, err
+		return journal, err
 	}
 
-	if len(entries) == 0 {
-		err = &store.CorruptError{District: key.District, Case: key.Case, Why: i18n.T("the case has no journal")}
+	if len(journal.Entries) == 0 {
+		return journal, &store.CorruptError{District: key.District, Case: key.Case, Why: i18n.T("the case has no journal")}
 	}
-	return entries, c, head, err
+	return journal, nil
 }
 
 // WalkJournal calls step for each entry of a case up to and including seq, and returns
