@@ -148,6 +148,8 @@ func (p *Printer) writeFindings(v *view.CaseDetail) {
 	}
 }
 
+const microsPerMinute = int64(time.Minute / time.Microsecond)
+
 // writeHolderTimes writes the table of working time by holder.
 func (p *Printer) writeHolderTimes(v *view.CaseDetail) {
 	if len(v.Holders) == 0 {
@@ -239,8 +241,6 @@ func (p *Printer) childStatus(child *view.Child) string {
 	}
 	return status
 }
-
-const microsPerMinute = int64(time.Minute / time.Microsecond)
 
 func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 	for _, k := range v.Clocks {

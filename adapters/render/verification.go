@@ -170,7 +170,7 @@ func verificationText(v Verification, lang i18n.Lang) string {
 // versionCopyRows returns a row for each version and rules hash, with the places that have such a copy.
 func (p *Printer) versionCopyRows(copies []VersionCopy) (rows Table) {
 	for _, c := range copies {
-		if c.RulesHash == "" { // the database lacks this version
+		if c.RulesHash == "" { // the database lacks this version, or is unreadable
 			continue
 		}
 

@@ -123,11 +123,6 @@ func (g *drawing) roleOf(c *column) string {
 	return g.m.Roles[0].Name
 }
 
-// xmlLines collects the lines of an XML document.
-type xmlLines struct{ strings.Builder }
-
-func (x *xmlLines) line(format string, args ...any) { fmt.Fprintf(x, format+"\n", args...) }
-
 func (c *column) allExits() []exit {
 	all := slices.Clone(c.exits)
 	for _, t := range c.timers {
@@ -187,6 +182,11 @@ func escape(s string) string {
 	_ = xml.EscapeText(&b, []byte(s)) // a Builder does not fail
 	return b.String()
 }
+
+// xmlLines collects the lines of an XML document.
+type xmlLines struct{ strings.Builder }
+
+func (x *xmlLines) line(format string, args ...any) { fmt.Fprintf(x, format+"\n", args...) }
 
 // xml writes the process, and then where each of its elements stands.
 func (g *drawing) xml() string {
