@@ -99,7 +99,7 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 		}
 
 		// A move that was typed as a title may be another move in this case.
-		if isTitle := f.move != f.Event; !isTitle {
+		if isTypedAsID := f.move == f.Event; isTypedAsID {
 			continue
 		}
 		event, err := sess.Resolve(ctx, errs.NounMove, engine.Scope{Case: id}, f.move)

@@ -79,7 +79,7 @@ func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note s
 		return listed.Procedure == shown.Procedure && listed.Version == shown.Version
 	})
 	if i < 0 {
-		return "" // it is shipped, but not published
+		return "" // it is shipped but not published, or the catalogue could not be read
 	}
 	listed := all.Procedures[i]
 	if isInForce := len(listed.Districts) > 0; isInForce {
