@@ -67,6 +67,7 @@ func ExampleClient_Do() {
 	db := memory.New(memory.Config{})
 	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("examples/first"), Language: "en"})
 	check(err)
+
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
@@ -78,7 +79,8 @@ func ExampleClient_Do() {
 		fmt.Printf("now in %s, replayed: %t\n", result.Entry.To, result.Replayed)
 	}
 
-	_, err = alice.Do(ctx, "PP-1", engine.Command{Event: "grant"}) // that is for the inspector
+	// Only the inspector may grant the permit.
+	_, err = alice.Do(ctx, "PP-1", engine.Command{Event: "grant"})
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		fmt.Println("refused:", refused.Detail.Code)
 	}
@@ -94,13 +96,15 @@ func ExampleClient_Cases() {
 	db := memory.New(memory.Config{})
 	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("examples/first"), Language: "en"})
 	check(err)
+
+	// Alice opens two cases, and hands the second to Bob, the inspector.
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	for _, key := range []string{"PP-1", "PP-2"} {
 		_, err := alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: key, Command: site})
 		check(err)
 	}
-	_, err = alice.Do(ctx, "PP-2", engine.Command{Event: "validate"}) // hands it to the inspector
+	_, err = alice.Do(ctx, "PP-2", engine.Command{Event: "validate"})
 	check(err)
 
 	for _, officer := range []string{"alice", "bob"} {
@@ -153,12 +157,14 @@ func ExampleCommand_inTx() {
 	dir, err := os.MkdirTemp("", "motcua-example")
 	check(err)
 	defer os.RemoveAll(dir)
-	path := filepath.Join(dir, "cases.db")
 
+	path := filepath.Join(dir, "cases.db")
 	db, err := sqlite.Open(ctx, sqlite.Config{Path: path, Mode: sqlite.Create})
 	check(err)
 	defer db.Close()
-	own, err := sql.Open("sqlite", path+"?_pragma=busy_timeout(5000)") // the program's table is in the same file
+
+	// To share a transaction with the cases, the program's table is in the same file.
+	own, err := sql.Open("sqlite", path+"?_pragma=busy_timeout(5000)")
 	check(err)
 	defer own.Close()
 	_, err = own.ExecContext(ctx, `create table fee (permit text, pence integer)`)
@@ -166,6 +172,7 @@ func ExampleCommand_inTx() {
 
 	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("examples/first"), Language: "en"})
 	check(err)
+
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
@@ -175,7 +182,7 @@ func ExampleCommand_inTx() {
 		_, err := tx.ExecContext(ctx, `insert into fee values ('PP-1', 4500)`)
 		return err
 	}
-	for range 2 { // the retry adds no second row
+	for range 2 { // the retry has the same ID, so it adds no second row
 		_, err := alice.Do(ctx, "PP-1", engine.Command{ID: "validate PP-1", Event: "validate", InTx: chargeFee})
 		check(err)
 	}

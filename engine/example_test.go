@@ -19,7 +19,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Embedding: a store, the catalogue that ships, a district, and an officer who opens a case.
+// A program opens an engine with the procedures that ship with motcua, and loads a district. An officer then opens a
+// case, which becomes overdue.
 func Example() {
 	ctx := context.Background()
 	eng, err := engine.Open(ctx, engine.Config{
@@ -29,36 +30,46 @@ func Example() {
 		Language:   i18n.EN,
 	})
 	check(err)
+
+	// A district's file names its units, its officers and the procedures that it runs.
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
-	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
+	operator := admin.For(eng.Operator())
+	_, err = operator.LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
 	check(err)
+
 	monday := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC) // 09:00 in Viet Nam
 	check(eng.Advance(ctx, monday))
 
+	// The officer uploads two scans, and opens a case that refers to them.
 	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
-	original, err := diep.Upload(ctx, strings.NewReader("a scan")) // an open file, as a rule
+	original, err := diep.Upload(ctx, strings.NewReader("a scan")) // usually an open file
 	check(err)
 	photocopy, err := diep.Upload(ctx, strings.NewReader("another scan"))
 	check(err)
-	opened, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Command: engine.Command{
-		Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
-		Documents: map[string]string{"original": original.ID, "copy": photocopy.ID},
-	}})
+	opened, err := diep.OpenCase(ctx, engine.Opening{
+		Procedure: "certified-copy",
+		Command: engine.Command{
+			Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
+			Documents: map[string]string{"original": original.ID, "copy": photocopy.ID},
+		},
+	})
 	check(err)
 
-	c, err := diep.Case(ctx, opened.Number)
+	// The case says who holds it, what they must do, and by when.
+	seen, err := diep.Case(ctx, opened.Number)
 	check(err)
-	fmt.Println(c.Holder.UnitTitle)
-	fmt.Println(*c.Duty)
-	fmt.Println("for", c.Values["requester"], "by", c.Due.Format(time.RFC3339))
+	fmt.Println(seen.Holder.UnitTitle)
+	fmt.Println(*seen.Duty)
+	fmt.Println("for", seen.Values["requester"], "by", seen.Due.Format(time.RFC3339))
 
-	check(eng.Advance(ctx, monday.AddDate(0, 0, 14))) // nobody laid a hand on it
-	c, err = diep.Case(ctx, opened.Number)
+	// Two weeks pass, in which nobody works on it.
+	check(eng.Advance(ctx, monday.AddDate(0, 0, 14)))
+	seen, err = diep.Case(ctx, opened.Number)
 	check(err)
-	for _, f := range c.Findings {
-		if f.Indicator == "overdue" {
-			fmt.Println(f.Message)
+	for _, finding := range seen.Findings {
+		if finding.Indicator == "overdue" {
+			fmt.Println(finding.Message)
 		}
 	}
 	// Output:
@@ -72,39 +83,50 @@ func Example() {
 func ExampleClient_DoEach() {
 	ctx := context.Background()
 	eng, err := engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar, Language: i18n.EN,
+		Store:      memory.New(memory.Config{Virtual: true}),
+		Procedures: procedures.Load,
+		Calendars:  procedures.Calendar,
+		Language:   i18n.EN,
 	})
 	check(err)
+
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
-	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
+	operator := admin.For(eng.Operator())
+	_, err = operator.LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
 	check(err)
 	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
-	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
 
+	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
+	application := engine.Command{
+		Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
+		Documents: map[string]string{"original": engine.OnPaper, "copy": engine.OnPaper},
+	}
+
+	// Each case joins the batch with its Base, which ties the move to the case as the officer saw it.
 	batch := engine.Batch{Command: engine.Command{ID: "form 4711", Event: "submit"}}
 	for _, key := range []string{"A-1", "A-2", "A-3"} {
-		_, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Key: key, Command: engine.Command{
-			Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
-			Documents: map[string]string{"original": engine.OnPaper, "copy": engine.OnPaper},
-		}})
+		_, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Key: key, Command: application})
 		check(err)
 		seen, err := diep.Case(ctx, key)
 		check(err)
 		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: key, Base: seen.Base})
 	}
-	_, err = diep.Do(ctx, "A-2", engine.Command{Event: "submit"}) // so its base is out of date
+
+	// A-2 moves before the batch is sent, so its Base is out of date.
+	_, err = diep.Do(ctx, "A-2", engine.Command{Event: "submit"})
 	check(err)
 
 	results, err := diep.DoEach(ctx, batch)
 	check(err)
-	for i, r := range results {
-		if refused, ok := errors.AsType[*engine.RefusedError](r.Err); ok {
-			fmt.Println(batch.Cases[i].Ref, "is refused:", refused.Detail.Code)
+	for i, outcome := range results {
+		key := batch.Cases[i].Ref
+		if refused, ok := errors.AsType[*engine.RefusedError](outcome.Err); ok {
+			fmt.Println(key, "is refused:", refused.Detail.Code)
 			continue
 		}
-		check(r.Err)
-		fmt.Println(batch.Cases[i].Ref, "has entry", r.Result.Entry.Seq)
+		check(outcome.Err)
+		fmt.Println(key, "has entry", outcome.Result.Entry.Seq)
 	}
 	// Output:
 	// A-1 has entry 2
@@ -120,17 +142,29 @@ func check(err error) {
 
 // A procedure as Go values, begun from the events of looplab/fsm.
 func ExampleConfig_definitions() {
-	d := procedure.FromEvents("check", fsm.Events{
+	licence := procedure.FromEvents("check", fsm.Events{
 		{Name: "grant", Src: []string{"check"}, Dst: "granted"},
 	})
-	d.Name, d.Title, d.Legal.Basis = "licence", i18n.Verbatim("Street trading licence"), []string{"London Local Authorities Act 1990"}
-	d.Roles, d.Open.By = []procedure.Named{{Name: "clerk", Title: i18n.Verbatim("Clerk")}}, []string{"clerk"}
-	s := d.State("check")
-	s.Owner, s.Duty, s.Within = "clerk", i18n.Verbatim("Check the application"), procedure.Within(5, calendar.WorkingDay)
+	licence.Name = "licence"
+	licence.Title = i18n.Verbatim("Street trading licence")
+	licence.Legal.Basis = []string{"London Local Authorities Act 1990"}
+	licence.Roles = []procedure.Named{{Name: "clerk", Title: i18n.Verbatim("Clerk")}}
+	licence.Open.By = []string{"clerk"}
 
+	state := licence.State("check")
+	state.Owner = "clerk"
+	state.Duty = i18n.Verbatim("Check the application")
+	state.Within = procedure.Within(5, calendar.WorkingDay)
+
+	// Open publishes the definitions.
 	ctx := context.Background()
-	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Definitions: []*procedure.Definition{d}, Language: "en"})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store:       memory.New(memory.Config{}),
+		Definitions: []*procedure.Definition{licence},
+		Language:    "en",
+	})
 	check(err)
+
 	published, err := eng.Operator().Procedure(ctx, "licence", 1)
 	check(err)
 	fmt.Println(published.Title)

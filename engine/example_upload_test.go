@@ -17,40 +17,57 @@ import (
 
 // Scans are uploaded first, and a command then names them. The move that follows is safe to send twice.
 func ExampleClient_Upload() {
-	defer inEmptyFolder()()
+	leave := inEmptyFolder()
+	defer leave()
+
 	ctx, stop := context.WithCancel(context.Background())
 	db, err := sqlite.Open(ctx, sqlite.Config{Path: "cases.db", Mode: sqlite.Create}) // or postgres.Open
 	check(err)
 	defer db.Close()
 	defer stop()
+
 	eng, err := engine.Open(ctx, engine.Config{
-		Store: db, Attachments: folder.NewAttachments("attachments"), Procedures: procedures.Load, Calendars: procedures.Calendar,
+		Store:       db,
+		Attachments: folder.NewAttachments("attachments"),
+		Procedures:  procedures.Load,
+		Calendars:   procedures.Calendar,
 	})
 	check(err)
 	go eng.Run(ctx) // until ctx ends
 
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
-	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
+	operator := admin.For(eng.Operator())
+	_, err = operator.LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
 	check(err)
+
+	// Each upload returns an ID, which the command gives under the name of the document.
 	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"}).In(i18n.EN)
-	attachments := map[string]string{}
+	documents := map[string]string{}
 	for _, name := range []string{"original", "copy"} {
 		scan, err := diep.Upload(ctx, strings.NewReader("a scan"))
 		check(err)
-		attachments[name] = scan.ID
+		documents[name] = scan.ID
 	}
-	opened, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Command: engine.Command{
-		Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: attachments,
-	}})
-	check(err)
-	c, err := diep.Case(ctx, opened.Number)
+
+	opened, err := diep.OpenCase(ctx, engine.Opening{
+		Procedure: "certified-copy",
+		Command: engine.Command{
+			Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
+			Documents: documents,
+		},
+	})
 	check(err)
 
-	usual := c.Next[0] // the usual move comes first
+	seen, err := diep.Case(ctx, opened.Number)
+	check(err)
+	usual := seen.Next[0] // the usual move comes first
 	fmt.Println(usual.Event, usual.Title, usual.Possible)
+
+	// Base ties the move to the case as the officer saw it, and ID lets the engine recognise the repeat.
+	submit := engine.Command{ID: "form 4711", Event: "submit", Base: seen.Base}
 	for range 2 {
-		result, err := diep.Do(ctx, c.Number, engine.Command{ID: "form 4711", Event: "submit", Base: c.Base})
+		result, err := diep.Do(ctx, seen.Number, submit)
 		if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 			fmt.Println(refused.Detail.Reason, refused.Detail.Allowed)
 		}
@@ -69,5 +86,9 @@ func inEmptyFolder() (leave func()) {
 	dir, err := os.MkdirTemp("", "motcua-example")
 	check(err)
 	check(os.Chdir(dir))
-	return func() { check(errors.Join(os.Chdir(before), os.RemoveAll(dir))) }
+
+	return func() {
+		check(os.Chdir(before))
+		check(os.RemoveAll(dir))
+	}
 }

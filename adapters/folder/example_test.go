@@ -19,19 +19,24 @@ func ExampleAttachments() {
 	dir, err := os.MkdirTemp("", "attachments")
 	check(err)
 	defer os.RemoveAll(dir)
+
+	attachments := folder.NewAttachments(dir)
 	printFiles := func() {
 		files, err := fs.Glob(os.DirFS(dir), "*/*")
 		check(err)
-		fmt.Printf("%.12s\n", files)
+		fmt.Printf("%.12s\n", files) // the first 12 characters of each path
 	}
 
-	attachments := folder.NewAttachments(dir)
+	// The function that writes the file also returns its name.
 	name := strings.Repeat("3fa9", 16)
-	check(attachments.Put(ctx, func(w io.Writer) (string, error) {
+	write := func(w io.Writer) (string, error) {
 		_, err := io.WriteString(w, "a scanned site plan")
 		return name, err
-	}))
+	}
+	check(attachments.Put(ctx, write))
 	printFiles()
+
+	// A case now refers to the file.
 	check(attachments.Attach(ctx, name))
 	printFiles()
 	// Output:

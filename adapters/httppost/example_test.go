@@ -19,16 +19,19 @@ func Example() {
 		fmt.Printf("received %s: %s\n", r.Header.Get("Webhook-Id"), body)
 	}))
 	defer receiver.Close()
+
 	send := func(sender *httppost.Sender) error {
 		const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 		return sender.Send(context.Background(), receiver.URL, secret, "message_1", []byte(`{"type":"ping"}`))
 	}
 
+	// By default, no internal address is allowed.
 	err := send(httppost.NewSender(nil))
 	fmt.Println("rejected:", errors.Is(err, httppost.ErrInternal))
 
 	loopback := []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")}
-	fmt.Println(send(httppost.NewSender(loopback)))
+	err = send(httppost.NewSender(loopback))
+	fmt.Println(err)
 	// Output:
 	// rejected: true
 	// received message_1: {"type":"ping"}

@@ -20,7 +20,8 @@ STT;Mã hồ sơ;Ngày hẹn trả;Trạng thái;Nơi giữ
 	for _, list := range folder.ExternalLists() {
 		fmt.Println("list of", list.Day)
 		for _, c := range list.Cases {
-			fmt.Printf("%s: %s, due %s, waits for the applicant: %t\n", c.Code, c.Unit, c.Due.Date, c.Condition.IsWaiting())
+			waits := c.Condition.IsWaiting()
+			fmt.Printf("%s: %s, due %s, waits for the applicant: %t\n", c.Code, c.Unit, c.Due.Date, waits)
 		}
 	}
 	// Output:

@@ -12,11 +12,14 @@ import (
 
 // The store can take its connections from a program's pool of pgx.
 func ExampleOpen_pgx() {
-	ctx, url := context.Background(), "postgres://planning@db/council?sslmode=verify-full"
+	ctx := context.Background()
+	url := "postgres://planning@db/council?sslmode=verify-full"
+
 	pool, err := pgxpool.New(ctx, url+"&pool_max_conns=16")
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	db, err := postgres.Open(ctx, postgres.Config{DB: stdlib.OpenDBFromPool(pool), Conns: 8, Mode: postgres.Create})
 	if err != nil {
 		log.Fatal(err)

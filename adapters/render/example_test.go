@@ -12,11 +12,16 @@ import (
 
 func ExampleText() {
 	// A program gets this page from Client.Cases.
-	page := view.Cases{Cases: []view.ListedCase{{Case: view.Case{
-		Number: "PP-0001", DistrictTitle: "Borough", Title: "Permit", StateTitle: "Validation",
-		Holder:  &view.Holder{UnitTitle: "Front desk", OfficerName: "Alice"},
-		DueText: "04/03/2026 17:00", Overdue: true,
-	}}}}
+	permit := view.Case{
+		Number:        "PP-0001",
+		DistrictTitle: "Borough",
+		Title:         "Permit",
+		StateTitle:    "Validation",
+		Holder:        &view.Holder{UnitTitle: "Front desk", OfficerName: "Alice"},
+		DueText:       "04/03/2026 17:00",
+		Overdue:       true,
+	}
+	page := view.Cases{Cases: []view.ListedCase{{Case: permit}}}
 
 	fmt.Print(render.Text(page, i18n.EN))
 	// Output:
@@ -26,11 +31,17 @@ func ExampleText() {
 
 func ExamplePrinter_Table() {
 	p := render.NewPrinter(i18n.EN)
-	rows := render.Table{{p.Say("%s", i18n.Text{VI: "đơn vị", EN: "unit"}), p.Say("%s", i18n.Text{VI: "quá hạn", EN: "late"}), p.Say("%s", i18n.Text{VI: "đúng hạn", EN: "on time"})}}
+	headings := []string{
+		p.Say("%s", i18n.Text{VI: "đơn vị", EN: "unit"}),
+		p.Say("%s", i18n.Text{VI: "quá hạn", EN: "late"}),
+		p.Say("%s", i18n.Text{VI: "đúng hạn", EN: "on time"}),
+	}
+	rows := render.Table{headings}
 	rows.Row("Front desk", render.FormatCount(0), p.Percent(40, 40))
 	rows.Row("Highways", render.FormatCount(4), p.Percent(8, 12))
-	p.Table("", 1, rows...)
 
+	// The table has no indent, and only its first column is aligned left.
+	p.Table("", 1, rows...)
 	fmt.Print(p.String())
 	// Output:
 	// unit        late  on time
@@ -38,6 +49,7 @@ func ExamplePrinter_Table() {
 	// Highways       4    66.7%
 }
 
+// A cell that a spreadsheet would take for a formula gets an apostrophe. A negative number does not.
 func ExampleCSV() {
 	w := render.NewCSV(os.Stdout)
 	_ = w.Write("case", "note", "days left") // Flush reports any error

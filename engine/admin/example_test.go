@@ -38,13 +38,18 @@ func Example() {
 // To change a district, edit its current file. The file names its base, which protects other people's changes.
 func ExampleClient_LoadDistrict() {
 	ctx := context.Background()
-	borough := admin.For(openEngine(ctx).Operator().Within("borough"))
+	eng := openEngine(ctx)
+	borough := admin.For(eng.Operator().Within("borough"))
 
 	current := must(borough.DistrictFile(ctx))
-	edited := engine.File{Name: "borough.yaml", Text: []byte(strings.ReplaceAll(current.File, "Front desk", "Reception"))}
+	edited := engine.File{
+		Name: "borough.yaml",
+		Text: []byte(strings.ReplaceAll(current.File, "Front desk", "Reception")),
+	}
 	result := must(borough.LoadDistrict(ctx, edited, admin.LoadOptions{}))
 	fmt.Println("records:", result.Districts[0].Records)
 
+	// A second edit starts from the same file, whose base is now out of date.
 	edited.Text = []byte(strings.ReplaceAll(current.File, "Front desk", "Counter"))
 	_, err := borough.LoadDistrict(ctx, edited, admin.LoadOptions{})
 	fmt.Println("conflict:", errors.Is(err, engine.ErrConflict))
@@ -56,20 +61,26 @@ func ExampleClient_LoadDistrict() {
 // A case in a trial follows the draft, which is not published.
 func ExampleClient_Trial() {
 	ctx := context.Background()
+	eng := openEngine(ctx)
 	alice := engine.Identity{District: "borough", Officer: "alice"}
+
+	// A trial is a second engine, with a store of its own.
 	scratch := memory.New(memory.Config{Virtual: true})
-	trial := must(admin.For(openEngine(ctx).As(alice)).Trial(ctx, scratch, secondVersion()))
+	trial := must(admin.For(eng.As(alice)).Trial(ctx, scratch, secondVersion()))
 
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	opened := must(trial.As(alice).OpenCase(ctx, engine.Opening{Procedure: "permit", Command: site}))
-	fmt.Println("version", must(trial.As(alice).Case(ctx, opened.Number)).Version)
+	permit := must(trial.As(alice).Case(ctx, opened.Number))
+	fmt.Println("version", permit.Version)
 	// Output: version 2
 }
 
 // openEngine opens an engine in memory. Its district "borough" runs version 1 of the procedure "permit".
 func openEngine(ctx context.Context) *engine.Engine {
 	return must(engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../examples/first"), Language: "en",
+		Store:    memory.New(memory.Config{Virtual: true}),
+		Files:    os.DirFS("../examples/first"),
+		Language: "en",
 	}))
 }
 

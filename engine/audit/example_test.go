@@ -19,6 +19,7 @@ func Example() {
 	db := memory.New(memory.Config{Virtual: true})
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../examples/first"), Language: "en"}))
 	check(eng.Advance(ctx, time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)))
+
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
@@ -27,11 +28,14 @@ func Example() {
 	result := must(audit.Store(ctx, db, nil))
 	fmt.Printf("store intact: %t (%d case, %d entries)\n", result.OK, result.Cases, result.Entries)
 
+	// A proof travels as JSON, and is verified without the store.
 	proof := must(audit.For(eng.Operator()).Prove(ctx, "PP-1", audit.ProofOptions{}))
-	fmt.Println("proof holds:", must(audit.VerifyProof(must(json.Marshal(proof)), nil)).OK)
+	genuine := must(json.Marshal(proof))
+	fmt.Println("proof holds:", must(audit.VerifyProof(genuine, nil)).OK)
 
 	proof.Entries[1].Position++
-	fmt.Println("altered proof holds:", must(audit.VerifyProof(must(json.Marshal(proof)), nil)).OK)
+	altered := must(json.Marshal(proof))
+	fmt.Println("altered proof holds:", must(audit.VerifyProof(altered, nil)).OK)
 	// Output:
 	// store intact: true (1 case, 2 entries)
 	// proof holds: true

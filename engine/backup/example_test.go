@@ -17,17 +17,20 @@ import (
 // A store in memory is backed up, and the backup is restored into a new SQLite database.
 func Example() {
 	ctx := context.Background()
-	newStore := func() *memory.Store { return memory.New(memory.Config{Virtual: true}) }
-	alice := engine.Identity{District: "borough", Officer: "alice"}
-
-	original := must(engine.Open(ctx, engine.Config{Store: newStore(), Files: os.DirFS("../examples/first")}))
+	original := must(engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}),
+		Files: os.DirFS("../examples/first"),
+	}))
 	if err := original.Advance(ctx, time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)); err != nil {
 		log.Fatal(err)
 	}
+
+	alice := engine.Identity{District: "borough", Officer: "alice"}
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	must(original.As(alice).OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 
-	saved := newStore()
+	// A backup is itself a store.
+	saved := memory.New(memory.Config{Virtual: true})
 	written := must(backup.Write(ctx, original, saved, backup.Options{}))
 	if err := backup.Verify(ctx, saved, written); err != nil {
 		log.Fatal(err)
@@ -36,15 +39,23 @@ func Example() {
 
 	dir := must(os.MkdirTemp("", "restore"))
 	defer os.RemoveAll(dir)
-	db := must(sqlite.Open(ctx, sqlite.Config{Path: filepath.Join(dir, "cases.db"), Mode: sqlite.Create, Virtual: true}))
+	db := must(sqlite.Open(ctx, sqlite.Config{
+		Path:    filepath.Join(dir, "cases.db"),
+		Mode:    sqlite.Create,
+		Virtual: true,
+	}))
 	defer db.Close()
+
+	// The new engine gets no Files, because the procedure and the district come from the backup.
 	restored := must(engine.Open(ctx, engine.Config{Store: db, Language: "en"}))
 	_, epochs, err := backup.Restore(ctx, restored, saved, backup.Options{})
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println("new epoch in", epochs[0].District)
-	fmt.Println(*must(restored.As(alice).Case(ctx, "PP-1")).Duty)
+
+	permit := must(restored.As(alice).Case(ctx, "PP-1"))
+	fmt.Println(*permit.Duty)
 	// Output:
 	// saved 1 district with 1 case
 	// new epoch in borough

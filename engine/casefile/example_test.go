@@ -36,47 +36,78 @@ func ExampleDecide() {
 	if machine == nil {
 		log.Fatal(faults)
 	}
-	days, _ := calendar.ParseWeekdays("mon-fri")
-	weekdays, err := calendar.New(calendar.Data{
-		Name: "weekdays", Edition: "1", Offset: 420,
-		From: calendar.DateOf(2026, 1, 1), To: calendar.DateOf(2026, 12, 31),
-		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 480, To: 720}, {From: 780, To: 1020}}}},
-	})
-	if err != nil {
-		log.Fatal(err)
-	}
-	file := organisation.File{
-		Units: []organisation.Unit{{ID: "desk", Officers: []organisation.Officer{{ID: "dao", Roles: []string{"desk"}}}}},
-		Roles: []organisation.Binding{{Role: "desk", Units: []string{"desk"}}},
-	}
-	office, err := (*organisation.Timeline)(nil).With(1, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), calendar.Vietnam.Zone(), file.Facts())
-	if err != nil {
-		log.Fatal(err)
-	}
+	weekdays := weekdayCalendar()
+	office := officeWithOneDesk()
 
-	c := &casefile.Case{ID: "0010", District: "d1"}
-	var d casefile.Decision
-	put := func(event string, now time.Time) {
-		err := casefile.Decide(machine, weekdays, office, c, &casefile.Command{Event: event, Actor: "dao"}, now, &d)
-		for i := range d.Entries {
-			e := &d.Entries[i]
-			if err := casefile.Apply(c, e); err != nil {
+	// Decide only says which entries follow from a command. Apply changes the case.
+	file := &casefile.Case{ID: "0010", District: "d1"}
+	var decision casefile.Decision
+	send := func(event string, now time.Time) {
+		command := &casefile.Command{Event: event, Actor: "dao"}
+		refusal := casefile.Decide(machine, weekdays, office, file, command, now, &decision)
+
+		// Even a refused command may bring entries, those of the timers that were due.
+		for i := range decision.Entries {
+			entry := &decision.Entries[i]
+			if err := casefile.Apply(file, entry); err != nil {
 				log.Fatal(err)
 			}
-			fmt.Println(e.Seq, weekdays.Local(e.At).Format("Mon 15:04:05.999999"), e.Kind)
+			fmt.Println(entry.Seq, weekdays.Local(entry.At).Format("Mon 15:04:05.999999"), entry.Kind)
 		}
-		if err != nil {
-			fmt.Println(err)
+		if refusal != nil {
+			fmt.Println(refusal)
 		}
 	}
-	put("open", time.Date(2026, 3, 2, 8, 0, 0, 0, time.UTC))
-	fmt.Println("due", weekdays.Local(c.Visit.Due).Format("Mon 15:04"))
-	put("sign", time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC))
-	put("give", time.Date(2026, 3, 3, 3, 30, 0, 0, time.UTC))
+
+	send("open", time.Date(2026, 3, 2, 8, 0, 0, 0, time.UTC))
+	fmt.Println("due", weekdays.Local(file.Visit.Due).Format("Mon 15:04"))
+
+	send("sign", time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC))  // the procedure has no such move
+	send("give", time.Date(2026, 3, 3, 3, 30, 0, 0, time.UTC)) // the expiry is recorded before the move
 	// Output:
 	// 1 Mon 15:00:00 opened
 	// due Tue 10:00
 	// no_such_move: there is no move «sign» in «Check and hand over»
 	// 2 Tue 10:00:00.000001 expired
 	// 3 Tue 10:30:00 moved
+}
+
+// weekdayCalendar returns a calendar for 2026 in UTC+7. Work is from Monday to Friday, with an hour for lunch.
+func weekdayCalendar() *calendar.Calendar {
+	const hour = 60 // a calendar counts in minutes
+	days, ok := calendar.ParseWeekdays("mon-fri")
+	if !ok {
+		log.Fatal("the weekdays cannot be read")
+	}
+	hours := []calendar.Span{{From: 8 * hour, To: 12 * hour}, {From: 13 * hour, To: 17 * hour}}
+
+	weekdays, err := calendar.New(calendar.Data{
+		Name:     "weekdays",
+		Edition:  "1",
+		Offset:   7 * hour,
+		From:     calendar.DateOf(2026, 1, 1),
+		To:       calendar.DateOf(2026, 12, 31),
+		Sessions: []calendar.Sessions{{Days: days, Hours: hours}},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	return weekdays
+}
+
+// officeWithOneDesk returns an organisation in which the officer "dao" has worked at the desk since 1 January 2026.
+func officeWithOneDesk() *organisation.Timeline {
+	dao := organisation.Officer{ID: "dao", Roles: []string{"desk"}}
+	file := organisation.File{
+		Units: []organisation.Unit{{ID: "desk", Officers: []organisation.Officer{dao}}},
+		Roles: []organisation.Binding{{Role: "desk", Units: []string{"desk"}}},
+	}
+
+	var empty *organisation.Timeline
+	newYear := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	office, err := empty.With(1, newYear, calendar.Vietnam.Zone(), file.Facts())
+	if err != nil {
+		log.Fatal(err)
+	}
+	return office
 }

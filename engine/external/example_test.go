@@ -18,22 +18,32 @@ import (
 func Example() {
 	ctx := context.Background()
 	eng := must(engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../examples/first"), Language: "en",
+		Store:    memory.New(memory.Config{Virtual: true}),
+		Files:    os.DirFS("../examples/first"),
+		Language: "en",
 	}))
 	if err := eng.Advance(ctx, time.Date(2026, time.March, 4, 9, 0, 0, 0, time.UTC)); err != nil {
 		log.Fatal(err)
 	}
 
+	// Package adapters/listfile reads such a list from another system's export.
 	march := func(day int) calendar.Date { return calendar.DateOf(2026, time.March, day) }
-	list := externallist.List{Day: march(4), File: "export.xlsx", Cases: []externallist.Case{
-		{Code: "H99.31-260223-0001", Unit: "Highways", Due: externallist.Moment{Date: march(2)}},
-		{Code: "H99.31-260302-0002", Unit: "Front desk", Due: externallist.Moment{Date: march(9)}},
-	}}
-	loaded := must(external.For(eng.Operator()).Load(ctx, "portal", []externallist.List{list})).Lists[0]
+	list := externallist.List{
+		Day:  march(4),
+		File: "export.xlsx",
+		Cases: []externallist.Case{
+			{Code: "H99.31-260223-0001", Unit: "Highways", Due: externallist.Moment{Date: march(2)}},
+			{Code: "H99.31-260302-0002", Unit: "Front desk", Due: externallist.Moment{Date: march(9)}},
+		},
+	}
+
+	result := must(external.For(eng.Operator()).Load(ctx, "portal", []externallist.List{list}))
+	loaded := result.Lists[0]
 	fmt.Printf("%s: %s, with %d cases\n", loaded.File, loaded.Effect, loaded.ExternalCases)
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	for _, c := range must(external.For(alice).DailyReport(ctx)).Overdue {
+	daily := must(external.For(alice).DailyReport(ctx))
+	for _, c := range daily.Overdue {
 		fmt.Println("overdue:", c.Code)
 	}
 	// Output:

@@ -3,6 +3,7 @@ package externallist_test
 import (
 	"encoding/json"
 	"fmt"
+	"log"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -11,25 +12,40 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
+// A case was due on Wednesday, and is still on Thursday's list.
 func ExampleRead() {
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {
-		panic(err)
+		log.Fatal(err)
 	}
 	framework, err := report.Framework("lists")
 	if err != nil {
-		panic(err)
+		log.Fatal(err)
 	}
-	wednesday := externallist.Moment{Date: calendar.DateOf(2026, time.December, 16), Clock: 17 * 60}
-	lists := []externallist.List{{Day: wednesday.Date + 1, File: "2026-12-17.csv", Cases: []externallist.Case{
-		{Code: "H99.31-261201-0049", Unit: "Tổ Thẩm định", Officer: "Lương Thanh Khoa", Status: "Đang xử lý", Due: wednesday},
-	}}}
-	m, err := externallist.Read(lists, cal, framework, time.Time{})
+
+	wednesday := calendar.DateOf(2026, time.December, 16)
+	thursday := externallist.List{
+		Day:  wednesday + 1,
+		File: "2026-12-17.csv",
+		Cases: []externallist.Case{{
+			Code:    "H99.31-261201-0049",
+			Unit:    "Tổ Thẩm định",
+			Officer: "Lương Thanh Khoa",
+			Status:  "Đang xử lý",
+			Due:     externallist.Moment{Date: wednesday, Clock: 17 * 60}, // 17:00
+		}},
+	}
+
+	daily, err := externallist.Read([]externallist.List{thursday}, cal, framework, time.Time{})
 	if err != nil {
-		panic(err)
+		log.Fatal(err)
 	}
-	b, _ := json.Marshal(m.Overdue)
-	fmt.Println(m.AsOf.Format(time.RFC3339), string(b))
+
+	overdue, err := json.Marshal(daily.Overdue)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(daily.AsOf.Format(time.RFC3339), string(overdue))
 	// Output:
 	// 2026-12-17T08:00:00+07:00 [{"code":"H99.31-261201-0049","unit":"Tổ Thẩm định","officer":"Lương Thanh Khoa","due":"2026-12-16T17:00:00+07:00","days":1}]
 }

@@ -25,16 +25,19 @@ func (printer) SendNotification(_ context.Context, n view.Notification) error {
 func Example() {
 	ctx := context.Background()
 	eng := must(engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../examples/first"), Language: "en",
-		Plugins: []engine.Plugin{notification.New(notification.Config{Gateway: printer{}})},
+		Store:    memory.New(memory.Config{Virtual: true}),
+		Files:    os.DirFS("../examples/first"),
+		Language: "en",
+		Plugins:  []engine.Plugin{notification.New(notification.Config{Gateway: printer{}})},
 	}))
 	check(eng.Advance(ctx, time.Date(2026, time.March, 2, 16, 0, 0, 0, time.UTC)))
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-	settings := must(notification.For(alice).Settings(ctx, ""))
+	settings := must(notification.For(alice).Settings(ctx, "")) // her own
 	settings.Phone = "+44 7700 900123"
 	must(notification.For(alice).SetSettings(ctx, settings))
 
+	// The new case stays at her desk overnight.
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 

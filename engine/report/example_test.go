@@ -17,7 +17,9 @@ import (
 func Example() {
 	ctx := context.Background()
 	eng := must(engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../examples/first"), Language: "en",
+		Store:    memory.New(memory.Config{Virtual: true}),
+		Files:    os.DirFS("../examples/first"),
+		Language: "en",
 	}))
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	bob := eng.As(engine.Identity{District: "borough", Officer: "bob"})
@@ -27,6 +29,8 @@ func Example() {
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-2", Command: site}))
+
+	// A week passes, in which only PP-1 is dealt with.
 	must(alice.Do(ctx, "PP-1", engine.Command{Event: "validate"}))
 	must(bob.Do(ctx, "PP-1", engine.Command{Event: "grant", At: monday.AddDate(0, 0, 1)}))
 	check(eng.Advance(ctx, monday.AddDate(0, 0, 7)))
@@ -36,10 +40,12 @@ func Example() {
 		fmt.Printf("%s: %d done, %d open, %d overdue\n", d.District, d.Done, d.Open, d.Overdue)
 	}
 
+	// Without an officer's name, WorkLog returns the caller's own.
 	work := must(report.For(bob).WorkLog(ctx, "", "2026-03"))
 	fmt.Printf("%s completed %d step in %s\n", work.Officer, len(work.Items), work.Month)
 
-	_, err := report.For(alice).WorkLog(ctx, "bob", "2026-03") // alice is not bob's head
+	// Alice is not the head of Bob's unit.
+	_, err := report.For(alice).WorkLog(ctx, "bob", "2026-03")
 	fmt.Println("denied:", errors.Is(err, engine.ErrDenied))
 	// Output:
 	// borough: 1 done, 1 open, 1 overdue

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"html/template"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -24,19 +25,30 @@ var page = template.Must(template.New("").Parse(`<h1>{{.Title}}</h1><form method
 type form struct{ *engine.Client }
 
 func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	o := engine.Opening{Procedure: strings.Trim(r.URL.Path, "/"), Command: engine.Command{Values: map[string]string{}}}
 	_ = r.ParseForm() // unreadable values count as missing
+	values := map[string]string{}
 	for name := range r.Form {
-		o.Values[name] = r.Form.Get(name)
+		values[name] = r.Form.Get(name)
 	}
+	opening := engine.Opening{
+		Procedure: strings.Trim(r.URL.Path, "/"),
+		Command:   engine.Command{Values: values},
+	}
+
 	if r.Method == http.MethodPost {
-		a, err := f.OpenCase(r.Context(), o)
-		fmt.Fprintln(w, "opened, now at", a.Entry.To, err)
+		opened, err := f.OpenCase(r.Context(), opening)
+		fmt.Fprintln(w, "opened, now at", opened.Entry.To, err)
 		return
 	}
-	can, err := f.Options(r.Context(), "", o)
-	if err != nil || page.Execute(w, can.Options[0]) != nil {
+
+	// Without a case to refer to, Options describes the opening.
+	offered, err := f.Options(r.Context(), "", opening)
+	if err != nil {
 		http.Error(w, "there is no such form", http.StatusNotFound)
+		return
+	}
+	if err := page.Execute(w, offered.Options[0]); err != nil {
+		log.Print(err)
 	}
 }
 
@@ -59,15 +71,30 @@ roles: {one_stop: desk}
 procedures: {permit: {version: 1}}
 `
 
+// A browser gets the form of a procedure, and posts it. The procedure declares only the field "floors", and has the
+// others from the one that it follows.
 func Example_form() {
 	ctx := context.Background()
-	eng, _ := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})
-	_, _ = admin.For(eng.Operator()).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(permit)})
-	_, _ = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: []byte(ward)}, admin.LoadOptions{})
+	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	operator := admin.For(eng.Operator())
+	permitFile := engine.File{Name: "permit.yaml", Text: []byte(permit)}
+	if _, err := operator.Publish(ctx, permitFile); err != nil {
+		log.Fatal(err)
+	}
+	wardFile := engine.File{Name: "ward.yaml", Text: []byte(ward)}
+	if _, err := operator.LoadDistrict(ctx, wardFile, admin.LoadOptions{}); err != nil {
+		log.Fatal(err)
+	}
+
 	uy := eng.As(engine.Identity{District: "ward", Officer: "uy"}).In(i18n.EN)
+	handler := form{uy}
 	w := httptest.NewRecorder()
-	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/permit", nil))
-	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/permit?floors=3", nil))
+	handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/permit", nil))
+	handler.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/permit?floors=3", nil))
 	fmt.Println(w.Body)
 	// Output:
 	// <h1>Receive</h1><form method="post">

@@ -35,18 +35,24 @@ func (printer) Send(_ context.Context, url, _, _ string, body []byte) error {
 func Example() {
 	ctx := context.Background()
 	eng := must(engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../examples/first"), Language: "en",
-		Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: printer{}})},
+		Store:    memory.New(memory.Config{Virtual: true}),
+		Files:    os.DirFS("../examples/first"),
+		Language: "en",
+		Plugins:  []engine.Plugin{webhook.New(webhook.Config{Sender: printer{}})},
 	}))
 	check(eng.Advance(ctx, time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)))
 
 	// The response has the secret with which the portal verifies the posts.
-	must(webhook.For(eng.Operator()).Add(ctx, webhook.Endpoint{URL: "https://portal.example/motcua", Procedures: []string{"permit"}}))
+	must(webhook.For(eng.Operator()).Add(ctx, webhook.Endpoint{
+		URL:        "https://portal.example/motcua",
+		Procedures: []string{"permit"},
+	}))
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 	must(alice.Do(ctx, "PP-1", engine.Command{Event: "validate"}))
+
 	check(eng.RunOnce(ctx)) // a server calls Run instead
 	// Output:
 	// https://portal.example/motcua case.opened PP-1 2026-03-02

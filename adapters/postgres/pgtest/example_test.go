@@ -11,16 +11,17 @@ import (
 // This starts a server for a benchmark, with large buffers and few checkpoints. It prints nothing
 // if PostgreSQL is not installed.
 func ExampleNewCluster() {
-	c, err := pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB")
+	cluster, err := pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB")
 	if errors.Is(err, pgtest.ErrMissing) {
 		return
 	}
 	if err != nil {
 		log.Fatal(err)
 	}
-	defer c.Close()
-	if err := pgtest.Exec(c.Address("postgres"), "create database city"); err != nil {
+	defer cluster.Close()
+
+	if err := pgtest.Exec(cluster.Address("postgres"), "create database city"); err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(c.Address("city"))
+	fmt.Println(cluster.Address("city"))
 }

@@ -22,19 +22,35 @@ const scope = "github.com/motcua/motcua/engine"
 // under the caller's span, and a histogram of their durations.
 func Observer(traces trace.TracerProvider, metrics metric.MeterProvider) (func(engine.Observation), error) {
 	tracer := traces.Tracer(scope)
-	durations, err := metrics.Meter(scope).Float64Histogram("motcua.duration", metric.WithUnit("s"),
-		metric.WithExplicitBucketBoundaries(0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 15))
+	durations, err := metrics.Meter(scope).Float64Histogram("motcua.duration",
+		metric.WithUnit("s"),
+		metric.WithExplicitBucketBoundaries(0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 15),
+	)
 	if err != nil {
 		return nil, err
 	}
+
 	return func(o engine.Observation) {
+		// The histogram gets only attributes with few values, since each combination is a series of its own.
 		result := resultOf(o.Err)
-		labels := []attribute.KeyValue{attribute.String("motcua.kind", string(o.Kind)), attribute.String("motcua.result", result)}
+		labels := []attribute.KeyValue{
+			attribute.String("motcua.kind", string(o.Kind)),
+			attribute.String("motcua.result", result),
+		}
 		durations.Record(o.Context, o.Duration.Seconds(), metric.WithAttributes(labels...))
 
-		_, span := tracer.Start(o.Context, "motcua "+string(o.Kind), trace.WithTimestamp(o.Start), trace.WithAttributes(append(labels,
-			attribute.String("motcua.name", o.Name), attribute.String("motcua.district", o.District), attribute.String("motcua.case", o.Case),
-			attribute.Int64("motcua.seq", o.Seq), attribute.Int("motcua.attempt", o.Attempt))...))
+		// The work is already over, so the span is given its start and its end.
+		_, span := tracer.Start(o.Context, "motcua "+string(o.Kind),
+			trace.WithTimestamp(o.Start),
+			trace.WithAttributes(labels...),
+			trace.WithAttributes(
+				attribute.String("motcua.name", o.Name),
+				attribute.String("motcua.district", o.District),
+				attribute.String("motcua.case", o.Case),
+				attribute.Int64("motcua.seq", o.Seq),
+				attribute.Int("motcua.attempt", o.Attempt),
+			),
+		)
 		if result == "failed" {
 			span.SetStatus(codes.Error, "") // the error's text may quote personal values
 		}

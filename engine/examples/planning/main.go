@@ -24,6 +24,7 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
+
 	if err := run(ctx, os.Getenv("DATABASE_URL"), demoCouncil()); err != nil {
 		log.Fatal(err)
 	}
@@ -38,11 +39,13 @@ func run(ctx context.Context, url string, c council) error {
 		}
 		return errors.Join(serve(ctx, db, c), db.Close())
 	}
+
 	pool, err := sql.Open("postgres", url) // the pool that the program has anyway
 	if err != nil {
 		return err
 	}
 	defer pool.Close()
+
 	db, err := postgres.Open(ctx, postgres.Config{DB: pool, Mode: postgres.Create})
 	if err != nil {
 		return err
@@ -50,6 +53,7 @@ func run(ctx context.Context, url string, c council) error {
 	return errors.Join(serve(ctx, db, c), db.Close())
 }
 
+// serve starts the service, files one application, and works until ctx ends.
 func serve(ctx context.Context, db store.Store, c council) error {
 	s, err := start(ctx, db, c)
 	if err != nil {

@@ -34,16 +34,23 @@ var files embed.FS
 
 func start(ctx context.Context, db store.Store, c council) (*service, error) {
 	eng, err := engine.Open(ctx, engine.Config{
-		Store: db, Files: files, Calendars: procedures.Calendar, Language: "en", Log: slog.Default(),
-		Builtins: []string{engine.Claim, engine.Note, engine.TakeBack},
+		Store:     db,
+		Files:     files,
+		Calendars: procedures.Calendar,
+		Language:  "en",
+		Log:       slog.Default(),
+		Builtins:  []string{engine.Claim, engine.Note, engine.TakeBack},
 	})
 	if err != nil {
 		return nil, err
 	}
-	s := &service{c, eng}
+
+	s := &service{council: c, engine: eng}
 	if err := s.syncStaff(ctx); err != nil {
 		return nil, err
 	}
+
+	// The worker and the subscriber are only registered here. Engine.Run calls them.
 	if err := eng.Work(ctx, "registry", s.checkRegistry); err != nil {
 		return nil, err
 	}
@@ -57,13 +64,17 @@ func (s *service) syncStaff(ctx context.Context) error {
 		for _, u := range s.users {
 			if u.team == team {
 				unit.Officers = append(unit.Officers, organisation.Officer{
-					ID: u.email, Roles: []string{u.role}, Person: organisation.Person{Name: u.name},
+					ID:     u.email,
+					Roles:  []string{u.role},
+					Person: organisation.Person{Name: u.name},
 				})
 			}
 		}
 		staff.Units = append(staff.Units, unit)
 	}
-	_, err := admin.For(s.engine.Operator().Within("borough")).SetStaff(ctx, staff)
+
+	borough := admin.For(s.engine.Operator().Within("borough"))
+	_, err := borough.SetStaff(ctx, staff)
 	return err
 }
 
@@ -79,16 +90,20 @@ func (s *service) officer(email string) *engine.Client {
 
 func (s *service) apply(ctx context.Context, account, reference string, form map[string]string) error {
 	_, err := s.applicant(account).OpenCase(ctx, engine.Opening{
-		Procedure: "planning", Key: reference, Command: engine.Command{Values: form},
+		Procedure: "planning",
+		Key:       reference,
+		Command:   engine.Command{Values: form},
 	})
 	return err
 }
 
 func (s *service) recordFee(ctx context.Context, email, reference, receipt string, pence int) error {
 	_, err := s.officer(email).Do(ctx, reference, engine.Command{
-		ID: "fee " + receipt, Event: "fee",
+		ID:    "fee " + receipt, // so that a retry records no second fee
+		Event: "fee",
 		InTx: func(ctx context.Context, tx *sql.Tx) error {
-			_, err := tx.ExecContext(ctx, `insert into fee (receipt, reference, pence) values ($1, $2, $3)`, receipt, reference, pence)
+			const insert = `insert into fee (receipt, reference, pence) values ($1, $2, $3)`
+			_, err := tx.ExecContext(ctx, insert, receipt, reference, pence)
 			return err
 		},
 	})
@@ -97,7 +112,10 @@ func (s *service) recordFee(ctx context.Context, email, reference, receipt strin
 
 func (s *service) checkRegistry(ctx context.Context, c view.CaseDetail) (engine.Command, error) {
 	title, err := s.findTitle(ctx, c.Values["site"])
-	return engine.Command{Event: "found", Values: map[string]string{"title_number": title}}, err
+	if err != nil {
+		return engine.Command{}, err
+	}
+	return engine.Command{Event: "found", Values: map[string]string{"title_number": title}}, nil
 }
 
 func (s *service) sendNotice(ctx context.Context, e view.Event) error {

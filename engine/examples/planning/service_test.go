@@ -81,9 +81,11 @@ func TestASilentRegistryHoldsNobodyUp(t *testing.T) {
 	ctx, c := t.Context(), demoCouncil()
 	c.findTitle = func(context.Context, string) (string, error) { return "", errors.New("the registry is down") }
 	s := applied(t, c)
+
 	check(t, s.engine.Advance(ctx, at("2026-06-09T10:00:01+01:00")))
 	seen, err := s.officer("alice@ambridge.gov.uk").Case(ctx, reference)
-	if check(t, err); seen.State != "validation" || len(seen.Findings) > 0 {
+	check(t, err)
+	if seen.State != "validation" || len(seen.Findings) > 0 {
 		t.Errorf("in %s with findings %v", seen.State, seen.Findings)
 	}
 }

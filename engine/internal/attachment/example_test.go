@@ -14,13 +14,19 @@ import (
 
 // Three engines share a store, but the third has been given other storage for its attachments.
 func Example() {
-	ctx, s, shared := context.Background(), memory.New(memory.Config{}), new(memory.Attachments)
-	first := &attachment.Marked{Attachments: shared, Items: s}
-	second := &attachment.Marked{Attachments: shared, Items: s}
-	third := &attachment.Marked{Attachments: new(memory.Attachments), Items: s}
+	ctx := context.Background()
+	db := memory.New(memory.Config{})
+	shared := new(memory.Attachments)
+	first := &attachment.Marked{Attachments: shared, Items: db}
+	second := &attachment.Marked{Attachments: shared, Items: db}
+	third := &attachment.Marked{Attachments: new(memory.Attachments), Items: db}
+
+	// The first leaves a mark among its files, and records the mark's name in the store.
 	if err := first.Mark(ctx, rand.Reader, false); err != nil {
 		log.Fatal(err)
 	}
+
+	// The second finds that mark among its own files, and the third does not.
 	fmt.Println(second.Probe(ctx))
 	fmt.Println(errors.Is(third.Probe(ctx), errs.ErrInvalid))
 	// Output:

@@ -7,9 +7,11 @@ import (
 )
 
 func ExampleEach() {
+	const atOnce = 2
 	districts := []string{"ba-dinh", "hoa-binh", "tay-ho"}
+
 	var errs concurrent.Errors
-	concurrent.Each(len(districts), 2, func(i int) {
+	concurrent.Each(len(districts), atOnce, func(i int) {
 		if districts[i] == "hoa-binh" {
 			errs.Add(fmt.Errorf("%s does not answer", districts[i]))
 		}

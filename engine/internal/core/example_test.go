@@ -20,10 +20,12 @@ func Example() {
 		if err != nil {
 			return 0, err
 		}
+
 		name, err := call.Rights.DistrictFor(ctx, auth.OpDistrictShow)
 		if err != nil {
 			return 0, err
 		}
+
 		district, err := call.District(ctx, name)
 		if err != nil {
 			return 0, err
@@ -32,12 +34,20 @@ func Example() {
 	}
 
 	ctx := context.Background()
-	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../../examples/first")})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}),
+		Files: os.DirFS("../../examples/first"),
+	})
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(countUnits(ctx, eng.As(engine.Identity{District: "borough", Officer: "alice"})))
-	_, err = countUnits(ctx, eng.As(engine.Identity{District: "borough", Officer: "mallory"}))
+
+	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	fmt.Println(countUnits(ctx, alice))
+
+	// The borough has no officer of this name.
+	mallory := eng.As(engine.Identity{District: "borough", Officer: "mallory"})
+	_, err = countUnits(ctx, mallory)
 	fmt.Println(errors.Is(err, engine.ErrDenied))
 	// Output:
 	// 2 <nil>

@@ -20,28 +20,36 @@ import (
 // To change a district, edit its current file and load it. This change is scheduled for a date.
 func Example() {
 	ctx := context.Background()
-	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../../examples/first")})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}),
+		Files: os.DirFS("../../examples/first"),
+	})
 	if err != nil {
 		log.Fatal(err)
 	}
 	registry := core.Unwrap(eng).Districts
 
+	// Carol joins the front desk on 2 March.
 	district, _, err := registry.CurrentFile(ctx, "borough")
 	if err != nil {
 		log.Fatal(err)
 	}
 	desk := district.Unit("desk")
 	desk.Officers = append(desk.Officers, organisation.Officer{ID: "carol", Roles: []string{"clerk"}})
+
 	file := source.File{Name: "borough.yaml", Text: source.FormatDistrict(district)}
 	options := districts.LoadOptions{On: calendar.DateOf(2026, time.March, 2), By: register.CommandLine}
 	if _, err := registry.Load(ctx, file, options); err != nil {
 		log.Fatal(err)
 	}
 
+	// ApplyPlans leaves the change alone until its day has come.
 	for _, day := range []int{1, 2} {
-		if _, err := registry.ApplyPlans(ctx, time.Date(2026, time.March, day, 12, 0, 0, 0, time.UTC)); err != nil {
+		noon := time.Date(2026, time.March, day, 12, 0, 0, 0, time.UTC)
+		if _, err := registry.ApplyPlans(ctx, noon); err != nil {
 			log.Fatal(err)
 		}
+
 		post, err := registry.PostOf(ctx, "borough", "carol", "borough")
 		if err != nil {
 			log.Fatal(err)

@@ -11,18 +11,22 @@ import (
 
 // The code that stores an officer's settings says nothing about erasure. The table's rule does.
 func Example() {
-	type settings struct{ Phone string }
-	ctx, s := context.Background(), memory.New(memory.Config{})
-	if err := kv.Choice.Put(ctx, s, "ward", "an", settings{Phone: "0912345678"}); err != nil {
-		log.Fatal(err)
-	}
-	fmt.Println(kv.Get[settings](ctx, s, kv.Choice, "ward", "an"))
+	ctx := context.Background()
+	db := memory.New(memory.Config{})
 
-	nothing := func() (found bool, err error) { return false, nil }
-	if _, err := kv.ForgetOfficer(ctx, s, []string{"ward"}, "an", map[kv.Table]kv.Eraser{kv.Plan: nothing, kv.Alert: nothing}); err != nil {
+	type settings struct{ Phone string }
+	if err := kv.Choice.Put(ctx, db, "ward", "an", settings{Phone: "0912345678"}); err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(kv.Get[settings](ctx, s, kv.Choice, "ward", "an"))
+	fmt.Println(kv.Get[settings](ctx, db, kv.Choice, "ward", "an"))
+
+	// Each table whose values may name an officer needs an eraser. Here those tables are empty.
+	findNothing := func() (found bool, err error) { return false, nil }
+	erasers := map[kv.Table]kv.Eraser{kv.Plan: findNothing, kv.Alert: findNothing}
+	if _, err := kv.ForgetOfficer(ctx, db, []string{"ward"}, "an", erasers); err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(kv.Get[settings](ctx, db, kv.Choice, "ward", "an"))
 	// Output:
 	// {0912345678} true <nil>
 	// {} false <nil>

@@ -13,7 +13,10 @@ func Example() {
 	units.Add("justice", false, i18n.Text{VI: "Tư pháp", EN: "Justice"})
 	units.Add("land", false, i18n.Text{VI: "Địa chính", EN: "Land registry"})
 
+	// A title matches without its capitals and accents.
 	fmt.Println(units.Find(errs.NounUnit, "tu phap"))
+
+	// A misspelt name does not match, but the error suggests the nearest.
 	_, err := units.Find(errs.NounUnit, "lamd")
 	fmt.Println(err)
 	// Output:

@@ -24,7 +24,10 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(call.Rights.Check(ctx, auth.OpCaseList, "borough", ""))
+
+	err = call.Rights.Check(ctx, auth.OpCaseList, "borough", "")
+	fmt.Println(err)
+
 	err = call.Rights.Check(ctx, auth.OpDistrictLoad, "borough", "")
 	fmt.Println(errors.Is(err, engine.ErrDenied))
 	// Output:

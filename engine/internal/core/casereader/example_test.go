@@ -17,6 +17,7 @@ func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{})
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../../../examples/first"), Language: "en"}))
+
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
@@ -25,9 +26,10 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	key := must(call.Find.OwnCase(ctx, "PP-1", auth.OpCaseShow))
-	read := must(call.Read.Case(ctx, key))
-	fmt.Println(read.File.Procedure, read.Entries[0].Kind)
+	permit := must(call.Read.Case(ctx, key))
+	fmt.Println(permit.File.Procedure, permit.Entries[0].Kind)
 	// Output: permit opened
 }
 

@@ -17,6 +17,7 @@ func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{})
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../../../examples/first"), Language: "en"}))
+
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
@@ -25,8 +26,11 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
+
+	// The query names the unit by its title.
 	query := &view.Query{Unit: "Front desk", Open: true, Limit: 10}
 	district := must(call.List.ResolveQuery(ctx, query))
+
 	page, _, err := call.List.Page(ctx, district, query)
 	if err != nil {
 		log.Fatal(err)

@@ -18,6 +18,7 @@ func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{})
 	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../../../examples/first"), Language: "en"}))
+
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	opened := must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
@@ -26,9 +27,12 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	found := must(call.Find.Case(ctx, "PP-1", auth.OpCaseShow))
 	fmt.Println(found.ID() == opened.Case)
-	fmt.Println(must(call.Find.Resolve(ctx, errs.NounUnit, "borough", "", "FRONT DESK")))
+
+	unit := must(call.Find.Resolve(ctx, errs.NounUnit, "borough", "", "FRONT DESK"))
+	fmt.Println(unit)
 	// Output:
 	// true
 	// desk
