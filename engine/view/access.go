@@ -1,7 +1,6 @@
 package view
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -16,14 +15,16 @@ type Tokens struct {
 
 // Token lets a program act as an officer, or as a service.
 type Token struct {
-	ID            string    `json:"id"`               // identifies the token, for revoking it; it is not secret
-	District      string    `json:"district"`         // the id of the district that issued it
-	DistrictTitle string    `json:"district_title"`   // the name of that district
-	Officer       string    `json:"officer"`          // the id of the officer as whom the program acts; empty for a service
-	Name          string    `json:"name"`             // the officer's name, or their id if it is unknown; or the service's name
-	Made          time.Time `json:"made"`             // when the token was created
-	Until         time.Time `json:"until"`            // when it expires
-	Secret        string    `json:"secret,omitempty"` // the bearer token itself; given only once, when it is created
+	ID            string `json:"id"`             // identifies the token, for revoking it; it is not secret
+	District      string `json:"district"`       // the id of the district that issued it
+	DistrictTitle string `json:"district_title"` // the name of that district
+	// Officer is the id of the officer as whom the program acts; empty for a service.
+	Officer string `json:"officer"`
+	// Name is the officer's name, or their id if it is unknown; or the service's name.
+	Name   string    `json:"name"`
+	Made   time.Time `json:"made"`             // when the token was created
+	Until  time.Time `json:"until"`            // when it expires
+	Secret string    `json:"secret,omitempty"` // the bearer token itself; given only once, when it is created
 	// IsSuspended reports that the token does not work until an administrator approves the database,
 	// which was restored or moved.
 	IsSuspended bool `json:"suspended,omitempty"`
@@ -36,24 +37,39 @@ type Token struct {
 
 // Service is a program with users of its own, and what it may do in a district.
 type Service struct {
-	Name          string   `json:"name"`                     // recorded in its entries: up to 40 lower-case letters, digits and hyphens
-	Procedures    []string `json:"procedures"`               // the names of the procedures whose cases it deals with
-	Tasks         []string `json:"tasks,omitempty"`          // the names of the tasks that it does
-	ForOfficers   bool     `json:"for_officers,omitempty"`   // whether it may act for officers who head no unit
-	ForHeads      bool     `json:"for_heads,omitempty"`      // whether it may also act for heads, and as a second person; only the operator grants this
-	ForApplicants bool     `json:"for_applicants,omitempty"` // whether it may act for applicants
+	// Name is recorded in its entries: up to 40 lower-case letters, digits and hyphens.
+	Name        string   `json:"name"`
+	Procedures  []string `json:"procedures"`             // the names of the procedures whose cases it deals with
+	Tasks       []string `json:"tasks,omitempty"`        // the names of the tasks that it does
+	ForOfficers bool     `json:"for_officers,omitempty"` // whether it may act for officers who head no unit
+	// ForHeads reports whether it may also act for heads, and as a second person; only the operator grants this.
+	ForHeads      bool `json:"for_heads,omitempty"`
+	ForApplicants bool `json:"for_applicants,omitempty"` // whether it may act for applicants
 }
 
 // Describe says in a phrase what the service may do.
 func (s *Service) Describe(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	whom := slices.DeleteFunc([]string{
-		textIf(s.ForOfficers || s.ForHeads, p.Say("officers")), textIf(s.ForHeads, p.Say("heads")),
-		textIf(s.ForApplicants, p.Say("applicants")),
-	}, func(word string) bool { return word == "" })
-	return p.Say("procedures ") + strings.Join(s.Procedures, ", ") +
-		textIf(len(whom) > 0, p.Say("; acts for ")+strings.Join(whom, ", ")) +
-		textIf(len(s.Tasks) > 0, p.Say("; tasks ")+strings.Join(s.Tasks, ", "))
+
+	var actsFor []string
+	if s.ForOfficers || s.ForHeads {
+		actsFor = append(actsFor, p.Say("officers"))
+	}
+	if s.ForHeads {
+		actsFor = append(actsFor, p.Say("heads"))
+	}
+	if s.ForApplicants {
+		actsFor = append(actsFor, p.Say("applicants"))
+	}
+
+	phrase := p.Say("procedures ") + strings.Join(s.Procedures, ", ")
+	if len(actsFor) > 0 {
+		phrase += p.Say("; acts for ") + strings.Join(actsFor, ", ")
+	}
+	if len(s.Tasks) > 0 {
+		phrase += p.Say("; tasks ") + strings.Join(s.Tasks, ", ")
+	}
+	return phrase
 }
 
 // Invitation lets an officer set a password.

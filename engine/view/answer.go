@@ -38,7 +38,8 @@ type RefusalDetail struct {
 	// not apply is empty. It is omitted if the code has none.
 	Args    map[string]string `json:"args,omitempty"`
 	Allowed []string          `json:"allowed,omitempty"` // the events that the caller may try now
-	Since   []Entry           `json:"since,omitempty"`   // the entries that were recorded after the caller read the case, if any
+	// Since are the entries that were recorded after the caller read the case, if any.
+	Since []Entry `json:"since,omitempty"`
 	// Machine is the procedure that refused, or nil if none was asked. It is shared, and must not
 	// be changed.
 	Machine *procedure.Machine `json:"-"`
@@ -47,14 +48,18 @@ type RefusalDetail struct {
 // WithAlternatives appends a line to the message of a refusal that lists what the user can type instead:
 // the units to choose from, the missing inputs, or the moves that are possible now.
 func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
+	// The move that a condition has just refused must not be offered in its own refusal.
+	others := slices.DeleteFunc(slices.Clone(r.Allowed), func(event string) bool {
+		return event == r.Event && r.Code == casefile.CodeGuard
+	})
+
 	var heading i18n.Text
 	names := r.Names
-	others := slices.DeleteFunc(slices.Clone(r.Allowed), func(event string) bool { return event == r.Event && r.Code == casefile.CodeGuard })
 	switch {
 	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
 		heading = i18n.T("units")
 	case r.Code == casefile.CodeNeeds && r.Args["problem"] == "not_accepted":
-		return message // its names must be left out
+		return message // the names are inputs to leave out, and not to fill in
 	case r.Code == casefile.CodeNeeds && len(names) > 0:
 		heading = i18n.T("fill in")
 	case len(others) > 0:
@@ -63,6 +68,7 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	default:
 		return message
 	}
+
 	items := mapSlice(names, func(name string) i18n.Text {
 		if title := r.Titles[name]; !title.IsZero() {
 			return i18n.T("%s (%s)", name, title)

@@ -12,8 +12,8 @@ type AsOf struct {
 	Positions map[string]int64 `json:"positions"` // the last position read in each district's log, by district id
 	// ForAudit reports whether the database is an audit copy, which lacks personal values, reasons and attachments.
 	ForAudit bool `json:"for_audit,omitempty"`
-	// UntrustedClock is set while the system clock is not trusted. At is then no later than the last trusted time, and no command is
-	// accepted.
+	// UntrustedClock is set while the system clock is not trusted. At is then no later than the last trusted time,
+	// and no command is accepted.
 	UntrustedClock *UntrustedClock `json:"untrusted_clock,omitempty"`
 	// Missing are the districts that the response covers or mentions, but that could not be read.
 	Missing Missing `json:"missing,omitempty"`

@@ -63,7 +63,8 @@ type AuditFigures struct {
 	Cases int64 `json:"cases"`
 	// Open counts the applications that have not ended.
 	Open int64 `json:"open"`
-	// Overdue counts the open cases in which an office is late. Unlike Open, it includes child cases, as the overview does.
+	// Overdue counts the open cases in which an office is late. Unlike Open, it includes child cases, as the
+	// overview does.
 	Overdue int64 `json:"overdue"`
 	// InLoop counts the open cases that have a finding of a loop, including child cases.
 	InLoop int64 `json:"in_loop"`
@@ -103,19 +104,24 @@ func (v Audit) IsLost() bool {
 // the codes that name no [Loss]. Any other discrepancy stays.
 func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 	unknown = slices.Clone(codes)
-	v.Losses = slices.Clone(v.Losses)
+	v.Losses = slices.Clone(v.Losses) // the caller's Audit shares this slice
+
+	// If a loss is still not accepted, the loop below makes it the discrepancy again.
 	if v.IsLost() {
 		v.FirstDiscrepancy = nil
 	}
+
 	for i := range v.Losses {
-		l := &v.Losses[i]
-		l.IsAccepted = l.IsAccepted || slices.Contains(codes, l.Code)
-		unknown = slices.DeleteFunc(unknown, func(code string) bool { return code == l.Code })
-		if !l.IsAccepted && v.FirstDiscrepancy == nil {
-			why := l.Text()
-			v.FirstDiscrepancy = &Discrepancy{Check: CheckLost, District: l.Districts[0], Message: why, English: why.EN}
+		loss := &v.Losses[i]
+		loss.IsAccepted = loss.IsAccepted || slices.Contains(codes, loss.Code)
+		unknown = slices.DeleteFunc(unknown, func(code string) bool { return code == loss.Code })
+
+		if !loss.IsAccepted && v.FirstDiscrepancy == nil {
+			why := loss.Text()
+			v.FirstDiscrepancy = &Discrepancy{Check: CheckLost, District: loss.Districts[0], Message: why, English: why.EN}
 		}
 	}
+
 	v.OK = v.FirstDiscrepancy == nil
 	v.Verdict = v.Claim()
 	return v, unknown
@@ -123,7 +129,10 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 
 // Text says what the restore has lost, in both languages.
 func (l *Loss) Text() i18n.Text {
-	return i18n.T("the restore of %s has lost sealed history of %s (journal entries: %d; register records: %d)", FormatTime(l.At, l.Zone), strings.Join(l.Districts, ", "), l.Entries, l.Records)
+	at := FormatTime(l.At, l.Zone)
+	districts := strings.Join(l.Districts, ", ")
+	return i18n.T("the restore of %s has lost sealed history of %s (journal entries: %d; register records: %d)",
+		at, districts, l.Entries, l.Records)
 }
 
 // SealCover says how well seals cover the history that was audited.
@@ -158,17 +167,19 @@ type Check string
 
 // The checks.
 const (
-	CheckRules        Check = "rules"         // hashes, rows and decisions follow from the journals
-	CheckClock        Check = "clock"         // the clock is of the kind that the register began with
-	CheckOrder        Check = "order"         // commands are in the order of time
-	CheckSummary      Check = "summary"       // lists and counts agree with the journals
-	CheckNames        Check = "names"         // officers' names are those that the register commits to
-	CheckLists        Check = "lists"         // lists of official systems have their digests, and replaced none
-	CheckClosure      Check = "closure"       // no case is on time only because of the district's calendar
-	CheckAdoption     Check = "adoption"      // no case is on time only because of the version that it was opened under
-	CheckMigration    Check = "migration"     // no case is on time only because it was migrated, and none had a step waived
-	CheckCorrection   Check = "correction"    // no case is on time, or uncounted, only because of a correction
-	CheckRefiling     Check = "refiling"      // no case is on time, or rid of an objection, only because it was entered a second time
+	CheckRules    Check = "rules"    // hashes, rows and decisions follow from the journals
+	CheckClock    Check = "clock"    // the clock is of the kind that the register began with
+	CheckOrder    Check = "order"    // commands are in the order of time
+	CheckSummary  Check = "summary"  // lists and counts agree with the journals
+	CheckNames    Check = "names"    // officers' names are those that the register commits to
+	CheckLists    Check = "lists"    // lists of official systems have their digests, and replaced none
+	CheckClosure  Check = "closure"  // no case is on time only because of the district's calendar
+	CheckAdoption Check = "adoption" // no case is on time only because of the version that it was opened under
+	// CheckMigration means that no case is on time only because it was migrated, and none had a step waived.
+	CheckMigration  Check = "migration"
+	CheckCorrection Check = "correction" // no case is on time, or uncounted, only because of a correction
+	// CheckRefiling means that no case is on time, or rid of an objection, only because it was entered a second time.
+	CheckRefiling     Check = "refiling"
 	CheckRebinding    Check = "rebinding"     // no unit was given a role to agree in the place of one that had been asked
 	CheckVacancy      Check = "vacancy"       // no vacancy or leave has left a late case without a responsible unit
 	CheckErasure      Check = "erasure"       // no personal value was erased
@@ -312,6 +323,7 @@ func (c *SealCover) proved() i18n.Text {
 func (c *SealCover) caveats() i18n.Text {
 	gap := describeGap(time.Duration(c.LongestGap) * time.Second)
 	parts := []i18n.Text{i18n.T("Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer))}
+
 	if c.Unchecked > 0 {
 		entries := i18n.T("short::%d {entry|entries}", c.Unchecked)
 		parts = append(parts, i18n.T(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", entries))
@@ -320,21 +332,25 @@ func (c *SealCover) caveats() i18n.Text {
 		parts = append(parts, i18n.T(" This copy lacks %s, of which there are seals.", strings.Join(c.Absent, ", ")))
 	}
 	if len(c.Unsealed) > 0 {
-		parts = append(parts, i18n.T(" Without seals of %s, a rewritten history cannot be ruled out there.", strings.Join(c.Unsealed, ", ")))
+		unsealed := strings.Join(c.Unsealed, ", ")
+		parts = append(parts, i18n.T(" Without seals of %s, a rewritten history cannot be ruled out there.", unsealed))
 	}
 	if c.Undated {
 		parts = append(parts, i18n.T(" The clock is virtual, so back-dating cannot be ruled out."))
 	}
+
 	return i18n.Join(parts, "")
 }
 
 // describeGap describes elapsed time. It rounds to the nearest unit that it uses.
 func describeGap(d time.Duration) i18n.Text {
 	const day = 24 * time.Hour
+	isWholeHours := d >= time.Hour && d%time.Hour < time.Minute
+
 	switch {
 	case d >= 3*day:
 		return i18n.T("%d {day|days}", int(d.Round(day)/day))
-	case d >= 3*time.Hour || d >= time.Hour && d%time.Hour < time.Minute:
+	case d >= 3*time.Hour || isWholeHours:
 		return i18n.T("%d {hour|hours}", int(d.Round(time.Hour)/time.Hour))
 	}
 	return i18n.T("%d {minute|minutes}", int(d.Round(time.Minute)/time.Minute))

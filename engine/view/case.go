@@ -12,42 +12,68 @@ import (
 
 // Case is the summary of a case, as lists show it.
 type Case struct {
-	Number        string          `json:"number"`            // the public case number; for an external case, its code
-	ID            string          `json:"id"`                // a UUID that never changes; for an external case, its code
-	Procedure     string          `json:"procedure"`         // the name of the procedure; empty for an external case
-	Version       int             `json:"version"`           // the version of the procedure, which the case keeps; 0 for an external case
-	Title         string          `json:"title"`             // the title of the procedure
-	District      string          `json:"district"`          // the id of the district in which the case was opened
-	DistrictTitle string          `json:"district_title"`    // the name of the district that is responsible for the case
-	State         string          `json:"state"`             // the name of the current state; empty for an external case
-	StateTitle    string          `json:"state_title"`       // the title of that state; for an external case, its listed status
-	Outcome       *string         `json:"outcome"`           // how the case ended; null while it is open
-	Ended         *time.Time      `json:"ended"`             // when the case ended; null while it is open
-	Holder        *Holder         `json:"holder"`            // who holds the case; null once the case has ended, or if a list names nobody
-	Duty          *string         `json:"duty"`              // what the holder must do, in words; null if nothing is owed
-	Due           *time.Time      `json:"due"`               // the earliest due date of the running time limits; null if none is running
-	DueOf         *string         `json:"due_of"`            // the limit that sets Due: "visit" for the step, or the name of a clock
-	DueIsTarget   bool            `json:"due_is_target"`     // whether Due is the district's own target, which does not make the case overdue if it is missed
-	StepDue       *time.Time      `json:"step_due"`          // the due date of this step alone; null if it has none, or the case is suspended
-	StepTarget    *time.Time      `json:"step_target"`       // the district's own tighter date for this step, or null
-	Wait          *string         `json:"wait"`              // why an open case has no StepDue, in words; otherwise null
-	WaitsFor      *string         `json:"waits_for"`         // what the case waits for; null unless it is in a state of waiting
-	Task          string          `json:"task,omitempty"`    // the task that a program must now do for the case; omitted if there is none
-	TaskID        string          `json:"task_id,omitempty"` // identifies this run of the task by its step and its input; it is the same after a failure
-	Overdue       bool            `json:"overdue"`           // whether the case is open and an office has missed the due date of its step or of a clock
-	Inherited     *Inherited      `json:"inherited"`         // where an overdue case became late, if not with its present holder; otherwise null
-	Suspended     bool            `json:"suspended"`         // whether the case is suspended, which pauses all its limits
-	Seq           int64           `json:"seq"`               // the sequence number of the latest entry; 0 for an external case
-	Base          string          `json:"base,omitempty"`    // identifies this revision of the case, for optimistic locking; omitted for an external case
-	At            time.Time       `json:"at"`                // the time of the latest entry, or of the latest list that includes an external case
-	Opened        time.Time       `json:"opened"`            // when this case was opened
-	Received      *time.Time      `json:"received"`          // when the first case in its Follows chain was received; null if no list says
-	AgeDays       int             `json:"age_days"`          // calendar days from Received until now, or until the case ended
-	Offset        calendar.Offset `json:"offset"`            // the offset of local time from UTC at opening, such as "+07:00"
-	Zone          calendar.Zone   `json:"zone"`              // the district's time zone, such as "Europe/London", or its fixed offset
-	Follows       *string         `json:"follows"`           // the id of the case that this one corrects, repeats or appeals against, or null
-	Parent        *string         `json:"parent"`            // the id of the case that opened this one, or null
-	External      *ExternalCase   `json:"external"`          // the official system's details, if this is an external case; otherwise null
+	Number    string `json:"number"`    // the public case number; for an external case, its code
+	ID        string `json:"id"`        // a UUID that never changes; for an external case, its code
+	Procedure string `json:"procedure"` // the name of the procedure; empty for an external case
+	// Version is the version of the procedure, which the case keeps; 0 for an external case.
+	Version       int    `json:"version"`
+	Title         string `json:"title"`          // the title of the procedure
+	District      string `json:"district"`       // the id of the district in which the case was opened
+	DistrictTitle string `json:"district_title"` // the name of the district that is responsible for the case
+	State         string `json:"state"`          // the name of the current state; empty for an external case
+	StateTitle    string `json:"state_title"`    // the title of that state; for an external case, its listed status
+
+	Outcome *string    `json:"outcome"` // how the case ended; null while it is open
+	Ended   *time.Time `json:"ended"`   // when the case ended; null while it is open
+	Holder  *Holder    `json:"holder"`  // who holds the case; null once the case has ended, or if a list names nobody
+	Duty    *string    `json:"duty"`    // what the holder must do, in words; null if nothing is owed
+
+	// Due is the earliest due date of the running time limits; null if none is running.
+	Due *time.Time `json:"due"`
+	// DueOf is the limit that sets Due: "visit" for the step, or the name of a clock.
+	DueOf *string `json:"due_of"`
+	// DueIsTarget reports whether Due is the district's own target, which does not make the case overdue if it is
+	// missed.
+	DueIsTarget bool `json:"due_is_target"`
+	// StepDue is the due date of this step alone; null if it has none, or the case is suspended.
+	StepDue *time.Time `json:"step_due"`
+	// StepTarget is the district's own tighter date for this step, or null.
+	StepTarget *time.Time `json:"step_target"`
+	// Wait is why an open case has no StepDue, in words; otherwise null.
+	Wait *string `json:"wait"`
+	// WaitsFor is what the case waits for; null unless it is in a state of waiting.
+	WaitsFor *string `json:"waits_for"`
+	// Task is the task that a program must now do for the case; omitted if there is none.
+	Task string `json:"task,omitempty"`
+	// TaskID identifies this run of the task by its step and its input; it is the same after a failure.
+	TaskID string `json:"task_id,omitempty"`
+	// Overdue reports whether the case is open and an office has missed the due date of its step or of a clock.
+	Overdue bool `json:"overdue"`
+	// Inherited is where an overdue case became late, if not with its present holder; otherwise null.
+	Inherited *Inherited `json:"inherited"`
+	// Suspended reports whether the case is suspended, which pauses all its limits.
+	Suspended bool `json:"suspended"`
+
+	// Seq is the sequence number of the latest entry; 0 for an external case.
+	Seq int64 `json:"seq"`
+	// Base identifies this revision of the case, for optimistic locking; omitted for an external case.
+	Base string `json:"base,omitempty"`
+	// At is the time of the latest entry, or of the latest list that includes an external case.
+	At time.Time `json:"at"`
+	// Opened is when this case was opened.
+	Opened time.Time `json:"opened"`
+	// Received is when the first case in its Follows chain was received; null if no list says.
+	Received *time.Time `json:"received"`
+
+	AgeDays int             `json:"age_days"` // calendar days from Received until now, or until the case ended
+	Offset  calendar.Offset `json:"offset"`   // the offset of local time from UTC at opening, such as "+07:00"
+	Zone    calendar.Zone   `json:"zone"`     // the district's time zone, such as "Europe/London", or its fixed offset
+
+	Follows *string `json:"follows"` // the id of the case that this one corrects, repeats or appeals against, or null
+	Parent  *string `json:"parent"`  // the id of the case that opened this one, or null
+
+	// External is the official system's details, if this is an external case; otherwise null.
+	External *ExternalCase `json:"external"`
 	// ResultDue is the applicant's due date: the date on the receipt, as pauses and extensions have moved it. An apology
 	// does not move it. For a request to another office it is the request's own limit. It is null if no clock runs.
 	ResultDue *time.Time `json:"result_due"`
@@ -89,24 +115,31 @@ type Case struct {
 
 // Prompt is a leader's reminder, or their request for an explanation.
 type Prompt struct {
-	Seq     int64         `json:"seq"`               // the sequence number of its entry, which has the leader's words; for an external case, its position in the register
-	At      time.Time     `json:"at"`                // when it was sent
-	Kind    casefile.Kind `json:"kind"`              // "reminded" or "asked"
-	Officer string        `json:"officer,omitempty"` // the id of the officer to whom it is addressed; omitted for the holding unit as a whole
-	Message string        `json:"message"`           // who asks whom for what, in the reader's language
+	// Seq is the sequence number of its entry, which has the leader's words; for an external case, its position in
+	// the register.
+	Seq  int64         `json:"seq"`
+	At   time.Time     `json:"at"`   // when it was sent
+	Kind casefile.Kind `json:"kind"` // "reminded" or "asked"
+	// Officer is the id of the officer to whom it is addressed; omitted for the holding unit as a whole.
+	Officer string `json:"officer,omitempty"`
+	Message string `json:"message"` // who asks whom for what, in the reader's language
 }
 
 // Inherited is lateness that arose before a case came to its present holder, who is responsible only for their own
 // time.
 type Inherited struct {
-	Unit        string    `json:"unit"`                   // the id of the unit in which it arose
-	UnitTitle   string    `json:"unit_title"`             // the name that the unit had then
-	Officer     *string   `json:"officer"`                // the id of the officer who overran their step; null if no single officer did
+	Unit      string `json:"unit"`       // the id of the unit in which it arose
+	UnitTitle string `json:"unit_title"` // the name that the unit had then
+	// Officer is the id of the officer who overran their step; null if no single officer did.
+	Officer     *string   `json:"officer"`
 	OfficerName string    `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
 	Due         time.Time `json:"due"`                    // the due date that was missed
-	Received    time.Time `json:"received"`               // when the present holder got the case; it may be shortly before Due
-	HolderLate  bool      `json:"holder_late"`            // whether the present holder has overrun the limit of their own step too
-	Message     string    `json:"message"`                // a summary for display: "handed over 09/12/2026 10:05, after it became overdue at Land office"
+	// Received is when the present holder got the case; it may be shortly before Due.
+	Received time.Time `json:"received"`
+	// HolderLate reports whether the present holder has overrun the limit of their own step too.
+	HolderLate bool `json:"holder_late"`
+	// Message is a summary for display: "handed over 09/12/2026 10:05, after it became overdue at Land office".
+	Message string `json:"message"`
 }
 
 // IsHolderLate reports whether the case is overdue, and not just because it was already late when
@@ -117,11 +150,13 @@ func (c *Case) IsHolderLate() bool {
 
 // Holder is the unit, role and officer that hold a case. For an external case they are as its list names them.
 type Holder struct {
-	Unit        string  `json:"unit"`                   // the id of the unit
-	UnitTitle   string  `json:"unit_title,omitempty"`   // the name of the unit; omitted if unknown
-	Role        string  `json:"role"`                   // the role of the procedure in which it holds the case; "*" for an opinion that another district asked for
-	RoleTitle   string  `json:"role_title,omitempty"`   // the title of that role; omitted if unknown
-	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed, assigned or returned, and for an applicant
+	Unit      string `json:"unit"`                 // the id of the unit
+	UnitTitle string `json:"unit_title,omitempty"` // the name of the unit; omitted if unknown
+	// Role is the role of the procedure in which it holds the case; "*" for an opinion that another district asked for.
+	Role      string `json:"role"`
+	RoleTitle string `json:"role_title,omitempty"` // the title of that role; omitted if unknown
+	// Officer is the id of the officer; null until the case is claimed, assigned or returned, and for an applicant.
+	Officer     *string `json:"officer"`
 	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
 	// Returned reports that the case came back to the officer because they held it last. Its time counts for them, but
 	// a colleague in the role may still claim, move or forward it. It is omitted if false.

@@ -14,7 +14,8 @@ type CaseDetail struct {
 	Case
 	// RulesHash is the SHA-256, in hexadecimal, of the rules under which the case runs. It is empty for an external case.
 	RulesHash string `json:"rules_hash"`
-	// Applicant is the applicant's name, which a child case may have from its parent. It is omitted unless the caller may read it.
+	// Applicant is the applicant's name, which a child case may have from its parent. It is omitted unless the caller
+	// may read it.
 	Applicant string `json:"applicant,omitempty"`
 	// Recognised reports whether the case that this one follows was found by its applicant, rather
 	// than named at the opening.
@@ -128,6 +129,7 @@ func (v *CaseDetail) PersonalValues() PersonalValues {
 func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
 	doc.Next = next
+
 	doc.Prompts = nil
 	doc.Inherited = nil
 	doc.Pending = nil
@@ -137,17 +139,21 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc.Holders = []HolderTime{}
 	doc.Timeline = Timeline{}
 	doc.Readers = nil
+
 	doc.Journal = slices.DeleteFunc(slices.Clone(v.Journal), func(e Entry) bool {
-		return e.Kind != casefile.Opened && e.Actor != casefile.Applicant && len(e.Slips)+len(e.Lacks) == 0
+		isTheirs := e.Kind == casefile.Opened || e.Actor == casefile.Applicant
+		isAddressedToThem := len(e.Slips) > 0 || len(e.Lacks) > 0
+		return !isTheirs && !isAddressedToThem
 	})
 	return doc
 }
 
 // HolderTime is the working time for which a unit, or one of its officers, held a case.
 type HolderTime struct {
-	Unit        string  `json:"unit"`                   // the id of the unit
-	UnitTitle   string  `json:"unit_title"`             // the name that the unit had when it got the case
-	Officer     *string `json:"officer"`                // the id of the officer; null for the time in which nobody had claimed it
+	Unit      string `json:"unit"`       // the id of the unit
+	UnitTitle string `json:"unit_title"` // the name that the unit had when it got the case
+	// Officer is the id of the officer; null for the time in which nobody had claimed it.
+	Officer     *string `json:"officer"`
 	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
 	Worked      int64   `json:"worked_microseconds"`    // working microseconds in which the holder owed work
 	Waited      int64   `json:"waiting_microseconds"`   // working microseconds in which the case waited or was suspended
@@ -155,13 +161,14 @@ type HolderTime struct {
 
 // Clock is a time limit of a case that is running or has run.
 type Clock struct {
-	Name     string     `json:"name"`     // the name of the clock in the procedure, or "visit" for the limit of the step
-	Title    string     `json:"title"`    // what the limit is called, in the reader's language
-	Running  bool       `json:"running"`  // whether it has started and not stopped; it may be paused
-	Paused   bool       `json:"paused"`   // whether it is running, but time does not count now
-	Overdue  bool       `json:"overdue"`  // whether Due passed while it ran
-	Run      int        `json:"run"`      // the number of its latest run, from 1; a clock may start again
-	First    *time.Time `json:"first"`    // the due date of its first run, without pauses and extensions; null if there was none
+	Name    string `json:"name"`    // the name of the clock in the procedure, or "visit" for the limit of the step
+	Title   string `json:"title"`   // what the limit is called, in the reader's language
+	Running bool   `json:"running"` // whether it has started and not stopped; it may be paused
+	Paused  bool   `json:"paused"`  // whether it is running, but time does not count now
+	Overdue bool   `json:"overdue"` // whether Due passed while it ran
+	Run     int    `json:"run"`     // the number of its latest run, from 1; a clock may start again
+	// First is the due date of its first run, without pauses and extensions; null if there was none.
+	First    *time.Time `json:"first"`
 	Due      *time.Time `json:"due"`      // the due date in force; null during a pause, or if no date can be calculated
 	Target   *time.Time `json:"target"`   // the district's own tighter date, or null
 	Promised *time.Time `json:"promised"` // the new date that an apology gave, or null
@@ -173,17 +180,19 @@ type Clock struct {
 
 // Child is a case that another case opened.
 type Child struct {
-	Number        string  `json:"number"`                   // the parent's number with a suffix such as ".1"; empty in an entry
-	ID            string  `json:"id"`                       // the id of the child case
-	Name          string  `json:"name"`                     // what the parent's procedure calls this child
-	Procedure     string  `json:"procedure"`                // the name of the child's procedure
-	Title         string  `json:"title,omitempty"`          // the title of that procedure; omitted if it is not published
-	District      string  `json:"district"`                 // the id of the district that handles the child
-	DistrictTitle string  `json:"district_title,omitempty"` // the name of that district; omitted in an entry
-	State         *string `json:"state"`                    // the state in which it ended; null while it is open, and in an entry
-	Outcome       *string `json:"outcome"`                  // how it ended; null while it is open, and in an entry
-	Vacant        bool    `json:"vacant"`                   // whether it is open, and nobody in its district can take it
-	IsDeferred    bool    `json:"deferred,omitempty"`       // whether it is vacant because its district has not accepted it yet
+	// Number is the parent's number with a suffix such as ".1"; empty in an entry.
+	Number        string `json:"number"`
+	ID            string `json:"id"`                       // the id of the child case
+	Name          string `json:"name"`                     // what the parent's procedure calls this child
+	Procedure     string `json:"procedure"`                // the name of the child's procedure
+	Title         string `json:"title,omitempty"`          // the title of that procedure; omitted if it is not published
+	District      string `json:"district"`                 // the id of the district that handles the child
+	DistrictTitle string `json:"district_title,omitempty"` // the name of that district; omitted in an entry
+	// State is the state in which it ended; null while it is open, and in an entry.
+	State      *string `json:"state"`
+	Outcome    *string `json:"outcome"`            // how it ended; null while it is open, and in an entry
+	Vacant     bool    `json:"vacant"`             // whether it is open, and nobody in its district can take it
+	IsDeferred bool    `json:"deferred,omitempty"` // whether it is vacant because its district has not accepted it yet
 	// Replaced reports that a later request of the same name counts instead, or that the move which made this request
 	// was undone. It is false in an entry, as are the next two.
 	Replaced bool `json:"replaced"`
@@ -224,7 +233,9 @@ type Ending struct {
 
 // CaseFile is one attachment of a document.
 type CaseFile struct {
-	Ref  string  `json:"ref"`  // the name by which to download the file: the document's name for the first file, then NAME.2, NAME.3 and so on
+	// Ref is the name by which to download the file: the document's name for the first file, then NAME.2, NAME.3 and
+	// so on.
+	Ref  string  `json:"ref"`
 	Name *string `json:"name"` // the name under which it was uploaded; null if it had none or the caller may not read it
 	Type *string `json:"type"` // the media type; null if the file is not here or the caller may not read it
 	Size *int64  `json:"size"` // the length in bytes; null if the file is not here

@@ -4,8 +4,9 @@ import "time"
 
 // Catalogue lists every procedure version in the store.
 type Catalogue struct {
-	Procedures []CatalogueVersion `json:"procedures"`        // one element for each version of each procedure
-	Missing    Missing            `json:"missing,omitempty"` // the districts that could not be read, and so are not listed under any version
+	Procedures []CatalogueVersion `json:"procedures"` // one element for each version of each procedure
+	// Missing are the districts that could not be read, and so are not listed under any version.
+	Missing Missing `json:"missing,omitempty"`
 	// Warnings are the faults of files that were published all the same.
 	Warnings []string `json:"-"`
 }

@@ -12,11 +12,13 @@ type Correction struct {
 	Title   string `json:"title"`             // the title of that event, in the reader's language
 	Request int64  `json:"request,omitempty"` // the sequence number of the request; omitted if none was needed
 	AskedBy Person `json:"asked_by"`          // who asked for it
-	Alone   bool   `json:"alone,omitempty"`   // whether the most senior head made the correction, with nobody above to confirm it
+	// Alone reports whether the most senior head made the correction, with nobody above to confirm it.
+	Alone bool `json:"alone,omitempty"`
 	// Stated is the past time that the requester states; omitted if there is none.
-	Stated      *time.Time    `json:"stated,omitempty"`
-	DuplicateOf string        `json:"duplicate_of,omitempty"` // the number of the earlier case that a voided case duplicates
-	Changes     []ValueChange `json:"changes,omitempty"`      // the values and documents that it replaces
+	Stated *time.Time `json:"stated,omitempty"`
+	// DuplicateOf is the number of the earlier case that a voided case duplicates.
+	DuplicateOf string        `json:"duplicate_of,omitempty"`
+	Changes     []ValueChange `json:"changes,omitempty"` // the values and documents that it replaces
 }
 
 // Person is an officer.
@@ -62,7 +64,9 @@ type Preview struct {
 	Reprint bool `json:"reprint"`
 	// Confirmers are the heads who may confirm the correction. It is empty if no confirmation is needed.
 	Confirmers []Person `json:"confirmers"`
-	Alone      bool     `json:"alone"` // whether the caller, as the most senior head, would act without confirmation and be recorded as doing so
+	// Alone reports whether the caller, as the most senior head, would act without confirmation and be recorded as
+	// doing so.
+	Alone bool `json:"alone"`
 	// Effects describes the effects in the reader's language, one line for each subject.
 	Effects []Effect `json:"effects"`
 }

@@ -43,64 +43,76 @@ type WorkItem struct {
 // working day. The holder of the longest overdue case comes first, but cases that became late
 // elsewhere come after those that did not.
 func (m DailyReport) Worklists() []Worklist {
-	var items []WorkItem
-	for urgency, externalCases := range [][]externallist.Owed{Overdue: m.Overdue, DueToday: m.FinishToday, DueTomorrow: m.FinishNext} {
-		for _, d := range externalCases {
-			item := WorkItem{Owed: d, Urgency: Urgency(urgency)}
-			if item.Urgency == Overdue {
-				item.Origin = m.Origin(d)
-			}
-			items = append(items, item)
-		}
-	}
-	ownDelay := func(r WorkItem) int {
-		if !r.Origin.IsZero() {
-			return -1
-		}
-		return r.Days
-	}
-	slices.SortStableFunc(items[:len(m.Overdue)], func(a, b WorkItem) int { return cmp.Compare(ownDelay(b), ownDelay(a)) })
-	type key struct {
+	type holder struct {
 		officer, unit string
 		isDoubted     bool
 	}
+
 	var lists []Worklist
-	index := map[key]int{}
-	for _, r := range items {
-		holder := key{r.Officer, r.Unit, r.Doubted}
-		i, ok := index[holder]
+	index := map[holder]int{}
+	for _, item := range m.workItems() {
+		key := holder{item.Officer, item.Unit, item.Doubted}
+		i, ok := index[key]
 		if !ok {
 			i = len(lists)
-			index[holder] = i
-			lists = append(lists, Worklist{Officer: r.Officer, Unit: r.Unit, IsDoubted: r.Doubted})
+			index[key] = i
+			lists = append(lists, Worklist{Officer: item.Officer, Unit: item.Unit, IsDoubted: item.Doubted})
 		}
-		lists[i].Rows = append(lists[i].Rows, r)
+		lists[i].Rows = append(lists[i].Rows, item)
 	}
 	return lists
 }
 
+// workItems returns the cases of all worklists, the most urgent first.
+func (m DailyReport) workItems() []WorkItem {
+	var items []WorkItem
+	for _, owed := range m.Overdue {
+		items = append(items, WorkItem{Owed: owed, Urgency: Overdue, Origin: m.Origin(owed)})
+	}
+
+	// A case that became late elsewhere is not its holder's delay, so it follows the other overdue cases.
+	ownDelay := func(item WorkItem) int {
+		if !item.Origin.IsZero() {
+			return -1
+		}
+		return item.Days
+	}
+	slices.SortStableFunc(items, func(a, b WorkItem) int { return cmp.Compare(ownDelay(b), ownDelay(a)) })
+
+	for _, owed := range m.FinishToday {
+		items = append(items, WorkItem{Owed: owed, Urgency: DueToday})
+	}
+	for _, owed := range m.FinishNext {
+		items = append(items, WorkItem{Owed: owed, Urgency: DueTomorrow})
+	}
+	return items
+}
+
 // Origin says where an overdue case became late, or is zero if that was with its holder.
-func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
-	x, ok := m.Inherited(o)
+func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
+	inherited, ok := m.Inherited(owed)
 	if !ok {
 		return i18n.Text{}
 	}
-	received := i18n.T("received since %s", ShortDate(x.After))
-	if x.After == m.Today()-1 {
+
+	received := i18n.T("received since %s", ShortDate(inherited.After))
+	if inherited.After == m.Today()-1 {
 		received = i18n.T("received yesterday")
 	}
-	place := x.From.Unit
-	if place == o.Unit {
-		place = x.From.Officer
+
+	place := inherited.From.Unit
+	if place == owed.Unit { // it came from a colleague in the same unit
+		place = inherited.From.Officer
 	}
+
 	switch {
-	case x.From.Condition != externallist.InProgress:
-		return i18n.T("%s, the due date passed while it was «%s»", received, x.From.Status)
-	case place == "" && x.WasLate:
+	case inherited.From.Condition != externallist.InProgress:
+		return i18n.T("%s, the due date passed while it was «%s»", received, inherited.From.Status)
+	case place == "" && inherited.WasLate:
 		return i18n.T("%s, already overdue", received)
 	case place == "":
 		return i18n.T("%s, when it was already due", received)
-	case x.WasLate:
+	case inherited.WasLate:
 		return i18n.T("%s, already overdue at %s", received, place)
 	}
 	return i18n.T("%s, still at %s just before the due date", received, place)
@@ -127,11 +139,13 @@ func (m DailyReport) PlaceName() string {
 	place := m.Place
 	//i18n:keep vocabulary
 	for _, prefix := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
-		runes, n := []rune(place), utf8.RuneCountInString(prefix)
+		runes := []rune(place)
+		n := utf8.RuneCountInString(prefix)
 		if len(runes) > n && strings.EqualFold(string(runes[:n]), prefix) {
 			place = string(runes[n:])
 		}
 	}
+
 	if place != strings.ToUpper(place) {
 		return Capitalise(place)
 	}
@@ -158,15 +172,17 @@ func (r WorkItem) When(m DailyReport) i18n.Text {
 // Deadline returns when a case that is not yet overdue is due, if When does not say it all: "trước
 // 15:00", "trước 07:30 ngày mai", "hạn thứ bảy". Otherwise it is zero.
 func (r WorkItem) Deadline(m DailyReport) i18n.Text {
-	listed := m.Today()
+	listed := m.Today() // the day that When names
 	if r.Urgency == DueTomorrow {
 		listed = m.NextWorkingDay()
 	}
+
 	hour := fmt.Sprintf("%02d:%02d", r.Due.Clock/60, r.Due.Clock%60)
 	day := NearDay(m.Today(), r.Due.Date)
 	if r.Due.Date < m.NextWorkingDay() { // a day off is named, even if it is tomorrow
 		day = i18n.Weekday(r.Due.Date.Weekday())
 	}
+
 	switch {
 	case r.Urgency == Overdue, r.Due.Date == listed && r.Due.Clock == 0:
 		return i18n.Text{}
@@ -211,54 +227,69 @@ type DailyReportChanges struct {
 
 // Changes compares today's list with the earlier ones.
 func (m DailyReport) Changes() DailyReportChanges {
-	c := DailyReportChanges{New: len(m.New), Signs: m.Signs}
+	changes := DailyReportChanges{New: len(m.New), Signs: m.Signs}
 	for _, code := range m.Closed {
 		if m.Latest(code) == nil {
-			c.Gone++
+			changes.Gone++
 		} else {
-			c.Ended++
+			changes.Ended++
 		}
+	}
+
+	flagged := map[string]bool{}
+	for _, sign := range m.Signs {
+		flagged[sign.Code] = true
 	}
 	returned := map[string]bool{}
-	urgent := map[string]bool{}
-	flagged := map[string]bool{}
-	for _, s := range m.Signs {
-		flagged[s.Code] = true
+	for _, move := range m.Returned {
+		returned[move.Code] = true
 	}
-	for _, r := range m.Returned {
-		returned[r.Code] = true
-	}
-	for _, list := range [][]externallist.Owed{m.Overdue, m.FinishToday, m.FinishNext} {
-		for _, o := range list {
-			urgent[o.Code] = true
+	urgent := m.urgentCodes()
+
+	for _, move := range m.Moved {
+		switch {
+		case !returned[move.Code]:
+			changes.Moved = append(changes.Moved, move)
+		case flagged[move.Code]: // the digest already shows it among the signs
+			changes.ReturnedAbove++
+		default:
+			changes.Returned = append(changes.Returned, move)
 		}
 	}
-	weight := map[string]int{} // the number of units; urgency outweighs any number of them
-	for _, x := range m.Moved {
-		if returned[x.Code] {
-			if flagged[x.Code] {
-				c.ReturnedAbove++
-			} else {
-				c.Returned = append(c.Returned, x)
-			}
-			continue
-		}
-		c.Moved = append(c.Moved, x)
-		weight[x.Code] = countUnits(m.Snapshots(x.Code))
-		if urgent[x.Code] {
-			weight[x.Code] += len(m.Days)
-		}
-	}
-	slices.SortStableFunc(c.Moved, func(a, b externallist.Move) int { return cmp.Compare(weight[b.Code], weight[a.Code]) })
-	for _, s := range m.Stalled {
-		if urgent[s.Code] || flagged[s.Code] {
-			c.StalledAbove++
+	m.sortMoves(changes.Moved, urgent)
+
+	for _, stalled := range m.Stalled {
+		if urgent[stalled.Code] || flagged[stalled.Code] {
+			changes.StalledAbove++
 		} else {
-			c.Stalled = append(c.Stalled, s)
+			changes.Stalled = append(changes.Stalled, stalled)
 		}
 	}
-	slices.SortStableFunc(c.Stalled, func(a, b externallist.Stalled) int { return cmp.Compare(b.Days, a.Days) })
-	return c
+	slices.SortStableFunc(changes.Stalled, func(a, b externallist.Stalled) int { return cmp.Compare(b.Days, a.Days) })
+
+	return changes
+}
+
+// urgentCodes returns the codes of the external cases that are in a worklist.
+func (m DailyReport) urgentCodes() map[string]bool {
+	urgent := map[string]bool{}
+	for _, owed := range slices.Concat(m.Overdue, m.FinishToday, m.FinishNext) {
+		urgent[owed.Code] = true
+	}
+	return urgent
+}
+
+// sortMoves puts the moves of urgent external cases first, and then those of cases that passed through many units.
+func (m DailyReport) sortMoves(moves []externallist.Move, urgent map[string]bool) {
+	weight := map[string]int{}
+	for _, move := range moves {
+		weight[move.Code] = countUnits(m.Snapshots(move.Code))
+		if urgent[move.Code] {
+			weight[move.Code] += len(m.Days) // urgency outweighs any number of units
+		}
+	}
+
+	slices.SortStableFunc(moves, func(a, b externallist.Move) int { return cmp.Compare(weight[b.Code], weight[a.Code]) })
 }
 
 // Evidence describes a finding about an external case, with the dates of the last five lists that
@@ -270,7 +301,9 @@ func Evidence(s externallist.Sign) i18n.Text {
 	if len(days) < len(s.Days) {
 		dates = slices.Insert(dates, 0, i18n.Verbatim("…"))
 	}
-	return i18n.T("%s, %s in the lists of %s", s.Message, i18n.T("%d {handover|handovers}", len(s.Days)), i18n.Join(dates, ", "))
+
+	handovers := i18n.T("%d {handover|handovers}", len(s.Days))
+	return i18n.T("%s, %s in the lists of %s", s.Message, handovers, i18n.Join(dates, ", "))
 }
 
 // countUnits counts the distinct units that held a dossier.
@@ -298,13 +331,14 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 // Headline summarises the report in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm nay", "2
 // hạn ngày mai". The first covers late cases, and the others those due next.
 func (m DailyReport) Headline() []i18n.Text {
-	parts := []i18n.Text{i18n.T("Nothing is overdue")}
+	late := i18n.T("Nothing is overdue")
 	if n := len(m.Overdue); n > 0 {
-		parts[0] = i18n.T("%s overdue", i18n.T("%d {case|cases}", n))
+		late = i18n.T("%s overdue", i18n.T("%d {case|cases}", n))
+	} else if len(m.Doubts) > 0 {
+		late = i18n.T("Nothing is known to be overdue")
 	}
-	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
-		parts[0] = i18n.T("Nothing is known to be overdue")
-	}
+
+	parts := []i18n.Text{late}
 	if len(m.FinishToday) > 0 {
 		parts = append(parts, m.CountToday())
 	}

@@ -96,10 +96,11 @@ func (d *District) Runs(procedure string) DistrictProcedure {
 
 // Leave is an officer's absence.
 type Leave struct {
-	Officer    string          `json:"officer"`              // the id of the officer who is away
-	From       calendar.Date   `json:"from"`                 // the first day of the absence
-	To         calendar.Date   `json:"to"`                   // the last day of the absence
-	Hours      []calendar.Span `json:"hours,omitempty"`      // the hours away, such as "08:00-12:00"; omitted for whole days
+	Officer string        `json:"officer"` // the id of the officer who is away
+	From    calendar.Date `json:"from"`    // the first day of the absence
+	To      calendar.Date `json:"to"`      // the last day of the absence
+	// Hours are the hours away, such as "08:00-12:00"; omitted for whole days.
+	Hours      []calendar.Span `json:"hours,omitempty"`
 	Substitute string          `json:"substitute,omitempty"` // the id of the officer who stands in; omitted if nobody does
 }
 
@@ -119,11 +120,12 @@ type Unit struct {
 // DistrictProcedure is a procedure as a district runs it: the units bound to each role, and
 // the allowances that the district tightened.
 type DistrictProcedure struct {
-	Procedure string              `json:"procedure"`  // the name of the procedure
-	Version   int                 `json:"version"`    // the version under which the district opens new cases
-	RulesHash string              `json:"rules_hash"` // the SHA-256, in hexadecimal, of that version's rules
-	Title     string              `json:"title"`      // the title of the procedure
-	Roles     map[string][]string `json:"roles"`      // the units bound to each role; "district:unit" is one of another district
+	Procedure string `json:"procedure"`  // the name of the procedure
+	Version   int    `json:"version"`    // the version under which the district opens new cases
+	RulesHash string `json:"rules_hash"` // the SHA-256, in hexadecimal, of that version's rules
+	Title     string `json:"title"`      // the title of the procedure
+	// Roles are the units bound to each role; "district:unit" is one of another district.
+	Roles map[string][]string `json:"roles"`
 	Allowances
 	Unverified []string `json:"unverified"` // the points of its legal basis that no lawyer has confirmed
 	// MayOpen reports that the caller has a role that opens cases of it.

@@ -14,10 +14,14 @@ func IsBilingual(t reflect.Type) bool { return holdsText(t, map[reflect.Type]boo
 
 // holdsText is IsBilingual without the types already seen.
 func holdsText(t reflect.Type, seen map[reflect.Type]bool) bool {
-	if t == textType || seen[t] {
-		return t == textType
+	if t == textType {
+		return true
+	}
+	if seen[t] {
+		return false
 	}
 	seen[t] = true
+
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
 		return holdsText(t.Elem(), seen)

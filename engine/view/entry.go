@@ -11,49 +11,61 @@ import (
 // Entry is one entry of a journal. Its kind determines which fields it has; empty ones are
 // omitted.
 type Entry struct {
-	Seq        int64            `json:"seq"`                   // its sequence number in the case's journal, from 1 without gaps
-	At         time.Time        `json:"at"`                    // when it was recorded
-	Kind       casefile.Kind    `json:"kind"`                  // what it records
-	Event      string           `json:"event,omitempty"`       // the name of the move or of the built-in command
-	EventTitle string           `json:"event_title,omitempty"` // the title that the procedure gives that move; omitted for a built-in command
-	Actor      string           `json:"actor,omitempty"`       // an officer's id, "applicant", "parent" or "program"; omitted for the engine
-	By         string           `json:"by,omitempty"`          // the names of the actor and of whom they acted for
-	For        string           `json:"for,omitempty"`         // whom the actor acted for: an officer's id or "applicant"
-	Channel    casefile.Channel `json:"channel,omitempty"`     // how the command arrived
-	Service    string           `json:"service,omitempty"`     // the name of the service that sent the command for the actor
-	Command    string           `json:"command,omitempty"`     // the id of the command; omitted if only time passed
-	Rules      int              `json:"rules"`                 // the edition of the engine's rules that decided it
-	Register   int64            `json:"register"`              // the position of the district's register that it was decided by
-	Calendar   string           `json:"calendar"`              // the version of the calendar that counted its dates
-	Holder     *Holder          `json:"holder"`                // who holds the case after it; null once the case has ended
-	To         string           `json:"to,omitempty"`          // the state that the case entered; omitted if it stayed
-	ToTitle    string           `json:"to_title,omitempty"`    // the title of that state
-	Outcome    string           `json:"outcome,omitempty"`     // how the case ended, if this entry ended it
-	Branch     int              `json:"branch,omitempty"`      // which of the move's branches was taken, from 1, if it has several
-	Effective  *time.Time       `json:"effective,omitempty"`   // when it took effect, if that was before At
+	Seq   int64         `json:"seq"`             // its sequence number in the case's journal, from 1 without gaps
+	At    time.Time     `json:"at"`              // when it was recorded
+	Kind  casefile.Kind `json:"kind"`            // what it records
+	Event string        `json:"event,omitempty"` // the name of the move or of the built-in command
+	// EventTitle is the title that the procedure gives that move; omitted for a built-in command.
+	EventTitle string `json:"event_title,omitempty"`
+
+	// Actor is an officer's id, "applicant", "parent" or "program"; omitted for the engine.
+	Actor   string           `json:"actor,omitempty"`
+	By      string           `json:"by,omitempty"`      // the names of the actor and of whom they acted for
+	For     string           `json:"for,omitempty"`     // whom the actor acted for: an officer's id or "applicant"
+	Channel casefile.Channel `json:"channel,omitempty"` // how the command arrived
+	Service string           `json:"service,omitempty"` // the name of the service that sent the command for the actor
+	Command string           `json:"command,omitempty"` // the id of the command; omitted if only time passed
+
+	Rules    int    `json:"rules"`    // the edition of the engine's rules that decided it
+	Register int64  `json:"register"` // the position of the district's register that it was decided by
+	Calendar string `json:"calendar"` // the version of the calendar that counted its dates
+
+	Holder    *Holder    `json:"holder"`              // who holds the case after it; null once the case has ended
+	To        string     `json:"to,omitempty"`        // the state that the case entered; omitted if it stayed
+	ToTitle   string     `json:"to_title,omitempty"`  // the title of that state
+	Outcome   string     `json:"outcome,omitempty"`   // how the case ended, if this entry ended it
+	Branch    int        `json:"branch,omitempty"`    // which of the move's branches was taken, from 1, if it has several
+	Effective *time.Time `json:"effective,omitempty"` // when it took effect, if that was before At
 	// Data holds the values that the entry set, by field. A personal value appears only as its
 	// salted hash: {"commitment": "…"}.
-	Data       map[string]any             `json:"data,omitempty"`
-	HasReason  bool                       `json:"has_reason,omitempty"`  // whether a reason or note was given
-	ReasonText string                     `json:"reason_text,omitempty"` // that reason or note, if the caller may read it
-	Erased     bool                       `json:"erased,omitempty"`      // whether the reason was erased; set only for callers who could read it
-	Documents  []string                   `json:"documents,omitempty"`   // the names of the documents submitted, or of what was erased
-	Lacks      []string                   `json:"lacks,omitempty"`       // the names of the documents asked of the applicant
-	Slips      []procedure.IssuedDocument `json:"slips,omitempty"`       // the documents that the move issued
-	Issued     []string                   `json:"issued,omitempty"`      // the declared documents whose files it issued
-	Clocks     []TimerChange              `json:"clocks,omitempty"`      // what it did to the time limits
-	Handover   *Handover                  `json:"handover,omitempty"`    // the change of the holding unit, if there was one
-	Deadline   *DeadlineEvent             `json:"deadline,omitempty"`    // the due date, target or warning that passed or was lifted
-	Children   []Child                    `json:"children,omitempty"`    // the child cases that it opened
-	Child      *ChildUpdate               `json:"child,omitempty"`       // what a parent and its child case told each other
+	Data map[string]any `json:"data,omitempty"`
+
+	HasReason  bool   `json:"has_reason,omitempty"`  // whether a reason or note was given
+	ReasonText string `json:"reason_text,omitempty"` // that reason or note, if the caller may read it
+	// Erased reports whether the reason was erased; set only for callers who could read it.
+	Erased bool `json:"erased,omitempty"`
+
+	// Documents are the names of the documents submitted, or of what was erased.
+	Documents []string                   `json:"documents,omitempty"`
+	Lacks     []string                   `json:"lacks,omitempty"`  // the names of the documents asked of the applicant
+	Slips     []procedure.IssuedDocument `json:"slips,omitempty"`  // the documents that the move issued
+	Issued    []string                   `json:"issued,omitempty"` // the declared documents whose files it issued
+
+	Clocks   []TimerChange  `json:"clocks,omitempty"`   // what it did to the time limits
+	Handover *Handover      `json:"handover,omitempty"` // the change of the holding unit, if there was one
+	Deadline *DeadlineEvent `json:"deadline,omitempty"` // the due date, target or warning that passed or was lifted
+	Children []Child        `json:"children,omitempty"` // the child cases that it opened
+	Child    *ChildUpdate   `json:"child,omitempty"`    // what a parent and its child case told each other
+
 	// Cites lists the sequence numbers of earlier entries: the returns that the loop policy counted,
 	// or the evidence of the findings that are answered.
 	Cites     []int64 `json:"cites,omitempty"`
 	TakesBack int64   `json:"takes_back,omitempty"` // the sequence number of the move that it undoes
 	Finding   string  `json:"finding,omitempty"`    // the indicator of the first finding that it answers
 	Message   string  `json:"message"`              // the entry in a sentence, in the reader's language
-	Officer   string  `json:"officer,omitempty"`    // the id of the officer who is reminded, asked for an explanation, admitted or excluded
-	Answer    int64   `json:"answer,omitempty"`     // the sequence number of the answer that it accepts or returns
+	// Officer is the id of the officer who is reminded, asked for an explanation, admitted or excluded.
+	Officer string `json:"officer,omitempty"`
+	Answer  int64  `json:"answer,omitempty"` // the sequence number of the answer that it accepts or returns
 	// TakenFrom is the id of the officer to whom the case had returned, if a colleague took it over by this entry.
 	TakenFrom string `json:"taken_from,omitempty"`
 	// Review is the later entry by which a leader accepted or returned this answer. It is set only in
@@ -91,10 +103,12 @@ type EntryDocument struct {
 
 // TimerChange is the effect of an entry on a time limit.
 type TimerChange struct {
-	Name     string     `json:"name"`               // the name of the clock, or "visit" for the limit of the step
-	Kind     string     `json:"kind"`               // what happened to the limit
-	Run      int        `json:"run,omitempty"`      // the number of the run that starts, is taken over or is recounted, from 1
-	Since    *time.Time `json:"since,omitempty"`    // the earlier time from which it starts or resumes, if not that of the entry
+	Name string `json:"name"` // the name of the clock, or "visit" for the limit of the step
+	Kind string `json:"kind"` // what happened to the limit
+	// Run is the number of the run that starts, is taken over or is recounted, from 1.
+	Run int `json:"run,omitempty"`
+	// Since is the earlier time from which it starts or resumes, if not that of the entry.
+	Since    *time.Time `json:"since,omitempty"`
 	Limit    string     `json:"limit,omitempty"`    // the whole allowance after a start or an extension: "2 working days"
 	Added    string     `json:"added,omitempty"`    // the amount of an extension, written like Limit
 	Old      *time.Time `json:"old,omitempty"`      // the due date before it was extended, moved or recomputed

@@ -75,8 +75,14 @@ func (e Epoch) Message() i18n.Text {
 	case !e.IsLoss():
 		return i18n.T("the district arrived from another database at %s", at)
 	}
-	const layout = "{date} 15:04:05" // a failover loses seconds
-	text := i18n.T("%s; what was done from %s to %s may be lost", epochCauses[register.Cause(e.Cause)], e.Zone.Format(e.Since, layout), e.Zone.Format(e.At, layout))
+
+	// A failover may lose only seconds, so these times show them.
+	const layout = "{date} 15:04:05"
+	lostFrom := e.Zone.Format(e.Since, layout)
+	lostUntil := e.Zone.Format(e.At, layout)
+	cause := epochCauses[register.Cause(e.Cause)]
+
+	text := i18n.T("%s; what was done from %s to %s may be lost", cause, lostFrom, lostUntil)
 	if e.LastNumber == "" {
 		return text
 	}
@@ -98,10 +104,16 @@ func (id FeedID) String() string {
 
 // ParseFeedID is the inverse of [FeedID.String].
 func ParseFeedID(text string) (id FeedID, ok bool) {
-	if epoch, position, found := strings.Cut(text, "-"); found {
-		id.Epoch, text = epoch, position
+	digits := text
+	if epoch, rest, found := strings.Cut(text, "-"); found {
+		id.Epoch = epoch
+		digits = rest
 	}
-	position, err := strconv.ParseUint(text, 10, 63)
+
+	position, err := strconv.ParseUint(digits, 10, 63)
 	id.Position = int64(position)
-	return id, err == nil
+	if err != nil {
+		return id, false
+	}
+	return id, true
 }

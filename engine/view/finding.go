@@ -12,27 +12,35 @@ import (
 
 // Finding is something in a case that should be checked. It is not an accusation.
 type Finding struct {
-	ID             string            `json:"id"`              // identifies it within its case, such as "idle:7"
-	Indicator      string            `json:"indicator"`       // the id of the indicator that found it, such as "ping-pong"
-	Family         finding.Family    `json:"family"`          // the group of related indicators to which it belongs
-	Framework      string            `json:"framework"`       // the version of the set of indicators that defines it
-	Title          string            `json:"title"`           // the name of the indicator, in the reader's language
-	Severity       finding.Severity  `json:"severity"`        // how serious it is
-	Message        string            `json:"message"`         // what was found, in a sentence
-	At             time.Time         `json:"at"`              // when the finding arose
-	Since          time.Time         `json:"since"`           // when an ongoing finding first applied; for others, the same as At
-	From           time.Time         `json:"from"`            // the start of the period concerned
-	To             time.Time         `json:"to"`              // the end of the period concerned
-	WorkingSeconds float64           `json:"working_seconds"` // the working time lost in that period, in seconds
-	Count          int               `json:"count"`           // how often it happened; 0 if the indicator does not count
-	Designed       bool              `json:"designed"`        // whether the procedure prescribes this path
-	Clock          *string           `json:"clock"`           // the clock concerned, "visit" for the limit of a step, or null
-	Entries        []int64           `json:"entries"`         // the sequence numbers of the entries (or an external case's lists) that prove it
-	Parties        []finding.Party   `json:"parties"`         // who is involved; the responsible party, if there is one, comes first
-	Parameters     map[string]string `json:"parameters"`      // the thresholds of the indicator, by name
-	Asked          []string          `json:"asked"`           // the names of the parties that should explain it
-	Answers        []Entry           `json:"answers"`         // the entries that hold the parties' explanations, except those that a leader returned
-	IsAnswered     bool              `json:"answered"`        // whether it has an answer that was given under its present indicator
+	ID        string           `json:"id"`        // identifies it within its case, such as "idle:7"
+	Indicator string           `json:"indicator"` // the id of the indicator that found it, such as "ping-pong"
+	Family    finding.Family   `json:"family"`    // the group of related indicators to which it belongs
+	Framework string           `json:"framework"` // the version of the set of indicators that defines it
+	Title     string           `json:"title"`     // the name of the indicator, in the reader's language
+	Severity  finding.Severity `json:"severity"`  // how serious it is
+	Message   string           `json:"message"`   // what was found, in a sentence
+
+	At             time.Time `json:"at"`              // when the finding arose
+	Since          time.Time `json:"since"`           // when an ongoing finding first applied; for others, the same as At
+	From           time.Time `json:"from"`            // the start of the period concerned
+	To             time.Time `json:"to"`              // the end of the period concerned
+	WorkingSeconds float64   `json:"working_seconds"` // the working time lost in that period, in seconds
+	Count          int       `json:"count"`           // how often it happened; 0 if the indicator does not count
+	Designed       bool      `json:"designed"`        // whether the procedure prescribes this path
+	// Clock is the clock concerned, "visit" for the limit of a step, or null.
+	Clock *string `json:"clock"`
+	// Entries are the sequence numbers of the entries (or an external case's lists) that prove it.
+	Entries []int64 `json:"entries"`
+	// Parties are who is involved; the responsible party, if there is one, comes first.
+	Parties []finding.Party `json:"parties"`
+	// Parameters are the thresholds of the indicator, by name.
+	Parameters map[string]string `json:"parameters"`
+	// Asked are the names of the parties that should explain it.
+	Asked []string `json:"asked"`
+	// Answers are the entries that hold the parties' explanations, except those that a leader returned.
+	Answers []Entry `json:"answers"`
+	// IsAnswered reports whether it has an answer that was given under its present indicator.
+	IsAnswered bool `json:"answered"`
 	// Respondents is Asked as people read it: a unit is followed by the head who answers for it now.
 	Respondents []string `json:"respondents,omitempty"`
 	// RespondentIDs are the ids of the officers and heads whom Respondents names.
@@ -60,16 +68,18 @@ type Item struct {
 
 // ItemOf groups the findings of one case. It returns nil if there are none.
 func ItemOf(findings []Finding) *Item {
-	findings = slices.Clone(findings)
 	if len(findings) == 0 {
 		return nil
 	}
+
+	findings = slices.Clone(findings)
 	slices.SortStableFunc(findings, compareGravity)
-	first := &findings[0]
+	gravest := &findings[0]
 	item := &Item{
-		Title: first.Title, Severity: first.Severity, Message: first.Message, Entries: first.Entries,
+		Title: gravest.Title, Severity: gravest.Severity, Message: gravest.Message, Entries: gravest.Entries,
 		Also: []string{}, Further: []string{}, Asked: []string{}, Answers: []Entry{},
 	}
+
 	for i := range findings {
 		f := &findings[i]
 		item.Findings = append(item.Findings, f.ID)
@@ -78,12 +88,15 @@ func ItemOf(findings []Finding) *Item {
 			item.Asked = appendNew(item.Asked, f.Asked...)
 			item.Respondents = appendNew(item.Respondents, f.Respondents...)
 		}
-		if f.asksMoreThan(first) {
+
+		if f.asksMoreThan(gravest) {
 			item.Further = appendNew(item.Further, f.Message)
-		} else if f.Title != first.Title {
+		} else if f.Title != gravest.Title {
 			item.Also = appendNew(item.Also, f.Title)
 		}
 	}
+
+	// One entry can answer several findings, and is listed once.
 	slices.SortFunc(item.Answers, func(a, b Entry) int { return cmp.Compare(a.Seq, b.Seq) })
 	item.Answers = slices.CompactFunc(item.Answers, func(a, b Entry) bool { return a.Seq == b.Seq })
 	return item
@@ -96,12 +109,25 @@ func compareGravity(a, b Finding) int {
 	return cmp.Or(bySeverity, cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
 }
 
-// asksMoreThan reports whether f asks a unit that g does not, or awaits an answer while g has one.
-func (f *Finding) asksMoreThan(g *Finding) bool {
-	answerable := func(f *Finding) []finding.Party { return (&finding.Finding{Parties: f.Parties}).Answerable() }
-	return !f.IsAnswered && g.IsAnswered || slices.ContainsFunc(answerable(f), func(p finding.Party) bool {
-		return !slices.ContainsFunc(answerable(g), func(o finding.Party) bool { return o.Unit == p.Unit })
-	})
+// asksMoreThan reports whether f awaits an answer while other has one, or asks a unit that other does not.
+func (f *Finding) asksMoreThan(other *Finding) bool {
+	if !f.IsAnswered && other.IsAnswered {
+		return true
+	}
+
+	askedByOther := other.answerable()
+	for _, party := range f.answerable() {
+		isSameUnit := func(asked finding.Party) bool { return asked.Unit == party.Unit }
+		if !slices.ContainsFunc(askedByOther, isSameUnit) {
+			return true
+		}
+	}
+	return false
+}
+
+// answerable returns the parties who should explain the finding.
+func (f *Finding) answerable() []finding.Party {
+	return (&finding.Finding{Parties: f.Parties}).Answerable()
 }
 
 // appendNew appends the texts that a list does not have yet.

@@ -30,9 +30,12 @@ const (
 // ListedCase is a case in a list.
 type ListedCase struct {
 	Case
-	Asked   bool    `json:"asked"`              // whether a finding or a leader awaits the answer of the officer whose work is listed
-	Why     *Why    `json:"why"`                // why it is among that officer's work; null in other lists
-	For     *string `json:"for"`                // the id of the officer whose case it is, if they stand in for one; otherwise null
+	// Asked reports whether a finding or a leader awaits the answer of the officer whose work is listed.
+	Asked bool `json:"asked"`
+	// Why is why it is among that officer's work; null in other lists.
+	Why *Why `json:"why"`
+	// For is the id of the officer whose case it is, if they stand in for one; otherwise null.
+	For     *string `json:"for"`
 	ForName string  `json:"for_name,omitempty"` // the name of that officer
 	// Confirms reports whether a correction waits for that officer's confirmation. It is omitted if not.
 	Confirms bool `json:"confirms,omitempty"`
@@ -76,6 +79,7 @@ const (
 	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
 	WhyListed     Why = "listed"     // a list of an official system names them
 	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding or a leader
-	WhyVacant     Why = "vacant"     // they lead its unit, where nobody has the role, or may admit the reader that it lacks
-	WhyAbsent     Why = "absent"     // they lead its unit, and its officer is away without a substitute
+	// WhyVacant means that they lead its unit, where nobody has the role, or may admit the reader that it lacks.
+	WhyVacant Why = "vacant"
+	WhyAbsent Why = "absent" // they lead its unit, and its officer is away without a substitute
 )

@@ -15,12 +15,17 @@ type Migration struct {
 	Stayed    int    `json:"stayed"`    // how many stay on the old version
 	// IsUncounted reports that the procedure is confidential, and that the totals leave out the cases that the caller may
 	// not see. Those cases still migrate.
-	IsUncounted bool              `json:"uncounted"`
-	Waived      []WaivedStep      `json:"waived"`            // the steps that migrating cases no longer pass as the old version required
-	Reasons     []MigrationReason `json:"reasons"`           // why cases stay, the most frequent reason first
-	Advice      string            `json:"advice,omitempty"`  // what can be done with the cases that stay; omitted if none does
-	Cases       []MigrationCase   `json:"cases"`             // by district and number
-	Missing     Missing           `json:"missing,omitempty"` // the districts that could not be read, and were left as they are
+	IsUncounted bool `json:"uncounted"`
+	// Waived are the steps that migrating cases no longer pass as the old version required.
+	Waived []WaivedStep `json:"waived"`
+	// Reasons are why cases stay, the most frequent reason first.
+	Reasons []MigrationReason `json:"reasons"`
+	// Advice is what can be done with the cases that stay; omitted if none does.
+	Advice string `json:"advice,omitempty"`
+	// Cases are by district and number.
+	Cases []MigrationCase `json:"cases"`
+	// Missing are the districts that could not be read, and were left as they are.
+	Missing Missing `json:"missing,omitempty"`
 }
 
 // WaivedStep counts the cases that lose one step by a migration.
@@ -32,7 +37,8 @@ type WaivedStep struct {
 
 // MigrationReason counts the cases that stay on their version for one reason.
 type MigrationReason struct {
-	Code   string `json:"code"`   // the obstacle of the refusal not_migrated, such as "open_child", or else the code of the refusal
+	// Code is the obstacle of the refusal not_migrated, such as "open_child", or else the code of the refusal.
+	Code   string `json:"code"`
 	Reason string `json:"reason"` // in a sentence
 	Cases  int    `json:"cases"`  // how many
 }

@@ -37,12 +37,14 @@ const (
 	TopicDue      Topic = "due"      // a limit that is about to pass
 	TopicDigest   Topic = "digest"   // all their work, each morning
 	TopicLate     Topic = "late"     // new findings and late cases under a head, each morning
-	TopicAccount  Topic = "account"  // a change with which somebody could sign in as them or use their powers; it cannot be turned off
+	// TopicAccount is a change with which somebody could sign in as them or use their powers; it cannot be turned off.
+	TopicAccount Topic = "account"
 
 	TopicSupplement Topic = "supplement" // a request for documents
 	TopicNewDate    Topic = "new_date"   // another date for the result
 	TopicResult     Topic = "result"     // the result is ready, or the case has ended
-	TopicStatus     Topic = "status"     // the case goes on, or was voided, although the applicant may have been told otherwise
+	// TopicStatus means that the case goes on, or was voided, although the applicant may have been told otherwise.
+	TopicStatus Topic = "status"
 )
 
 // OfficerTopics are the topics among which an officer chooses, the most urgent first.
@@ -61,8 +63,10 @@ func (t Topic) Title() i18n.Text {
 
 // ApplicantNotification says whether an applicant has been notified of the current status of their case.
 type ApplicantNotification struct {
-	Topic Topic      `json:"topic"` // the topic of the notification that was sent or must be sent: supplement, new_date, result or status
-	Sent  *time.Time `json:"sent"`  // when the mail server or the gateway accepted the notification; null if it has not been sent
+	// Topic is the topic of the notification that was sent or must be sent: supplement, new_date, result or status.
+	Topic Topic `json:"topic"`
+	// Sent is when the mail server or the gateway accepted the notification; null if it has not been sent.
+	Sent *time.Time `json:"sent"`
 	// Rejected is when a notification to their address was permanently rejected. It is omitted otherwise.
 	Rejected *time.Time `json:"rejected,omitempty"`
 	// EarlierTopic is the topic of the last notification, if the applicant is not up to date. It is omitted if none was
@@ -73,18 +77,21 @@ type ApplicantNotification struct {
 
 // Text says that in one or more sentences, without a final stop.
 func (n *ApplicantNotification) Text(zone calendar.Zone) i18n.Text {
-	news := map[Topic]i18n.Text{
+	about := map[Topic]i18n.Text{
 		TopicSupplement: i18n.T("the request for documents"),
 		TopicNewDate:    i18n.T("the new date"),
 		TopicResult:     i18n.T("the result"),
 		TopicStatus:     i18n.T("the state of the case"),
 	}
+
 	if n.Sent != nil {
-		return i18n.T("The applicant was sent a notification of %v at %s", news[n.Topic], FormatTime(*n.Sent, zone))
+		return i18n.T("The applicant was sent a notification of %v at %s", about[n.Topic], FormatTime(*n.Sent, zone))
 	}
-	text := i18n.T("The applicant is not informed of %v", news[n.Topic])
+
+	text := i18n.T("The applicant is not informed of %v", about[n.Topic])
 	if n.EarlierSent != nil {
-		text = i18n.T("%v. The last notification, at %s, was about %v", text, FormatTime(*n.EarlierSent, zone), news[n.EarlierTopic])
+		sent := FormatTime(*n.EarlierSent, zone)
+		text = i18n.T("%v. The last notification, at %s, was about %v", text, sent, about[n.EarlierTopic])
 	}
 	if n.Rejected != nil {
 		text = i18n.T("%v. A notification to their address was refused at %s: telephone them, and check the address", text, FormatTime(*n.Rejected, zone))
@@ -101,7 +108,9 @@ func (c *CaseDetail) DeliveryText() (text i18n.Text) {
 	if c.EventRejected == nil {
 		return text
 	}
-	rejected := i18n.T("Another system rejected an update of this case at %s: tell an administrator", FormatTime(*c.EventRejected, c.Zone))
+
+	at := FormatTime(*c.EventRejected, c.Zone)
+	rejected := i18n.T("Another system rejected an update of this case at %s: tell an administrator", at)
 	if text.IsZero() {
 		return rejected
 	}

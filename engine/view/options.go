@@ -67,10 +67,12 @@ type FormField struct {
 	Need  casefile.FieldNeed `json:"need"`  // whether it must be filled in
 	Given bool               `json:"given"` // whether the draft of the command already fills it in
 	// Choices are the only values that are accepted. They are null if any value of the type is.
-	Choices  []Choice `json:"choices" nullable:"true"`
-	Min      *string  `json:"min"`                 // the least date, time or amount allowed, written like the value, or null
-	Max      *string  `json:"max"`                 // the greatest date, time or amount allowed, written like the value, or null
-	MaxBytes int      `json:"max_bytes,omitempty"` // the longest text allowed, in bytes of UTF-8; omitted if unbounded
+	Choices []Choice `json:"choices" nullable:"true"`
+	// Min is the least date, time or amount allowed, written like the value, or null.
+	Min *string `json:"min"`
+	// Max is the greatest date, time or amount allowed, written like the value, or null.
+	Max      *string `json:"max"`
+	MaxBytes int     `json:"max_bytes,omitempty"` // the longest text allowed, in bytes of UTF-8; omitted if unbounded
 	// IsAwaited reports that this is a document that the applicant was asked for and has not supplied yet.
 	IsAwaited bool `json:"awaited,omitempty"`
 }
@@ -92,8 +94,8 @@ type Options struct {
 	Case string `json:"-"`
 	// Version is the version of the procedure that the case has, or would get.
 	Version int `json:"-"`
-	// ResultDue is the due date that the receipt of an opening would show if the case were accepted now. It is nil if there
-	// is none, if it depends on a value that is not filled in yet, or if the case was received earlier.
+	// ResultDue is the due date that the receipt of an opening would show if the case were accepted now. It is nil if
+	// there is none, if it depends on a value that is not filled in yet, or if the case was received earlier.
 	ResultDue *time.Time `json:"-"`
 	// IsEnded reports that the case has ended, so that only corrections and answers are left.
 	IsEnded bool `json:"-"`

@@ -38,16 +38,24 @@ func (p Period) parse() (year, month, quarter int) {
 // Dates returns the first and the last day of the period, or false if it is malformed.
 func (p Period) Dates() (first, last calendar.Date, ok bool) {
 	year, month, quarter := p.parse()
-	from, until := 1, 13
-	switch {
-	case year == 0:
+	if year == 0 {
 		return 0, 0, false
-	case month > 0:
-		from, until = month, month+1
-	case quarter > 0:
-		from, until = 3*quarter-2, 3*quarter+1
 	}
-	return calendar.DateOf(year, time.Month(from), 1), calendar.DateOf(year, time.Month(until), 1) - 1, true
+
+	firstMonth := 1
+	months := 12
+	switch {
+	case month > 0:
+		firstMonth = month
+		months = 1
+	case quarter > 0:
+		firstMonth = 3*quarter - 2
+		months = 3
+	}
+
+	first = calendar.DateOf(year, time.Month(firstMonth), 1)
+	dayAfter := calendar.DateOf(year, time.Month(firstMonth+months), 1) // month 13 is January of the next year
+	return first, dayAfter - 1, true
 }
 
 // Title names the period within a sentence: "tháng 11/2026", "November 2026".

@@ -16,12 +16,14 @@ import (
 // Procedure is a compiled procedure.
 type Procedure struct {
 	VersionRef
-	Code       string              `json:"code,omitempty"`        // its code in the national catalogue; omitted if it has none
-	Title      i18n.Text           `json:"title"`                 // its official name
-	Legal      Legal               `json:"legal"`                 // the law on which it rests
-	Sector     *i18n.Text          `json:"sector,omitempty"`      // the field of work under which reports count its cases; omitted if the file does not say
-	Fee        *i18n.Text          `json:"fee,omitempty"`         // what it costs, in words; omitted if the file does not say
-	Level      string              `json:"level,omitempty"`       // "commune", "province" or "ministry"; omitted if the file does not say
+	Code  string    `json:"code,omitempty"` // its code in the national catalogue; omitted if it has none
+	Title i18n.Text `json:"title"`          // its official name
+	Legal Legal     `json:"legal"`          // the law on which it rests
+	// Sector is the field of work under which reports count its cases; omitted if the file does not say.
+	Sector *i18n.Text `json:"sector,omitempty"`
+	Fee    *i18n.Text `json:"fee,omitempty"`   // what it costs, in words; omitted if the file does not say
+	Level  string     `json:"level,omitempty"` // "commune", "province" or "ministry"; omitted if the file does not say
+
 	Roles      []Named             `json:"roles"`                 // the roles to which a district binds its units
 	Documents  []ProcedureDocument `json:"documents"`             // the documents that can be submitted
 	Data       []ProcedureField    `json:"data"`                  // the fields that a case can have values for
@@ -49,12 +51,14 @@ type VersionRef struct {
 
 // Legal is the legal basis of a procedure.
 type Legal struct {
-	Basis      []string       `json:"basis"`                // the provisions relied on
-	Decision   string         `json:"decision,omitempty"`   // the number and date of the decision that published the version
-	Source     string         `json:"source,omitempty"`     // where their text was read
-	Unverified []string       `json:"unverified,omitempty"` // the points that no lawyer has confirmed
-	From       *calendar.Date `json:"from,omitempty"`       // the first date on which the rules apply to new cases, if there is one
-	To         *calendar.Date `json:"to,omitempty"`         // the last date on which the rules apply to new cases, if there is one
+	Basis      []string `json:"basis"`                // the provisions relied on
+	Decision   string   `json:"decision,omitempty"`   // the number and date of the decision that published the version
+	Source     string   `json:"source,omitempty"`     // where their text was read
+	Unverified []string `json:"unverified,omitempty"` // the points that no lawyer has confirmed
+	// From is the first date on which the rules apply to new cases, if there is one.
+	From *calendar.Date `json:"from,omitempty"`
+	// To is the last date on which the rules apply to new cases, if there is one.
+	To *calendar.Date `json:"to,omitempty"`
 	// Differs lists the general rules from which the procedure departs. Each has the name of the
 	// rule, and the reason as its title.
 	Differs []Named `json:"differs,omitempty"`
@@ -75,12 +79,14 @@ type ProcedureDocument struct {
 // ProcedureField is a data field.
 type ProcedureField struct {
 	Named
-	Type       string               `json:"type"`                   // the type of its values
-	Values     []string             `json:"values,omitempty"`       // the possible values, if the type is "enum"
-	Titles     map[string]i18n.Text `json:"value_titles,omitempty"` // the titles of those values that have one, by value
-	Personal   bool                 `json:"personal"`               // whether it is personal data, which few may read and which can be erased
-	FromParent bool                 `json:"from_parent,omitempty"`  // whether only a parent case gives it, so that no form asks for it
-	Search     bool                 `json:"search,omitempty"`       // whether cases can be found by its value
+	Type   string               `json:"type"`                   // the type of its values
+	Values []string             `json:"values,omitempty"`       // the possible values, if the type is "enum"
+	Titles map[string]i18n.Text `json:"value_titles,omitempty"` // the titles of those values that have one, by value
+
+	// Personal reports whether it is personal data, which few may read and which can be erased.
+	Personal   bool `json:"personal"`
+	FromParent bool `json:"from_parent,omitempty"` // whether only a parent case gives it, so that no form asks for it
+	Search     bool `json:"search,omitempty"`      // whether cases can be found by its value
 }
 
 // ValueList joins values of the field with commas. A value that has a title is written as "title (value)".
@@ -125,15 +131,17 @@ type State struct {
 	// omitted if the procedure gives none.
 	NationalStatus int `json:"national_status,omitempty"`
 
-	Outcome   string            `json:"outcome,omitempty"`    // how a case ends here; only a final state has one
-	Owner     string            `json:"owner,omitempty"`      // the role that holds a case here
-	Duty      *i18n.Text        `json:"duty,omitempty"`       // what the holder must do
-	WaitsFor  string            `json:"waits_for,omitempty"`  // what a case waits for here; omitted if the owner works
-	Agency    *i18n.Text        `json:"agency,omitempty"`     // the outside body that it waits for, if the file names one
-	Task      string            `json:"task,omitempty"`       // the task that a program does here, if any
-	Allowance *i18n.Text        `json:"allowance,omitempty"`  // the time allowed for the step, in words
-	Within    []Limit           `json:"within,omitempty"`     // the time limits of the step; the first one whose condition holds applies
-	WarnAt    []string          `json:"warn_at,omitempty"`    // when to warn: "80%", "1 working day before" or "2 days after"
+	Outcome   string     `json:"outcome,omitempty"`   // how a case ends here; only a final state has one
+	Owner     string     `json:"owner,omitempty"`     // the role that holds a case here
+	Duty      *i18n.Text `json:"duty,omitempty"`      // what the holder must do
+	WaitsFor  string     `json:"waits_for,omitempty"` // what a case waits for here; omitted if the owner works
+	Agency    *i18n.Text `json:"agency,omitempty"`    // the outside body that it waits for, if the file names one
+	Task      string     `json:"task,omitempty"`      // the task that a program does here, if any
+	Allowance *i18n.Text `json:"allowance,omitempty"` // the time allowed for the step, in words
+	// Within are the time limits of the step; the first one whose condition holds applies.
+	Within []Limit `json:"within,omitempty"`
+	// WarnAt is when to warn: "80%", "1 working day before" or "2 days after".
+	WarnAt    []string          `json:"warn_at,omitempty"`
 	ForwardTo []string          `json:"forward_to,omitempty"` // the roles to whose units the holder may forward a case
 	Opens     []ChildDefinition `json:"opens,omitempty"`      // the child cases that are opened on entering it
 	Moves     []Move            `json:"moves,omitempty"`      // the moves that can be made in it, sorted by event
@@ -141,14 +149,22 @@ type State struct {
 
 // ChildDefinition declares a child case that is opened on entering a state.
 type ChildDefinition struct {
-	Name      string            `json:"name"`              // what this procedure calls the child
-	Procedure string            `json:"procedure"`         // the name of the child's procedure; PARENT--NAME for an opinion
-	At        string            `json:"at,omitempty"`      // the role whose unit first holds it; if omitted, its own procedure decides
-	Within    string            `json:"within,omitempty"`  // the time allowed for an opinion, as the file writes it; omitted for any other child
-	Silence   string            `json:"silence,omitempty"` // "agrees" if an opinion that is not given in time counts as agreement
-	When      string            `json:"when,omitempty"`    // the condition for opening it, in CEL; omitted if it is always opened
-	With      map[string]string `json:"with,omitempty"`    // what it is given: for each of its names, one of this procedure
-	Returns   map[string]string `json:"returns,omitempty"` // what it gives back: for each field of this procedure, one of its own
+	// Name is what this procedure calls the child.
+	Name string `json:"name"`
+	// Procedure is the name of the child's procedure; PARENT--NAME for an opinion.
+	Procedure string `json:"procedure"`
+	// At is the role whose unit first holds it; if omitted, its own procedure decides.
+	At string `json:"at,omitempty"`
+	// Within is the time allowed for an opinion, as the file writes it; omitted for any other child.
+	Within string `json:"within,omitempty"`
+	// Silence is "agrees" if an opinion that is not given in time counts as agreement.
+	Silence string `json:"silence,omitempty"`
+	// When is the condition for opening it, in CEL; omitted if it is always opened.
+	When string `json:"when,omitempty"`
+	// With is what it is given: for each of its names, one of this procedure.
+	With map[string]string `json:"with,omitempty"`
+	// Returns is what it gives back: for each field of this procedure, one of its own.
+	Returns map[string]string `json:"returns,omitempty"`
 
 	WhenText   i18n.Text `json:"-"` // When in words, or the zero Text if there is no condition
 	WithinText i18n.Text `json:"-"` // Within in words, or the zero Text
@@ -160,17 +176,20 @@ type Move struct {
 	Title i18n.Text `json:"title"` // what the action is called
 	// By lists who may make it: roles, "holder", "applicant", "parent" or "program". It is omitted if the move
 	// is automatic.
-	By         []string          `json:"by,omitempty"`
-	NotBy      []string          `json:"not_by,omitempty"`       // events whose makers may not make it: the separation of duties
-	When       string            `json:"when,omitempty"`         // the condition for making it, in CEL; omitted if there is none
-	Needs      []string          `json:"needs,omitempty"`        // the names of its inputs; those that end in "?" are optional
-	AtMost     int               `json:"at_most,omitempty"`      // how often it may be made in one case; omitted if unbounded
-	After      *i18n.Text        `json:"after,omitempty"`        // what triggers an automatic move, in words
-	Issues     []string          `json:"issues,omitempty"`       // the documents that it issues
-	Extends    map[string]string `json:"extends,omitempty"`      // how much it may add to each clock, or to "visit" for the step
-	Suspends   *i18n.Text        `json:"suspends,omitempty"`     // for how long it suspends the case, in words, if it does
-	Branches   []Branch          `json:"branches"`               // where it leads; the first branch whose condition holds is taken
-	NoTakeBack bool              `json:"no_take_back,omitempty"` // whether the procedure forbids taking it back
+	By []string `json:"by,omitempty"`
+
+	NotBy  []string   `json:"not_by,omitempty"`  // events whose makers may not make it: the separation of duties
+	When   string     `json:"when,omitempty"`    // the condition for making it, in CEL; omitted if there is none
+	Needs  []string   `json:"needs,omitempty"`   // the names of its inputs; those that end in "?" are optional
+	AtMost int        `json:"at_most,omitempty"` // how often it may be made in one case; omitted if unbounded
+	After  *i18n.Text `json:"after,omitempty"`   // what triggers an automatic move, in words
+
+	Issues   []string          `json:"issues,omitempty"`   // the documents that it issues
+	Extends  map[string]string `json:"extends,omitempty"`  // how much it may add to each clock, or to "visit" for the step
+	Suspends *i18n.Text        `json:"suspends,omitempty"` // for how long it suspends the case, in words, if it does
+
+	Branches   []Branch `json:"branches"`               // where it leads; the first branch whose condition holds is taken
+	NoTakeBack bool     `json:"no_take_back,omitempty"` // whether the procedure forbids taking it back
 
 	WhenText   i18n.Text             `json:"-"` // When in words, or the zero Text if there is no condition
 	Extensions []procedure.Extension `json:"-"` // the source of Extends
@@ -202,32 +221,54 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	return i18n.Text{VI: strings.TrimSuffix(m.Fee.VI, " đồng"), EN: match[1]}
 }
 
-// NewProcedure returns the response for a compiled procedure. d supplies the order of the file.
-func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
-	p := Procedure{
-		VersionRef: VersionRef{m.Name, m.Version, m.RulesHash, m.TextsHash}, Code: m.Code, Level: m.Level,
-		Title: m.Title, Sector: orNull(m.Sector), Legal: newLegal(m.Legal), Fee: orNull(shownFee(m, d)), Confidential: m.Confidential,
-		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
-		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
-		Open: newMove(m, m.Open), Machine: m, Definition: d,
+// NewProcedure returns the response for a compiled procedure. def supplies the order of the file.
+func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedure {
+	doc := Procedure{
+		VersionRef:   VersionRef{machine.Name, machine.Version, machine.RulesHash, machine.TextsHash},
+		Code:         machine.Code,
+		Title:        machine.Title,
+		Legal:        newLegal(machine.Legal),
+		Sector:       orNull(machine.Sector),
+		Fee:          orNull(shownFee(machine, def)),
+		Level:        machine.Level,
+		Roles:        mapSlice(def.Roles, newNamed),
+		Documents:    []ProcedureDocument{},
+		Data:         []ProcedureField{},
+		Clocks:       []ProcedureClock{},
+		Open:         newMove(machine, machine.Open),
+		States:       []State{},
+		Confidential: machine.Confidential,
+		Machine:      machine,
+		Definition:   def,
 	}
-	p.Open.Title = m.Open.Title
-	for _, f := range d.Documents {
-		p.Documents = append(p.Documents, ProcedureDocument{Named{f.Name, f.Title}, slices.Clone(f.ResultOf)})
+	doc.Open.Title = machine.Open.Title
+	if policy := machine.LoopPolicy; policy != nil {
+		doc.LoopPolicy = &LoopPolicy{AtMost: policy.AtMost, Refuse: policy.Refuse}
 	}
-	for _, f := range d.Data {
-		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), slices.Clone(f.Values), maps.Clone(f.Titles), f.Personal, f.FromParent, f.Search})
+
+	for _, document := range def.Documents {
+		named := Named{document.Name, document.Title}
+		doc.Documents = append(doc.Documents, ProcedureDocument{named, slices.Clone(document.ResultOf)})
 	}
-	for _, k := range d.Clocks {
-		p.Clocks = append(p.Clocks, newProcedureClock(m.Clock(k.Name)))
+	for _, field := range def.Data {
+		doc.Data = append(doc.Data, ProcedureField{
+			Named{field.Name, field.Title},
+			string(field.Type),
+			slices.Clone(field.Values),
+			maps.Clone(field.Titles),
+			field.Personal,
+			field.FromParent,
+			field.Search,
+		})
 	}
-	if l := m.LoopPolicy; l != nil {
-		p.LoopPolicy = &LoopPolicy{l.AtMost, l.Refuse}
+
+	for _, clock := range def.Clocks {
+		doc.Clocks = append(doc.Clocks, newProcedureClock(machine.Clock(clock.Name)))
 	}
-	for _, s := range d.States {
-		p.States = append(p.States, newState(m, m.State(s.Name)))
+	for _, state := range def.States {
+		doc.States = append(doc.States, newState(machine, machine.State(state.Name)))
 	}
-	return p
+	return doc
 }
 
 // ReceiptEvent returns the event that issues the receipt of a new case: procedure.OpenEvent, or
@@ -255,33 +296,45 @@ func newLegal(l procedure.Legal) Legal {
 
 func newNamed(n procedure.Named) Named { return Named(n) }
 
-func newProcedureClock(k *procedure.Clock) ProcedureClock {
+func newProcedureClock(clock *procedure.Clock) ProcedureClock {
 	return ProcedureClock{
-		Named: Named{k.Name, k.Title}, Basis: slices.Clone(k.Basis), Allowance: k.Within.Text(), Within: nonNil(newLimits(k.Within)),
-		Starts: nonNil(slices.Clone(k.Starts)), Stops: nonNil(slices.Clone(k.Stops)), PausedIn: nonNil(slices.Clone(k.PausedIn)),
-		WarnAt: mapSlice(k.WarnAt, formatWarning),
+		Named:     Named{clock.Name, clock.Title},
+		Basis:     slices.Clone(clock.Basis),
+		Allowance: clock.Within.Text(),
+		Within:    nonNil(newLimits(clock.Within)),
+		Starts:    nonNil(slices.Clone(clock.Starts)),
+		Stops:     nonNil(slices.Clone(clock.Stops)),
+		PausedIn:  nonNil(slices.Clone(clock.PausedIn)),
+		WarnAt:    mapSlice(clock.WarnAt, formatWarning),
 	}
 }
 
-func newState(m *procedure.Machine, s *procedure.State) State {
-	v := State{Named: Named{s.Name, s.Title}, NationalStatus: int(s.NationalStatus), Outcome: string(s.Outcome)}
-	if s.Final() {
-		return v
+func newState(machine *procedure.Machine, state *procedure.State) State {
+	doc := State{
+		Named:          Named{state.Name, state.Title},
+		NationalStatus: int(state.NationalStatus),
+		Outcome:        string(state.Outcome),
 	}
-	v.Owner = s.Owner
-	v.Duty = orNull(s.Duty)
-	v.WaitsFor = string(s.WaitsFor)
-	v.Task = s.Task
-	v.Agency = orNull(s.Agency)
-	v.Allowance = orNull(s.Within.Text())
-	v.Within = newLimits(s.Within)
-	v.WarnAt = mapSlice(s.WarnAt, formatWarning)
-	v.ForwardTo = slices.Clone(s.ForwardTo)
-	for _, c := range s.Opens {
-		v.Opens = append(v.Opens, newChildDefinition(c))
+	if state.Final() {
+		return doc
 	}
-	v.Moves = mapSlice(s.Moves, func(move *procedure.Move) Move { return newMove(m, move) })
-	return v
+
+	doc.Owner = state.Owner
+	doc.Duty = orNull(state.Duty)
+	doc.WaitsFor = string(state.WaitsFor)
+	doc.Task = state.Task
+	doc.Agency = orNull(state.Agency)
+
+	doc.Allowance = orNull(state.Within.Text())
+	doc.Within = newLimits(state.Within)
+	doc.WarnAt = mapSlice(state.WarnAt, formatWarning)
+
+	doc.ForwardTo = slices.Clone(state.ForwardTo)
+	for _, child := range state.Opens {
+		doc.Opens = append(doc.Opens, newChildDefinition(child))
+	}
+	doc.Moves = mapSlice(state.Moves, func(move *procedure.Move) Move { return newMove(machine, move) })
+	return doc
 }
 
 func newChildDefinition(c procedure.Child) ChildDefinition {
@@ -296,33 +349,49 @@ func newChildDefinition(c procedure.Child) ChildDefinition {
 	return v
 }
 
-func newMove(m *procedure.Machine, move *procedure.Move) Move {
-	v := Move{
-		Event: move.Event, Title: move.Title, By: slices.Clone(move.By), NotBy: slices.Clone(move.NotBy), When: guardSource(move.When),
-		Needs: mapSlice(move.Needs, formatNeed), AtMost: move.AtMost, Issues: toStrings(move.Issues),
-		WhenText: guardText(move.When), Extensions: move.Extends, NoTakeBack: move.NoTakeBack,
+func newMove(machine *procedure.Machine, move *procedure.Move) Move {
+	doc := Move{
+		Event:      move.Event,
+		Title:      move.Title,
+		By:         slices.Clone(move.By),
+		NotBy:      slices.Clone(move.NotBy),
+		When:       guardSource(move.When),
+		Needs:      mapSlice(move.Needs, formatNeed),
+		AtMost:     move.AtMost,
+		Issues:     toStrings(move.Issues),
+		NoTakeBack: move.NoTakeBack,
+		WhenText:   guardText(move.When),
+		Extensions: move.Extends,
 	}
-	if e := m.Event(move.Event); e != nil {
-		v.Title = e.Title
+	if event := machine.Event(move.Event); event != nil {
+		doc.Title = event.Title
 	}
 	if move.After != nil {
-		v.After = orNull(move.After.Text())
+		doc.After = orNull(move.After.Text())
 	}
-	for _, e := range move.Extends {
-		if v.Extends == nil {
-			v.Extends = map[string]string{}
+
+	for _, extension := range move.Extends {
+		if doc.Extends == nil {
+			doc.Extends = map[string]string{}
 		}
-		v.Extends[e.Clock] = e.Limit.String()
+		doc.Extends[extension.Clock] = extension.Limit.String()
 	}
-	if s := move.Suspends; s != nil {
-		v.Suspends = orNull(cmp.Or(s.Reason, s.Limit.Text()))
+	if suspension := move.Suspends; suspension != nil {
+		doc.Suspends = orNull(cmp.Or(suspension.Reason, suspension.Limit.Text()))
 	}
-	for _, b := range move.Branches {
-		v.Branches = append(v.Branches, Branch{
-			guardSource(b.When), b.To, orNull(b.Refuse), mapSlice(b.Needs, formatNeed), toStrings(b.Issues), b.SendsBack, guardText(b.When),
+
+	for _, branch := range move.Branches {
+		doc.Branches = append(doc.Branches, Branch{
+			When:      guardSource(branch.When),
+			To:        branch.To,
+			Refuse:    orNull(branch.Refuse),
+			Needs:     mapSlice(branch.Needs, formatNeed),
+			Issues:    toStrings(branch.Issues),
+			SendsBack: branch.SendsBack,
+			WhenText:  guardText(branch.When),
 		})
 	}
-	return v
+	return doc
 }
 
 func newLimits(a procedure.Allowance) []Limit {

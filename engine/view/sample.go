@@ -18,12 +18,14 @@ type Sample struct {
 
 // Message describes the draw in a sentence.
 func (s *Sample) Message() i18n.Text {
-	return i18n.T("Drawn from %s with the seed %q, up to entry %s", i18n.T("%d {case|cases}", s.Among), s.Seed, formatPositions(s.UpTo))
+	cases := i18n.T("%d {case|cases}", s.Among)
+	return i18n.T("Drawn from %s with the seed %q, up to entry %s", cases, s.Seed, formatPositions(s.UpTo))
 }
 
 // formatPositions writes positions in logs as "north:120,south:95".
 func formatPositions(positions map[string]int64) string {
-	return joinMapped(slices.Sorted(maps.Keys(positions)), ",", func(log string) string { return log + ":" + strconv.FormatInt(positions[log], 10) })
+	logs := slices.Sorted(maps.Keys(positions))
+	return joinMapped(logs, ",", func(log string) string { return log + ":" + strconv.FormatInt(positions[log], 10) })
 }
 
 // ParsePositions reads positions in logs, written as "north:120,south:95". It returns an empty map for "".

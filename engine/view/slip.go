@@ -77,11 +77,13 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 			rows = append(rows, []string{p.Say(msg) + ":", text})
 		}
 	}
+
 	row("Case", s.Case)
 	row("slip::Number", s.ResultNumber)
 	row("Corrected on", s.Corrected)
 	row("Issued by", strings.TrimPrefix(s.Office+", "+s.DistrictTitle, ", "))
 	row("Procedure", s.Procedure)
+
 	row("Applicant", s.Applicant)
 	row("Address", s.Address)
 	row("Telephone", s.Phone)
@@ -89,6 +91,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 		rows = append(rows, []string{v.Title + ":", v.Value})
 	}
 	row("Documents", strings.Join(s.Documents, "; "))
+
 	row("Reason", s.Reason)
 	row("slip::Received", s.Received)
 	row("Promised before", s.Before)

@@ -59,34 +59,39 @@ func CompareUrgency(a, b *Case, now time.Time) int {
 
 // Standing describes the case at the time of the response that contains it. cal is its district's calendar.
 func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
-	s := Standing{Urgency: NoDeadline, Due: c.describeResultDue(cal, now)}
+	standing := Standing{Urgency: NoDeadline, Due: c.describeResultDue(cal, now)}
+	if c.Outcome != nil {
+		return standing
+	}
+
 	deadline := c.Deadline(now)
 	hasPassed := !deadline.IsZero() && deadline.Before(now)
+	isExternalAndLate := c.External != nil && hasPassed
+
 	switch {
-	case c.Outcome != nil:
-	case c.ResultOverdue, c.External != nil && hasPassed:
-		s.Urgency = Overdue
-		s.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
+	case c.ResultOverdue || isExternalAndLate:
+		standing.Urgency = Overdue
+		standing.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
 	case c.Suspended:
-		s.Headline = i18n.T("of_case::Suspended")
+		standing.Headline = i18n.T("of_case::Suspended")
 	case c.Overdue && !deadline.IsZero():
-		s.Urgency = StepLate
-		s.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
+		standing.Urgency = StepLate
+		standing.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
 	case deadline.IsZero() && c.WaitsFor != nil:
-		s.Headline = i18n.T("Waiting")
+		standing.Headline = i18n.T("Waiting")
 	case deadline.IsZero():
-		s.Headline = i18n.T("No due date")
+		standing.Headline = i18n.T("No due date")
 	case hasPassed: // the time of somebody outside the office has run out
-		s.Urgency = DueToday
-		s.Headline = i18n.T("Time is up")
+		standing.Urgency = DueToday
+		standing.Headline = i18n.T("Time is up")
 	default:
-		s.Urgency = OnTime
+		standing.Urgency = OnTime
 		if cal.DueDate(deadline) == cal.DateOf(now) {
-			s.Urgency = DueToday
+			standing.Urgency = DueToday
 		}
-		s.Headline = c.describeTimeLeft(describeRemainder(cal, deadline, now), deadline)
+		standing.Headline = c.describeTimeLeft(describeRemainder(cal, deadline, now), deadline)
 	}
-	return s
+	return standing
 }
 
 // describeTimeLeft says whose time is running, so that nobody takes another deadline for the applicant's due date.
@@ -106,17 +111,22 @@ func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Tex
 	if c.ResultDue == nil {
 		return i18n.Text{}
 	}
+
 	day := cal.DueDate(*c.ResultDue)
 	today := cal.DateOf(now)
 	date := cal.Zone().Format(cal.Midnight(day), "{day}")
 	if day == today {
 		return i18n.T("Result due today, %s", date)
 	}
+
 	const halfYear = 182
 	if day > today+halfYear || day < today-halfYear {
 		date = cal.Zone().FormatDate(day)
 	}
-	return i18n.T("Result due %s%s", date, ProvisionalNote(c.External == nil && IsProvisional(cal, *c.ResultDue)))
+
+	// The due date of an external case is never provisional, because its own system has set it.
+	isProvisional := c.External == nil && IsProvisional(cal, *c.ResultDue)
+	return i18n.T("Result due %s%s", date, ProvisionalNote(isProvisional))
 }
 
 // describeExcess says by how much working time a deadline was missed or, if none has passed, since when.

@@ -18,6 +18,7 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
 		return describeDelay(cal, due, now)
 	}
+
 	left := describeHours(cal.Between(now, due))
 	if n := daysLeft(cal, due, now); n > 0 {
 		left = describeDays(n)
@@ -73,7 +74,9 @@ func describeDelay(cal *calendar.Calendar, due, at time.Time) i18n.Text {
 // daysLate counts the working days after the due date, up to and including the day of at. It returns 0 for a delay
 // that is described in hours: less than a workday after a due time that was before the office closed.
 func daysLate(cal *calendar.Calendar, due, at time.Time) int {
-	if endsDay := cal.Between(due, cal.Midnight(cal.DueDate(due)+1)) == 0; !endsDay && cal.Between(due, at) < workday {
+	endOfDueDate := cal.Midnight(cal.DueDate(due) + 1)
+	isDueAtClosing := cal.Between(due, endOfDueDate) == 0
+	if !isDueAtClosing && cal.Between(due, at) < workday {
 		return 0
 	}
 	return openDays(cal, due.Add(-calendar.Tick), at.Add(-calendar.Tick))
@@ -191,7 +194,8 @@ func FormatDue(t time.Time, at calendar.Zone) string {
 	return FormatTime(t, at)
 }
 
-// FormatDate formats a date that belongs to no district, with the day first. For any other use [calendar.Zone.FormatDate].
+// FormatDate formats a date that belongs to no district, with the day first. For any other use
+// [calendar.Zone.FormatDate].
 func FormatDate(d calendar.Date) string { return calendar.Zone{}.FormatDate(d) }
 
 // ParseInstant parses a time typed by a user. Without an offset it is local to at.
@@ -218,9 +222,15 @@ func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Durat
 	if s == "" {
 		return time.Time{}, nil
 	}
-	if d, ok := at.ParseDate(s); ok {
-		_, err := ParseInstant(d.String()+"T00:00", at.OffsetAt(at.At(d, 0)).Zone()) // for its range; the clocks may skip midnight
-		return at.At(d+days, 0).Add(nudge), err
+
+	date, isDate := at.ParseDate(s)
+	if !isDate {
+		return ParseInstant(s, at)
 	}
-	return ParseInstant(s, at)
+
+	// ParseInstant only checks that the date is in range. It gets a fixed offset, because the zone's clocks may
+	// skip midnight, and it would refuse that time.
+	fixedZone := at.OffsetAt(at.At(date, 0)).Zone()
+	_, err := ParseInstant(date.String()+"T00:00", fixedZone)
+	return at.At(date+days, 0).Add(nudge), err
 }

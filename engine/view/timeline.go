@@ -106,12 +106,14 @@ func WorkingSpan(d, day time.Duration) i18n.Text {
 	if d < time.Hour {
 		return i18n.T("%d min", int((d+time.Minute-1)/time.Minute))
 	}
+
 	unit := day
 	if d < day {
 		unit = time.Hour
 	}
-	tenths := int((d + unit/20) / (unit / 10))
+	tenths := int((d + unit/20) / (unit / 10)) // rounded to the nearest
 	number := i18n.T("number::%d.%d", tenths/10, tenths%10)
+
 	switch {
 	case d < day && tenths%10 == 0:
 		return i18n.T("%d {hour|hours}", tenths/10)
