@@ -34,13 +34,15 @@ var commitChecks = []Check{
 	{Name: "the row is replaced whole", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		a := change("d1", id(1), 0, 1, cmd(1))
-		a.Row.Wake, a.Row.Follows = hour(9), id(7)
+		a.Row.Wake = hour(9)
+		a.Row.Follows = id(7)
 		b := change("d1", id(1), 1, 2, cmd(2))
 		b.Row.Unit = ""
 		b.Row.Officer = ""
 		b.Row.Outcome = "refused"
 		win(t, s, a)
 		win(t, s, b)
+
 		row, err := store.Case(ctx, s, "d1", id(1))
 		ok(t, err)
 		same(t, "case row", row, b.Row)
@@ -127,9 +129,12 @@ var commitChecks = []Check{
 	{Name: "no change at all is answered by nothing", Run: func(t testing.TB, s store.Store) { commit(t, s) }},
 }
 
-func commitAgainstRegister(t testing.TB, s store.Store) {
-	ok(t, s.Append(ctx, "d1", 0, []store.RegisterRecord{record(1, hour(1)), record(2, hour(2)), record(3, hour(2)), record(4, hour(4))}))
-	for _, c := range []struct {
+// commitAgainstRegister checks that a change wins only if it knew every register record before its last entry.
+func commitAgainstRegister(t testing.TB, db store.Store) {
+	records := []store.RegisterRecord{record(1, hour(1)), record(2, hour(2)), record(3, hour(2)), record(4, hour(4))}
+	ok(t, db.Append(ctx, "d1", 0, records))
+
+	tests := []struct {
 		name     string
 		at       time.Time
 		register int64
@@ -147,15 +152,19 @@ func commitAgainstRegister(t testing.TB, s store.Store) {
 		{"after the last", hour(5), 4, store.Won},
 		{"after the last, behind", hour(5), 3, store.Conflict},
 		{"knowing a record that is not there", hour(5), 5, store.Conflict},
-	} {
+	}
+
+	for _, test := range tests {
 		ch := change("d1", uuid.New(), 0, 1, uuid.Nil)
-		ch.Row.At, ch.Register = c.at, c.register
-		o := commit(t, s, ch)[0]
-		if o.Kind != c.want {
-			t.Errorf("%s: %v, want %v", c.name, o.Kind, c.want)
+		ch.Row.At = test.at
+		ch.Register = test.register
+
+		outcome := commit(t, db, ch)[0]
+		if outcome.Kind != test.want {
+			t.Errorf("%s: %v, want %v", test.name, outcome.Kind, test.want)
 		}
-		if o.Kind == store.Conflict && o.Register != 4 {
-			t.Errorf("%s: conflict names register position %d, want 4", c.name, o.Register)
+		if outcome.Kind == store.Conflict && outcome.Register != 4 {
+			t.Errorf("%s: conflict names register position %d, want 4", test.name, outcome.Register)
 		}
 	}
 }
@@ -172,7 +181,9 @@ var batchChecks = []Check{
 			change("d2", id(5), 0, 3, cmd(6)), // wins
 			change("d1", id(2), 1, 1, cmd(7)), // wins
 		)
-		for i, want := range []store.OutcomeKind{store.Replayed, store.Conflict, store.Won, store.Failed, store.Won, store.Won} {
+
+		kinds := []store.OutcomeKind{store.Replayed, store.Conflict, store.Won, store.Failed, store.Won, store.Won}
+		for i, want := range kinds {
 			if out[i].Kind != want {
 				t.Errorf("change %d: %v, want %v", i, out[i].Kind, want)
 			}
@@ -188,7 +199,11 @@ var batchChecks = []Check{
 	}},
 	{Name: "a change may follow one of the same case in its batch", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		out := win(t, s, change("d1", id(2), 0, 2, cmd(1)), change("d1", id(1), 0, 1, cmd(2)), change("d1", id(2), 2, 1, cmd(3)))
+		out := win(t, s,
+			change("d1", id(2), 0, 2, cmd(1)),
+			change("d1", id(1), 0, 1, cmd(2)),
+			change("d1", id(2), 2, 1, cmd(3)),
+		)
 		same(t, "positions", []int64{out[0].Position, out[1].Position, out[2].Position}, []int64{1, 3, 4})
 	}},
 	{Name: "one command id twice in a batch: one wins", Run: func(t testing.TB, s store.Store) {
@@ -231,15 +246,18 @@ func exactlyOneWins(t testing.TB, out []store.Outcome, other store.OutcomeKind) 
 // the one before.
 func wantGapless(t testing.TB, s store.Store, district string, n int64) {
 	t.Helper()
-	position, seqs := int64(0), map[uuid.UUID]int64{}
+	position := int64(0)
+	seqs := map[uuid.UUID]int64{}
 	for r, err := range s.Log(ctx, district, 0) {
 		ok(t, err)
+
 		position++
 		seqs[r.Case]++
 		if r.Position != position || r.Seq != seqs[r.Case] {
 			t.Fatalf("log of %s: entry %d of %s at position %d, want %d at %d", district, r.Seq, r.Case, r.Position, seqs[r.Case], position)
 		}
 	}
+
 	if position != n {
 		t.Fatalf("log of %s ends at %d, want %d", district, position, n)
 	}
@@ -248,45 +266,62 @@ func wantGapless(t testing.TB, s store.Store, district string, n int64) {
 // checkPoison puts each kind of malformed change into a batch of valid ones.
 func checkPoison(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
-	breaks := map[string]func(*store.Change){
-		"a NUL in a text":                   func(c *store.Change) { c.Row.Officer = "a\x00b" },
-		"text that is not UTF-8":            func(c *store.Change) { c.Row.Unit = "\xff" },
-		"no entry":                          func(c *store.Change) { c.Entries, c.Row.Seq = nil, 0 },
-		"a past of no case":                 func(c *store.Change) { c.Since = hour(1) },
-		"a gap in the sequence":             func(c *store.Change) { c.Entries[1].Seq = 9 },
-		"a row behind its entries":          func(c *store.Change) { c.Row.Seq = 1 },
-		"an instant that is not UTC":        func(c *store.Change) { c.Row.Wake = hour(9).In(time.FixedZone("", 7*3600)) },
-		"an entry without bytes":            func(c *store.Change) { c.Entries[0].Bytes = nil },
-		"an instant finer than microsecond": func(c *store.Change) { c.Row.At = hour(2).Add(1) },
-		"no instant":                        func(c *store.Change) { c.Row.At = time.Time{} },
-		"time that runs backwards":          func(c *store.Change) { *c = change("d1", c.Row.Case, 3, 1, uuid.Nil); c.Row.At = hour(2) },
-		"a case without a past":             func(c *store.Change) { *c = change("d1", c.Row.Case, 3, 1, uuid.Nil); c.Since = time.Time{} },
-		"a register before its beginning":   func(c *store.Change) { c.Register = -1 },
-		"no case":                           func(c *store.Change) { c.Row.Case = uuid.Nil },
-		"two commands":                      func(c *store.Change) { c.Entries[0].Command = cmd(777) },
-		"a private value of no entry":       func(c *store.Change) { c.Private = []store.PrivateValue{{Seq: 3, Name: "x"}} },
-		"a private value twice":             func(c *store.Change) { c.Private = []store.PrivateValue{{Seq: 1, Name: "x"}, {Seq: 1, Name: "x"}} },
-	}
-	n, entries := 0, int64(0)
-	for name, spoil := range breaks {
+
+	cases := 0
+	entries := int64(0)
+	for name, spoil := range malformations {
 		var batch []store.Change
 		for range 64 {
-			n++
-			batch = append(batch, change("d1", id(n), 0, 2, cmd(n)))
+			cases++
+			batch = append(batch, change("d1", id(cases), 0, 2, cmd(cases)))
 		}
-		at := n % 64
-		spoil(&batch[at])
-		out := commit(t, s, batch...)
-		for i, o := range out {
-			if i != at && o.Kind != store.Won {
-				t.Fatalf("%s: its neighbour %d: %v (%v)", name, i, o.Kind, o.Err)
+		poisoned := cases % 64
+		spoil(&batch[poisoned])
+
+		outcomes := commit(t, s, batch...)
+		for i, outcome := range outcomes {
+			if i != poisoned && outcome.Kind != store.Won {
+				t.Fatalf("%s: its neighbour %d: %v (%v)", name, i, outcome.Kind, outcome.Err)
 			}
 		}
-		wantKind(t, out[at], store.Failed)
-		wantError(t, out[at].Err, store.ErrInvalid)
+		wantKind(t, outcomes[poisoned], store.Failed)
+		wantError(t, outcomes[poisoned].Err, store.ErrInvalid)
 		entries += 63 * 2
 	}
+
 	wantGapless(t, s, "d1", entries)
+}
+
+// malformations are the ways to make an opening with two entries invalid.
+var malformations = map[string]func(*store.Change){
+	"a NUL in a text":                   func(c *store.Change) { c.Row.Officer = "a\x00b" },
+	"text that is not UTF-8":            func(c *store.Change) { c.Row.Unit = "\xff" },
+	"a past of no case":                 func(c *store.Change) { c.Since = hour(1) },
+	"a gap in the sequence":             func(c *store.Change) { c.Entries[1].Seq = 9 },
+	"a row behind its entries":          func(c *store.Change) { c.Row.Seq = 1 },
+	"an instant that is not UTC":        func(c *store.Change) { c.Row.Wake = hour(9).In(time.FixedZone("", 7*3600)) },
+	"an entry without bytes":            func(c *store.Change) { c.Entries[0].Bytes = nil },
+	"an instant finer than microsecond": func(c *store.Change) { c.Row.At = hour(2).Add(1) },
+	"no instant":                        func(c *store.Change) { c.Row.At = time.Time{} },
+	"a register before its beginning":   func(c *store.Change) { c.Register = -1 },
+	"no case":                           func(c *store.Change) { c.Row.Case = uuid.Nil },
+	"two commands":                      func(c *store.Change) { c.Entries[0].Command = cmd(777) },
+	"a private value of no entry":       func(c *store.Change) { c.Private = []store.PrivateValue{{Seq: 3, Name: "x"}} },
+	"a private value twice": func(c *store.Change) {
+		c.Private = []store.PrivateValue{{Seq: 1, Name: "x"}, {Seq: 1, Name: "x"}}
+	},
+	"no entry": func(c *store.Change) {
+		c.Entries = nil
+		c.Row.Seq = 0
+	},
+	"time that runs backwards": func(c *store.Change) {
+		*c = change("d1", c.Row.Case, 3, 1, uuid.Nil)
+		c.Row.At = hour(2)
+	},
+	"a case without a past": func(c *store.Change) {
+		*c = change("d1", c.Row.Case, 3, 1, uuid.Nil)
+		c.Since = time.Time{}
+	},
 }
 
 var replayChecks = []Check{
@@ -380,27 +415,33 @@ func raceCommand(t testing.TB, s store.Store) {
 // commitConcurrently commits each change in a separate call, all at once.
 func commitConcurrently(t testing.TB, s store.Store, changes []store.Change) []store.Outcome {
 	t.Helper()
-	out := make([]store.Outcome, len(changes))
+	outcomes := make([]store.Outcome, len(changes))
+
 	var ready, all sync.WaitGroup
 	ready.Add(len(changes))
-	for w := range changes {
+	for i := range changes {
 		all.Go(func() {
+			// Wait until every goroutine has started, so that the calls overlap.
 			ready.Done()
 			ready.Wait()
-			o, err := s.Commit(ctx, changes[w:w+1])
+
+			out, err := s.Commit(ctx, changes[i:i+1])
 			if err != nil {
 				t.Errorf("commit: %v", err)
 				return
 			}
-			out[w] = o[0]
+			outcomes[i] = out[0]
 		})
 	}
+
 	all.Wait()
-	return out
+	return outcomes
 }
 
+// raceRegister has several callers append at the same positions. Each position must be acknowledged exactly once.
 func raceRegister(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
+
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	won := map[int64]int{}
@@ -420,6 +461,7 @@ func raceRegister(t testing.TB, s store.Store) {
 		})
 	}
 	wg.Wait()
+
 	for _, r := range collect(t, s.Register(ctx, "d1", 1)) {
 		if won[r.Position] != 1 {
 			t.Errorf("record %d was acknowledged %d times", r.Position, won[r.Position])

@@ -97,29 +97,37 @@ func (s *Faulty) Fired() bool {
 
 // enter counts a call and returns the fault if it hits this call.
 func (t target) enter(op string) (Fault, bool) {
-	s := t.faulty
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.ops = append(s.ops, op)
+	faulty := t.faulty
+	faulty.mu.Lock()
+	defer faulty.mu.Unlock()
+
+	faulty.ops = append(faulty.ops, op)
 	for _, name := range t.districts {
-		s.asked[name] = true
+		faulty.asked[name] = true
 	}
-	if s.fault.District != "" {
+
+	if faulty.fault.District != "" {
+		// A call about all districts, or about several, fails too.
 		isHit := slices.ContainsFunc(t.districts, func(name string) bool {
-			return name == s.fault.District || name == "" || name != t.districts[0]
+			return name == faulty.fault.District || name == "" || name != t.districts[0]
 		})
-		s.fired = s.fired || isHit
-		return s.fault, isHit
+		faulty.fired = faulty.fired || isHit
+		return faulty.fault, isHit
 	}
-	if s.fault.Call == 0 || s.fault.Op != "" && s.fault.Op != op {
+
+	isOtherOp := faulty.fault.Op != "" && faulty.fault.Op != op
+	if faulty.fault.Call == 0 || isOtherOp {
 		return Fault{}, false
 	}
-	s.seen++
-	if s.seen != s.fault.Call && (!s.fault.Persistent || s.seen < s.fault.Call) {
+
+	faulty.seen++
+	isStillDown := faulty.fault.Persistent && faulty.seen > faulty.fault.Call
+	if faulty.seen != faulty.fault.Call && !isStillDown {
 		return Fault{}, false
 	}
-	s.fired = true
-	return s.fault, true
+
+	faulty.fired = true
+	return faulty.fault, true
 }
 
 // fail returns the error of a faulty call, after waiting if the fault hangs.
@@ -146,7 +154,10 @@ func do(ctx context.Context, s target, op string, call func() error) error {
 // get is do for a call that returns a value.
 func get[T any](ctx context.Context, s target, op string, call func() (T, error)) (T, error) {
 	var v, none T
-	err := do(ctx, s, op, func() (err error) { v, err = call(); return err })
+	err := do(ctx, s, op, func() (err error) {
+		v, err = call()
+		return err
+	})
 	if err != nil {
 		return none, err
 	}
@@ -218,11 +229,13 @@ func (s proxy) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 }
 
 func (s proxy) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
-	return get(ctx, s.of(district), "CaseByNumber", func() (uuid.UUID, error) { return s.inner.CaseByNumber(ctx, district, n) })
+	call := func() (uuid.UUID, error) { return s.inner.CaseByNumber(ctx, district, n) }
+	return get(ctx, s.of(district), "CaseByNumber", call)
 }
 
 func (s proxy) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
-	return get(ctx, s.of(district), "Followers", func() ([]uuid.UUID, error) { return s.inner.Followers(ctx, district, id) })
+	call := func() ([]uuid.UUID, error) { return s.inner.Followers(ctx, district, id) }
+	return get(ctx, s.of(district), "Followers", call)
 }
 
 func (s proxy) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
@@ -230,11 +243,13 @@ func (s proxy) Journal(ctx context.Context, district string, id uuid.UUID, after
 }
 
 func (s proxy) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
-	return get(ctx, s.of(district), "Journals", func() ([][]store.Record, error) { return s.inner.Journals(ctx, district, ids) })
+	call := func() ([][]store.Record, error) { return s.inner.Journals(ctx, district, ids) }
+	return get(ctx, s.of(district), "Journals", call)
 }
 
 func (s proxy) Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]store.Dependents, error) {
-	return get(ctx, s.of(district), "Dependents", func() ([]store.Dependents, error) { return s.inner.Dependents(ctx, district, ids) })
+	call := func() ([]store.Dependents, error) { return s.inner.Dependents(ctx, district, ids) }
+	return get(ctx, s.of(district), "Dependents", call)
 }
 
 func (s proxy) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
@@ -242,7 +257,8 @@ func (s proxy) Log(ctx context.Context, district string, after int64) iter.Seq2[
 }
 
 func (s proxy) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
-	return get(ctx, s.of(district), "Command", func() (store.Record, error) { return s.inner.Command(ctx, district, command) })
+	call := func() (store.Record, error) { return s.inner.Command(ctx, district, command) }
+	return get(ctx, s.of(district), "Command", call)
 }
 
 func (s proxy) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (
@@ -276,11 +292,13 @@ func (s proxy) PutDefinitions(ctx context.Context, ds []store.Definition) error 
 }
 
 func (s proxy) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
-	return get(ctx, s.of(), "ListDefinitions", func() ([]store.Definition, error) { return s.inner.ListDefinitions(ctx, after) })
+	call := func() ([]store.Definition, error) { return s.inner.ListDefinitions(ctx, after) }
+	return get(ctx, s.of(), "ListDefinitions", call)
 }
 
 func (s proxy) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
-	return get(ctx, s.of(district), "Private", func() ([]store.PrivateValue, error) { return s.inner.Private(ctx, district, id) })
+	call := func() ([]store.PrivateValue, error) { return s.inner.Private(ctx, district, id) }
+	return get(ctx, s.of(district), "Private", call)
 }
 
 func (s proxy) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
@@ -288,15 +306,18 @@ func (s proxy) Erase(ctx context.Context, district string, id uuid.UUID, names .
 }
 
 func (s proxy) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s.of(district), "Search", func() ([]uuid.UUID, error) { return s.inner.Search(ctx, district, text, limit) })
+	call := func() ([]uuid.UUID, error) { return s.inner.Search(ctx, district, text, limit) }
+	return get(ctx, s.of(district), "Search", call)
 }
 
 func (s proxy) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s.of(district), "CasesByNumberEnd", func() ([]uuid.UUID, error) { return s.inner.CasesByNumberEnd(ctx, district, n, limit) })
+	call := func() ([]uuid.UUID, error) { return s.inner.CasesByNumberEnd(ctx, district, n, limit) }
+	return get(ctx, s.of(district), "CasesByNumberEnd", call)
 }
 
 func (s proxy) CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s.of(district), "CasesByHandle", func() ([]uuid.UUID, error) { return s.inner.CasesByHandle(ctx, district, handle, limit) })
+	call := func() ([]uuid.UUID, error) { return s.inner.CasesByHandle(ctx, district, handle, limit) }
+	return get(ctx, s.of(district), "CasesByHandle", call)
 }
 
 func (s proxy) Secret(ctx context.Context, district string) ([]byte, error) {
@@ -324,7 +345,8 @@ func (s proxy) Cursor(ctx context.Context, district, reader string) (int64, erro
 }
 
 func (s proxy) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
-	return get(ctx, s.ofAll(districts), "Cursors", func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx, districts...) })
+	call := func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx, districts...) }
+	return get(ctx, s.ofAll(districts), "Cursors", call)
 }
 
 func (s proxy) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
@@ -336,7 +358,10 @@ func (s proxy) Lease(ctx context.Context, district string, owner uuid.UUID, life
 }
 
 func (s proxy) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
-	err = do(ctx, s.of(), "Now", func() (err error) { now, virtual, err = s.inner.Now(ctx); return err })
+	err = do(ctx, s.of(), "Now", func() (err error) {
+		now, virtual, err = s.inner.Now(ctx)
+		return err
+	})
 	if err != nil {
 		return time.Time{}, false, err
 	}
@@ -352,13 +377,15 @@ func (s proxy) Directory(ctx context.Context) ([]store.Listing, error) {
 }
 
 func (s proxy) Districts(ctx context.Context, names ...string) ([]store.District, error) {
-	return get(ctx, s.ofAll(names), "Districts", func() ([]store.District, error) { return s.inner.Districts(ctx, names...) })
+	call := func() ([]store.District, error) { return s.inner.Districts(ctx, names...) }
+	return get(ctx, s.ofAll(names), "Districts", call)
 }
 
 func (s proxy) Close() error { return s.inner.Close() }
 
 func (s proxy) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
-	return do(ctx, s.of(district), "Summarise", func() error { return s.inner.Summarise(ctx, district, reader, from, to, rows) })
+	call := func() error { return s.inner.Summarise(ctx, district, reader, from, to, rows) }
+	return do(ctx, s.of(district), "Summarise", call)
 }
 
 func (s proxy) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
@@ -366,13 +393,20 @@ func (s proxy) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Sum
 }
 
 func (s proxy) AwaitingAnswer(ctx context.Context, district string, since time.Time) (map[uuid.UUID]string, error) {
-	return get(ctx, s.of(district), "AwaitingAnswer", func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district, since) })
+	call := func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district, since) }
+	return get(ctx, s.of(district), "AwaitingAnswer", call)
 }
 
-func (s proxy) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s.of(district), "Outdated", func() ([]uuid.UUID, error) { return s.inner.Outdated(ctx, district, edition, now, limit) })
+func (s proxy) Outdated(
+	ctx context.Context, district string, edition int64, now time.Time, limit int,
+) ([]uuid.UUID, error) {
+	call := func() ([]uuid.UUID, error) { return s.inner.Outdated(ctx, district, edition, now, limit) }
+	return get(ctx, s.of(district), "Outdated", call)
 }
 
-func (s proxy) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
-	return get(ctx, s.of(districts...), "Count", func() (map[string][]store.Count, error) { return s.inner.Count(ctx, districts, now, by) })
+func (s proxy) Count(
+	ctx context.Context, districts []string, now time.Time, by store.Grouping,
+) (map[string][]store.Count, error) {
+	call := func() (map[string][]store.Count, error) { return s.inner.Count(ctx, districts, now, by) }
+	return get(ctx, s.of(districts...), "Count", call)
 }

@@ -59,28 +59,35 @@ func checkLinearizable(t testing.TB, s store.Store) {
 // runCallers runs the callers against an empty store and returns the history of their calls.
 func runCallers(t testing.TB, s store.Store) []porcupine.Operation {
 	enrol(t, s, linearDistricts...)
-	o := &workload{s: s, begun: time.Now()}
+	shared := &workload{s: s, begun: time.Now()}
+
+	var readers sync.WaitGroup
+	stop := make(chan struct{})
+	for _, district := range linearDistricts {
+		readers.Go(func() { follow(t, s, district, stop) })
+	}
+
+	var workers sync.WaitGroup
 	callers := make([]*caller, linearWorkers)
 	errs := make([]error, linearWorkers)
-	var all, readers sync.WaitGroup
-	stop := make(chan struct{})
-	for _, d := range linearDistricts {
-		readers.Go(func() { follow(t, s, d, stop) })
-	}
-	for w := range callers {
-		callers[w] = &caller{worker: w, shared: o, rnd: rand.New(rand.NewSource(int64(w))), seen: map[store.Key]store.Row{}}
-		all.Go(func() {
+	for worker := range callers {
+		rnd := rand.New(rand.NewSource(int64(worker)))
+		callers[worker] = &caller{worker: worker, shared: shared, rnd: rnd, seen: map[store.Key]store.Row{}}
+		workers.Go(func() {
 			for range linearRounds {
-				if errs[w] = callers[w].call(); errs[w] != nil {
+				if err := callers[worker].call(); err != nil {
+					errs[worker] = err
 					return
 				}
 			}
 		})
 	}
-	all.Wait()
+
+	workers.Wait()
 	close(stop)
 	readers.Wait()
 	ok(t, errors.Join(errs...))
+
 	var history []porcupine.Operation
 	for _, c := range callers {
 		history = append(history, c.history...)
@@ -99,23 +106,32 @@ func wantLinearizable(t testing.TB, history []porcupine.Operation) {
 	}
 }
 
-// follow reads a log as it grows, and fails if it sees a gap.
+// follow reads a log as it grows, and fails if it sees a gap. Once stop is closed, it reads to the end one last time.
 func follow(t testing.TB, s store.Store, district string, stop <-chan struct{}) {
+	const failure = "log of %s: a reader at %d meets position %d (%v)"
+
 	seen := int64(0)
-	for last := false; ; {
-		for e, err := range s.Log(ctx, district, seen) {
-			if err != nil || e.Position != seen+1 {
-				t.Errorf("log of %s: a reader at %d meets position %d (%v)", district, seen, e.Position, err)
+	isLastPass := false
+	for {
+		for entry, err := range s.Log(ctx, district, seen) {
+			if err != nil {
+				t.Errorf(failure, district, seen, entry.Position, err)
 				return
 			}
-			seen = e.Position
+			if entry.Position != seen+1 {
+				t.Errorf(failure, district, seen, entry.Position, nil)
+				return
+			}
+			seen = entry.Position
 		}
-		if last {
+
+		if isLastPass {
 			return
 		}
+
 		select {
 		case <-stop:
-			last = true
+			isLastPass = true
 		default:
 			runtime.Gosched()
 		}
@@ -126,21 +142,24 @@ func follow(t testing.TB, s store.Store, district string, stop <-chan struct{}) 
 // positions.
 func wantLogged(t testing.TB, s store.Store, history []porcupine.Operation) {
 	acknowledged := map[string]map[int64]store.Record{}
-	for _, d := range linearDistricts {
-		acknowledged[d] = map[int64]store.Record{}
+	for _, district := range linearDistricts {
+		acknowledged[district] = map[int64]store.Record{}
 	}
+
 	for _, op := range history {
-		in, out := op.Input.(opInput), op.Output.(opOutput).outcome
-		if in.change != nil && out.Kind == store.Won {
-			for _, e := range asStored(in.change, out.Position) {
-				acknowledged[in.key.District][e.Position] = e
+		in := op.Input.(opInput)
+		outcome := op.Output.(opOutput).outcome
+		if in.change != nil && outcome.Kind == store.Won {
+			for _, entry := range asStored(in.change, outcome.Position) {
+				acknowledged[in.key.District][entry.Position] = entry
 			}
 		}
 	}
-	for d, entries := range acknowledged {
-		wantGapless(t, s, d, int64(len(entries)))
-		for _, e := range collect(t, s.Log(ctx, d, 0)) {
-			same(t, "an entry of "+d, e, entries[e.Position])
+
+	for district, entries := range acknowledged {
+		wantGapless(t, s, district, int64(len(entries)))
+		for _, entry := range collect(t, s.Log(ctx, district, 0)) {
+			same(t, "an entry of "+district, entry, entries[entry.Position])
 		}
 	}
 }
@@ -166,21 +185,23 @@ func (c *caller) now() int64 { return int64(time.Since(c.shared.begun)) }
 
 // observe adds a call to the history and updates what the caller knows.
 func (c *caller) observe(in opInput, called int64, out opOutput, returned int64) {
-	c.history = append(c.history, porcupine.Operation{ClientId: c.worker, Input: in, Call: called, Output: out, Return: returned})
-	now := c.seen[in.key]
+	op := porcupine.Operation{ClientId: c.worker, Input: in, Call: called, Output: out, Return: returned}
+	c.history = append(c.history, op)
+
+	known := c.seen[in.key]
 	switch {
-	case in.command != uuid.Nil:
-		now.Seq = max(now.Seq, out.entry.Seq)
-	case in.change == nil:
-		now = out.row
+	case in.command != uuid.Nil: // the lookup of a command
+		known.Seq = max(known.Seq, out.entry.Seq)
+	case in.change == nil: // a read of the row
+		known = out.row
 	case out.outcome.Kind == store.Replayed:
-		now.Seq = max(now.Seq, out.outcome.First.Seq)
+		known.Seq = max(known.Seq, out.outcome.First.Seq)
 	case out.outcome.Kind == store.Won:
-		now = in.change.Row
-	default:
-		now.Seq = out.outcome.Seq
+		known = in.change.Row
+	default: // a conflict
+		known.Seq = out.outcome.Seq
 	}
-	c.seen[in.key] = now
+	c.seen[in.key] = known
 }
 
 func (c *caller) readRow(k store.Key) error {
@@ -194,15 +215,21 @@ func (c *caller) readRow(k store.Key) error {
 }
 
 func (c *caller) readRows() error {
+	const failure = "%d rows of %d: %w"
 	keys := []store.Key{c.key(), c.key()}
+
 	called := c.now()
 	rows, err := c.shared.s.Rows(ctx, keys)
-	if err != nil || len(rows) != len(keys) {
-		return fmt.Errorf("%d rows of %d: %w", len(rows), len(keys), err)
+	if err != nil {
+		return fmt.Errorf(failure, len(rows), len(keys), err)
+	}
+	if len(rows) != len(keys) {
+		return fmt.Errorf(failure, len(rows), len(keys), err)
 	}
 	returned := c.now()
-	for i, k := range keys {
-		c.observe(opInput{key: k}, called, opOutput{row: rows[i]}, returned)
+
+	for i, key := range keys {
+		c.observe(opInput{key: key}, called, opOutput{row: rows[i]}, returned)
 	}
 	return nil
 }
@@ -217,46 +244,61 @@ func (c *caller) readCommand() error {
 	if command == uuid.Nil {
 		return c.readRow(c.key())
 	}
-	k := store.Key{District: ch.Row.District, Case: ch.Row.Case}
+
+	key := changedKey(&ch)
 	called := c.now()
-	entry, err := c.shared.s.Command(ctx, k.District, command)
+	entry, err := c.shared.s.Command(ctx, key.District, command)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("command: %w", err)
 	}
-	c.observe(opInput{key: k, command: command}, called, opOutput{entry: entry}, c.now())
+
+	c.observe(opInput{key: key, command: command}, called, opOutput{entry: entry}, c.now())
 	return nil
 }
 
 // commit sends one to four changes based on what the caller knows.
 func (c *caller) commit() error {
-	n := 1
+	const failure = "commit: %d outcomes of %d changes: %w"
+
+	size := 1
 	if c.rnd.Intn(3) == 0 {
-		n = 2 + c.rnd.Intn(3)
+		size = 2 + c.rnd.Intn(3)
 	}
-	batch := make([]store.Change, n)
+	batch := make([]store.Change, size)
 	for i := range batch {
 		batch[i] = c.draw()
 	}
 	if c.rnd.Intn(2) == 0 {
 		runtime.Gosched() // let the knowledge grow stale
 	}
+
 	called := c.now()
-	outs, err := c.shared.s.Commit(ctx, batch)
-	if err != nil || len(outs) != len(batch) {
-		return fmt.Errorf("commit: %d outcomes of %d changes: %w", len(outs), len(batch), err)
+	outcomes, err := c.shared.s.Commit(ctx, batch)
+	if err != nil {
+		return fmt.Errorf(failure, len(outcomes), len(batch), err)
+	}
+	if len(outcomes) != len(batch) {
+		return fmt.Errorf(failure, len(outcomes), len(batch), err)
 	}
 	returned := c.now()
-	for i, o := range outs {
-		ch := &batch[i]
-		if o.Kind == store.Failed {
-			return fmt.Errorf("failed: %w", o.Err)
+
+	for i, outcome := range outcomes {
+		if outcome.Kind == store.Failed {
+			return fmt.Errorf("failed: %w", outcome.Err)
 		}
-		c.observe(opInput{key: store.Key{District: ch.Row.District, Case: ch.Row.Case}, change: ch}, called, opOutput{outcome: o}, returned)
+		ch := &batch[i]
+		c.observe(opInput{key: changedKey(ch), change: ch}, called, opOutput{outcome: outcome}, returned)
 	}
-	if ch := &batch[0]; outs[0].Kind == store.Conflict { // refresh the stale row
-		return c.readRow(store.Key{District: ch.Row.District, Case: ch.Row.Case})
+
+	if outcomes[0].Kind == store.Conflict { // refresh the stale row
+		return c.readRow(changedKey(&batch[0]))
 	}
 	return nil
+}
+
+// changedKey returns the key of the case that a change is for.
+func changedKey(c *store.Change) store.Key {
+	return store.Key{District: c.Row.District, Case: c.Row.Case}
 }
 
 // recentChange picks a change that some caller sent recently.
@@ -278,13 +320,17 @@ func (c *caller) draw() store.Change {
 			return ch
 		}
 	}
+
 	c.shared.mu.Lock()
 	defer c.shared.mu.Unlock()
-	k, command := c.key(), cmd(1+len(c.shared.sent))
+
+	key := c.key()
+	command := cmd(1 + len(c.shared.sent))
 	if c.rnd.Intn(8) == 0 {
 		command = uuid.Nil
 	}
-	ch := change(k.District, k.Case, c.seen[k].Seq, 1+c.rnd.Intn(3), command)
+
+	ch := change(key.District, key.Case, c.seen[key].Seq, 1+c.rnd.Intn(3), command)
 	ch.Row.Doc = fmt.Appendf(nil, "change %d", len(c.shared.sent))
 	c.shared.sent = append(c.shared.sent, ch)
 	return ch
@@ -332,45 +378,57 @@ func (v *accepted) equal(w *accepted) bool {
 		if v == nil || w == nil || !sameEntry(&v.entry, &w.entry) {
 			return false
 		}
-		v, w = v.before, w.before
+		v = v.before
+		w = w.before
 	}
 	return true
 }
 
 // step reports whether a sequential store could return out for in, and returns the next state.
 func (s caseState) step(in opInput, out opOutput) (bool, caseState) {
-	if in.change == nil && in.command == uuid.Nil {
+	if in.change != nil {
+		return s.stepCommit(in.change, in.key.Case, out.outcome)
+	}
+	if in.command == uuid.Nil {
 		return sameRow(&s.row, &out.row), s
 	}
-	if in.change == nil {
-		if v := s.last.find(in.command); v != nil {
-			return sameEntry(&v.entry, &out.entry), s
-		}
-		return out.entry.Command == uuid.Nil, s
+
+	if first := s.last.find(in.command); first != nil {
+		return sameEntry(&first.entry, &out.entry), s
 	}
-	c, o := in.change, out.outcome
+	return out.entry.Command == uuid.Nil, s
+}
+
+// stepCommit is step for a commit.
+func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.Outcome) (bool, caseState) {
+	// A replay takes precedence over a conflict.
 	last := lastEntry(c)
 	if last.Command != uuid.Nil {
-		if v := s.last.find(last.Command); v != nil {
-			return o.Kind == store.Replayed && sameEntry(&v.entry, &o.First), s
+		if first := s.last.find(last.Command); first != nil {
+			return outcome.Kind == store.Replayed && sameEntry(&first.entry, &outcome.First), s
 		}
 	}
-	if s.row.Seq != c.Expect || !s.row.At.Equal(c.Since) {
-		return o.Kind == store.Conflict && o.Seq == s.row.Seq && o.Register == 1, s
+
+	isStale := s.row.Seq != c.Expect || !s.row.At.Equal(c.Since)
+	if isStale {
+		return outcome.Kind == store.Conflict && outcome.Seq == s.row.Seq && outcome.Register == 1, s
 	}
-	next := caseState{c.Row, o.Position + int64(len(c.Entries)) - 1, s.last}
+
+	next := caseState{row: c.Row, position: outcome.Position + int64(len(c.Entries)) - 1, last: s.last}
 	if last.Command != uuid.Nil {
-		last.Case, last.Position = in.key.Case, next.position
-		next.last = &accepted{last, s.last}
+		last.Case = caseID
+		last.Position = next.position
+		next.last = &accepted{entry: last, before: s.last}
 	}
-	return o.Kind == store.Won && o.Seq == c.Row.Seq && o.Position > s.position, next
+	return outcome.Kind == store.Won && outcome.Seq == c.Row.Seq && outcome.Position > s.position, next
 }
 
 // lastEntry returns the last entry of a change, which carries its command id, if any.
 func lastEntry(c *store.Change) store.Record { return c.Entries[len(c.Entries)-1] }
 
 func sameEntry(a, b *store.Record) bool {
-	return a.Case == b.Case && a.Position == b.Position && a.Seq == b.Seq && a.Command == b.Command && a.Hash == b.Hash
+	samePlace := a.Case == b.Case && a.Position == b.Position && a.Seq == b.Seq
+	return samePlace && a.Command == b.Command && a.Hash == b.Hash
 }
 
 func sameRow(a, b *store.Row) bool {
@@ -379,21 +437,8 @@ func sameRow(a, b *store.Row) bool {
 
 // caseModel is the sequential model of the ports Committer and Cases, partitioned by case.
 var caseModel = porcupine.Model{
-	Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
-		var parts [][]porcupine.Operation
-		index := map[store.Key]int{}
-		for _, op := range history {
-			k := op.Input.(opInput).key
-			n, found := index[k]
-			if !found {
-				n, index[k] = len(parts), len(parts)
-				parts = append(parts, nil)
-			}
-			parts[n] = append(parts[n], op)
-		}
-		return parts
-	},
-	Init: func() any { return caseState{} },
+	Partition: partitionByCase,
+	Init:      func() any { return caseState{} },
 	Step: func(state, input, output any) (bool, any) {
 		return state.(caseState).step(input.(opInput), output.(opOutput))
 	},
@@ -401,5 +446,22 @@ var caseModel = porcupine.Model{
 		v, w := a.(caseState), b.(caseState)
 		return sameRow(&v.row, &w.row) && v.position == w.position && v.last.equal(w.last)
 	},
-	Hash: func(state any) uint64 { row := state.(caseState).row; return uint64(row.Seq) },
+	Hash: func(state any) uint64 { return uint64(state.(caseState).row.Seq) },
+}
+
+// partitionByCase splits a history into the calls on each case.
+func partitionByCase(history []porcupine.Operation) [][]porcupine.Operation {
+	var parts [][]porcupine.Operation
+	index := map[store.Key]int{}
+	for _, op := range history {
+		key := op.Input.(opInput).key
+		i, found := index[key]
+		if !found {
+			i = len(parts)
+			index[key] = i
+			parts = append(parts, nil)
+		}
+		parts[i] = append(parts[i], op)
+	}
+	return parts
 }

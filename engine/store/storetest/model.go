@@ -1,7 +1,6 @@
 package storetest
 
 import (
-	"bytes"
 	"errors"
 	"maps"
 	"slices"
@@ -15,23 +14,33 @@ import (
 )
 
 var modelChecks = []Check{
-	{Name: "any sequence of operations agrees with a simple model", Random: true, Run: func(t testing.TB, s store.Store) {
-		run := 0
-		rapid.Check(t, func(r *rapid.T) {
-			run++ // each run has its own districts, because the store is not emptied
-			m := &model{s: s, districts: map[string]*modelDistrict{}}
-			for _, name := range []string{"a", "b"} {
-				name += string(rune('0'+run%10)) + fullHex(string(rune(run)))[:8]
-				ok(rapidTB{t, r}, s.Append(ctx, name, 0, []store.RegisterRecord{record(1, start)}))
-				m.names = append(m.names, name)
-				m.districts[name] = &modelDistrict{register: []time.Time{start}, last: start, cases: map[uuid.UUID]*modelCase{}, commands: map[uuid.UUID]store.Record{}}
+	{Name: "any sequence of operations agrees with a simple model", Random: true, Run: checkAgainstModel},
+}
+
+// checkAgainstModel applies random operations to the store and to a model, and compares the results.
+func checkAgainstModel(t testing.TB, s store.Store) {
+	run := 0
+	rapid.Check(t, func(r *rapid.T) {
+		run++ // each run has its own districts, because the store is not emptied
+		m := &model{s: s, districts: map[string]*modelDistrict{}}
+		for _, name := range []string{"a", "b"} {
+			name += string(rune('0'+run%10)) + fullHex(string(rune(run)))[:8]
+			ok(rapidTB{t, r}, s.Append(ctx, name, 0, []store.RegisterRecord{record(1, start)}))
+
+			m.names = append(m.names, name)
+			m.districts[name] = &modelDistrict{
+				register: []time.Time{start},
+				last:     start,
+				cases:    map[uuid.UUID]*modelCase{},
+				commands: map[uuid.UUID]store.Record{},
 			}
-			r.Repeat(map[string]func(*rapid.T){
-				"commit": m.commit, "append": m.append, "due": m.due, "erase": m.erase, "compare": m.compare,
-			})
-			m.compare(r)
+		}
+
+		r.Repeat(map[string]func(*rapid.T){
+			"commit": m.commit, "append": m.append, "due": m.due, "erase": m.erase, "compare": m.compare,
 		})
-	}},
+		m.compare(r)
+	})
 }
 
 // rapidTB reports failures to rapid, which then shrinks the sequence.
@@ -75,51 +84,63 @@ func (m *model) district(r *rapid.T) (string, *modelDistrict) {
 // and compares their outcomes with the model's.
 func (m *model) commit(r *rapid.T) {
 	t := rapidTB{nil, r}
+
 	var batch []store.Change
 	var want []store.Outcome
 	for range rapid.IntRange(1, 4).Draw(r, "changes") {
-		name, d := m.district(r)
-		c := m.draw(r, name, d)
-		batch = append(batch, c)
-		want = append(want, d.decide(&c))
+		name, district := m.district(r)
+		ch := m.draw(r, name, district)
+		batch = append(batch, ch)
+		want = append(want, district.decide(&ch))
 	}
+
 	got, err := m.s.Commit(ctx, batch)
 	ok(t, err)
+
+	// The model knows only the sentinel of an error, so errors are compared apart from the rest.
 	for i := range got {
-		if (got[i].Err != nil) != (want[i].Err != nil) || want[i].Err != nil && !errors.Is(got[i].Err, want[i].Err) {
+		if !errors.Is(got[i].Err, want[i].Err) {
 			t.Fatalf("change %d: error %v, want %v", i, got[i].Err, want[i].Err)
 		}
-		got[i].Err, want[i].Err = nil, nil
+		got[i].Err = nil
+		want[i].Err = nil
 	}
 	same(t, "outcomes", got, want)
 }
 
-func (m *model) draw(r *rapid.T, name string, d *modelDistrict) store.Change {
-	c := id(rapid.IntRange(1, 5).Draw(r, "case"))
-	expect := d.row(c).Seq
-	if rapid.IntRange(0, 4).Draw(r, "stale") == 0 {
-		expect = int64(rapid.IntRange(0, int(expect)+1).Draw(r, "expect"))
+// draw returns a random change for one of five cases of a district.
+func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Change {
+	caseID := id(rapid.IntRange(1, 5).Draw(rt, "case"))
+	expect := district.row(caseID).Seq
+	if rapid.IntRange(0, 4).Draw(rt, "stale") == 0 {
+		expect = int64(rapid.IntRange(0, int(expect)+1).Draw(rt, "expect"))
 	}
+
 	command := uuid.Nil
-	if rapid.Bool().Draw(r, "by command") {
-		command = cmd(rapid.IntRange(1, 12).Draw(r, "command"))
+	if rapid.Bool().Draw(rt, "by command") {
+		command = cmd(rapid.IntRange(1, 12).Draw(rt, "command"))
 	}
-	ch := change(name, c, expect, rapid.IntRange(1, 3).Draw(r, "entries"), command)
-	ch.Row.At = d.last.Add(time.Duration(rapid.IntRange(-3, 5).Draw(r, "minutes")) * time.Minute)
-	ch.Register = int64(len(d.register) - rapid.IntRange(0, 9).Draw(r, "behind the register")/8)
-	if wake := rapid.IntRange(-2, 20).Draw(r, "wake"); wake >= 0 {
+
+	ch := change(name, caseID, expect, rapid.IntRange(1, 3).Draw(rt, "entries"), command)
+	ch.Row.At = district.last.Add(time.Duration(rapid.IntRange(-3, 5).Draw(rt, "minutes")) * time.Minute)
+	ch.Register = int64(len(district.register) - rapid.IntRange(0, 9).Draw(rt, "behind the register")/8)
+	if wake := rapid.IntRange(-2, 20).Draw(rt, "wake"); wake >= 0 {
 		ch.Row.Wake = ch.Row.At.Add(time.Duration(wake) * time.Minute)
 	}
-	if row := d.row(c); expect > 0 && rapid.IntRange(0, 9).Draw(r, "another past") > 0 {
-		ch.Since = row.At
+	if expect > 0 && rapid.IntRange(0, 9).Draw(rt, "another past") > 0 {
+		ch.Since = district.row(caseID).At
 	}
-	if ch.Since.IsZero() != (expect == 0) || ch.Row.At.Before(ch.Since) { // malformed changes are drawn separately below
-		ch.Since, ch.Row.At = hour(expect), hour(expect+1)
+
+	// Repair times that would make the change malformed. The model knows only the malformation drawn below.
+	if ch.Since.IsZero() != (expect == 0) || ch.Row.At.Before(ch.Since) {
+		ch.Since = hour(expect)
+		ch.Row.At = hour(expect + 1)
 	}
-	if rapid.IntRange(0, 3).Draw(r, "private") == 0 {
+
+	if rapid.IntRange(0, 3).Draw(rt, "private") == 0 {
 		ch.Private = []store.PrivateValue{{Seq: ch.Row.Seq, Name: "name", Salt: []byte{1}, Value: []byte("Lan")}}
 	}
-	if rapid.IntRange(0, 19).Draw(r, "malformed") == 0 {
+	if rapid.IntRange(0, 19).Draw(rt, "malformed") == 0 {
 		ch.Row.Officer = "\x00"
 	}
 	return ch
@@ -133,102 +154,134 @@ func (d *modelDistrict) row(c uuid.UUID) (row store.Row) {
 	return row
 }
 
-func (d *modelDistrict) decide(c *store.Change) store.Outcome {
-	if c.Row.Officer == "\x00" {
+// decide returns the outcome that a store must give a change, and applies the change to the model if it wins.
+func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
+	if ch.Row.Officer == "\x00" { // the only malformation that draw makes
 		return store.Outcome{Kind: store.Failed, Err: store.ErrInvalid}
 	}
-	if first, known := d.commands[lastEntry(c).Command]; known {
+	if first, known := d.commands[lastEntry(ch).Command]; known {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}
-	was := d.row(c.Row.Case)
-	current := was.Seq == c.Expect && was.At.Equal(c.Since)
-	for _, at := range d.register[min(int(c.Register), len(d.register)):] {
-		current = current && !at.Before(c.Row.At)
-	}
-	if !current {
+
+	// A change must have known the latest state of its case, and every register record before its own time.
+	was := d.row(ch.Row.Case)
+	isStale := was.Seq != ch.Expect || !was.At.Equal(ch.Since)
+	unknownRecords := d.register[min(int(ch.Register), len(d.register)):]
+	missesRecord := slices.ContainsFunc(unknownRecords, func(at time.Time) bool { return at.Before(ch.Row.At) })
+	if isStale || missesRecord {
 		return store.Outcome{Kind: store.Conflict, Seq: was.Seq, Register: int64(len(d.register))}
 	}
+
+	position := d.apply(ch)
+	return store.Outcome{Kind: store.Won, Seq: ch.Row.Seq, Position: position}
+}
+
+// apply records a change that has won, and returns the position of its first entry in the log.
+func (d *modelDistrict) apply(ch *store.Change) int64 {
 	first := int64(len(d.log)) + 1
-	for _, e := range asStored(c, first) {
-		d.log = append(d.log, e)
-		if e.Command != uuid.Nil {
-			d.commands[e.Command] = e
+	for _, entry := range asStored(ch, first) {
+		d.log = append(d.log, entry)
+		if entry.Command != uuid.Nil {
+			d.commands[entry.Command] = entry
 		}
 	}
-	if d.cases[c.Row.Case] == nil {
-		d.cases[c.Row.Case] = &modelCase{}
+
+	if d.cases[ch.Row.Case] == nil {
+		d.cases[ch.Row.Case] = &modelCase{}
 	}
-	mc := d.cases[c.Row.Case]
-	mc.row = c.Row
-	mc.private = append(mc.private, c.Private...)
-	if c.Row.At.After(d.last) {
-		d.last = c.Row.At
+	stored := d.cases[ch.Row.Case]
+	stored.row = ch.Row
+	stored.private = append(stored.private, ch.Private...)
+
+	if ch.Row.At.After(d.last) {
+		d.last = ch.Row.At
 	}
-	return store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Position: first}
+	return first
 }
 
+// append adds a register record, which is sometimes at a stale position or in the past.
 func (m *model) append(r *rapid.T) {
-	name, d := m.district(r)
-	at := d.last.Add(time.Duration(rapid.IntRange(-1, 3).Draw(r, "minutes")) * time.Minute)
-	expect := int64(len(d.register) - rapid.IntRange(0, 4).Draw(r, "behind")/4)
+	t := rapidTB{nil, r}
+	name, district := m.district(r)
+	at := district.last.Add(time.Duration(rapid.IntRange(-1, 3).Draw(r, "minutes")) * time.Minute)
+	expect := int64(len(district.register) - rapid.IntRange(0, 4).Draw(r, "behind")/4)
+
 	err := m.s.Append(ctx, name, expect, []store.RegisterRecord{record(expect+1, at)})
 	switch {
-	case expect != int64(len(d.register)):
-		wantError(rapidTB{nil, r}, err, store.ErrConflict)
-	case at.Before(d.last):
-		wantError(rapidTB{nil, r}, err, store.ErrPast)
+	case expect != int64(len(district.register)):
+		wantError(t, err, store.ErrConflict)
+	case at.Before(district.last):
+		wantError(t, err, store.ErrPast)
 	default:
-		ok(rapidTB{nil, r}, err)
-		d.register, d.last = append(d.register, at), at
+		ok(t, err)
+		district.register = append(district.register, at)
+		district.last = at
 	}
 }
 
+// due compares the cases that are due at a random time.
 func (m *model) due(r *rapid.T) {
-	name, d := m.district(r)
-	now := d.last.Add(time.Duration(rapid.IntRange(-5, 20).Draw(r, "minutes")) * time.Minute)
-	got := sweep(rapidTB{nil, r}, m.s, name, now, rapid.IntRange(1, 3).Draw(r, "limit"))
-	slices.SortFunc(got, func(a, b store.Row) int { return bytes.Compare(a.Case[:], b.Case[:]) })
+	t := rapidTB{nil, r}
+	name, district := m.district(r)
+	now := district.last.Add(time.Duration(rapid.IntRange(-5, 20).Draw(r, "minutes")) * time.Minute)
+
+	got := sweep(t, m.s, name, now, rapid.IntRange(1, 3).Draw(r, "limit"))
+	slices.SortFunc(got, func(a, b store.Row) int { return compareIDs(a.Case, b.Case) })
+
 	var want []store.Row
-	for _, c := range d.ids() {
-		row := d.cases[c].row
+	for _, caseID := range district.ids() {
+		row := district.cases[caseID].row
 		if !row.Wake.IsZero() && !row.Wake.After(now) && !row.At.After(now) {
 			want = append(want, row)
 		}
 	}
-	same(rapidTB{nil, r}, "due", got, want)
+	same(t, "due", got, want)
 }
 
+// erase erases the private values of a random case, and compares their number.
 func (m *model) erase(r *rapid.T) {
-	name, d := m.district(r)
-	c := id(rapid.IntRange(1, 5).Draw(r, "case"))
-	n, err := m.s.Erase(ctx, name, c)
-	ok(rapidTB{nil, r}, err)
+	t := rapidTB{nil, r}
+	name, district := m.district(r)
+	caseID := id(rapid.IntRange(1, 5).Draw(r, "case"))
+
+	erased, err := m.s.Erase(ctx, name, caseID)
+	ok(t, err)
+
 	want := 0
-	if mc := d.cases[c]; mc != nil {
-		want, mc.private = len(mc.private), nil
+	if stored := district.cases[caseID]; stored != nil {
+		want = len(stored.private)
+		stored.private = nil
 	}
-	same(rapidTB{nil, r}, "erased", n, want)
+	same(t, "erased", erased, want)
 }
 
 // compare reads the whole state. It does not run after every step, which would be slow on a server.
 func (m *model) compare(r *rapid.T) {
 	t := rapidTB{nil, r}
 	for _, name := range m.names {
-		d := m.districts[name]
-		same(t, "log", collect(t, m.s.Log(ctx, name, 0)), d.log)
+		district := m.districts[name]
+		same(t, "log", collect(t, m.s.Log(ctx, name, 0)), district.log)
+
 		var want []store.Row
-		for _, c := range d.ids() {
-			want = append(want, d.cases[c].row)
-			private, err := m.s.Private(ctx, name, c)
+		for _, caseID := range district.ids() {
+			want = append(want, district.cases[caseID].row)
+			private, err := m.s.Private(ctx, name, caseID)
 			ok(t, err)
-			same(t, "private", private, d.cases[c].private)
+			same(t, "private", private, district.cases[caseID].private)
 		}
+
 		got, err := m.s.List(ctx, store.Query{District: name, Limit: 100})
 		ok(t, err)
 		same(t, "rows", got, want)
+
+		// The next sweep may come early, but not after a case is due. A case is never due before its last entry.
 		next := nextSweep(t, m.s, name, store.PageKey{})
 		for _, row := range want {
-			if bound := row.Wake; !bound.IsZero() && (next.IsZero() || next.After(bound) && next.After(row.At)) {
+			if row.Wake.IsZero() {
+				continue
+			}
+			isTooLate := next.After(row.Wake) && next.After(row.At)
+			if next.IsZero() || isTooLate {
 				t.Fatalf("next bound %v, after the wake %v of %s", next, row.Wake, row.Case)
 			}
 		}

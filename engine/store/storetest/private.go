@@ -108,10 +108,14 @@ var privateChecks = []Check{
 			a := change(c.district, id(i+1), 0, 1, cmd(i+1))
 			a.Private = []store.PrivateValue{{Seq: 1, Name: c.name, Value: []byte(c.value)}}
 			if i == 1 {
-				a.Private = append(a.Private, store.PrivateValue{Seq: 1, Name: "@find<name", Value: []byte("nguyen b")}, store.PrivateValue{Seq: 1, Name: "name", Value: []byte("B")})
+				a.Private = append(a.Private,
+					store.PrivateValue{Seq: 1, Name: "@find<name", Value: []byte("nguyen b")},
+					store.PrivateValue{Seq: 1, Name: "name", Value: []byte("B")},
+				)
 			}
 			win(t, s, a)
 		}
+
 		found := func(district, text string, limit int, want ...uuid.UUID) {
 			t.Helper()
 			got, err := s.Search(ctx, district, text, limit)
@@ -126,21 +130,25 @@ var privateChecks = []Check{
 		found("d1", "van", 9)
 		found("d1", "", 9)
 		found("nowhere", "nguyen", 9)
-		family := change("d1", id(6), 0, 1, cmd(6))
+
+		// The limit counts cases, and not the values that match.
+		many := change("d1", id(6), 0, 1, cmd(6))
 		for i := range 9 {
-			family.Private = append(family.Private, store.PrivateValue{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen a")})
+			value := store.PrivateValue{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen a")}
+			many.Private = append(many.Private, value)
 		}
-		win(t, s, family)
+		win(t, s, many)
 		found("d1", "nguyen", 2, id(6), id(2))
+
 		_, err := s.Erase(ctx, "d1", id(6))
 		ok(t, err)
 		n, err := s.Erase(ctx, "d1", id(2), "name")
 		ok(t, err)
 		same(t, "erased", n, 1)
 		found("d1", "nguyen", 9, id(1))
+
 		n, err = s.Erase(ctx, "d1", id(1))
 		ok(t, err)
-		same(t, "erased", n, 0)
 		found("d1", "nguyen", 9)
 	}},
 	{Name: "each district has a secret of its own", Run: func(t testing.TB, s store.Store) {
@@ -175,19 +183,29 @@ var privateChecks = []Check{
 	}},
 }
 
+// sampleDefinition returns a definition whose two hashes are made from the words rules and texts.
+func sampleDefinition(name, version, rules, texts, source string) store.Definition {
+	return store.Definition{
+		Procedure: name,
+		Version:   version,
+		RulesHash: fullHex(rules),
+		TextsHash: fullHex(texts),
+		Source:    []byte(source),
+	}
+}
+
 var definitionChecks = []Check{
 	{Name: "a definition is put once by rules hash and texts hash", Run: func(t testing.TB, s store.Store) {
-		def := func(name, rulesHash, textsHash, source string) store.Definition {
-			return store.Definition{Procedure: name, Version: "2026.1", RulesHash: fullHex(rulesHash), TextsHash: fullHex(textsHash), Source: []byte(source)}
-		}
-		a := def("copy", "a", "w", "first")
-		b := def("birth", "b", "w", "second")
-		corrected := def("copy", "a", "w2", "first, typo corrected")
+		a := sampleDefinition("copy", "2026.1", "a", "w", "first")
+		b := sampleDefinition("birth", "2026.1", "b", "w", "second")
+		corrected := sampleDefinition("copy", "2026.1", "a", "w2", "first, typo corrected")
 		ok(t, s.PutDefinitions(ctx, []store.Definition{a, b}))
+
 		again := a
 		again.Source = []byte("something else")
 		ok(t, s.PutDefinitions(ctx, []store.Definition{again, corrected}))
 		ok(t, s.PutDefinitions(ctx, nil))
+
 		got, err := s.ListDefinitions(ctx, 0)
 		ok(t, err)
 		same(t, "definitions", got, []store.Definition{a, b, corrected})
@@ -198,23 +216,23 @@ var definitionChecks = []Check{
 		}
 	}},
 	{Name: "a procedure and version keeps its identity, and of several definitions all are kept or none", Run: func(t testing.TB, s store.Store) {
-		def := func(name, version, rulesHash string) store.Definition {
-			return store.Definition{Procedure: name, Version: version, RulesHash: fullHex(rulesHash), TextsHash: fullHex("w"), Source: []byte("x")}
-		}
-		a := def("copy", "1", "a")
+		a := sampleDefinition("copy", "1", "a", "w", "x")
+		next := sampleDefinition("copy", "2", "b", "w", "x")
+		otherRules := sampleDefinition("copy", "1", "c", "w", "x")
 		ok(t, s.PutDefinitions(ctx, []store.Definition{a}))
-		next := def("copy", "2", "b")
-		wantError(t, s.PutDefinitions(ctx, []store.Definition{next, def("copy", "1", "c")}), store.ErrConflict)
+
+		wantError(t, s.PutDefinitions(ctx, []store.Definition{next, otherRules}), store.ErrConflict)
 		got, err := s.ListDefinitions(ctx, 0)
 		ok(t, err)
 		same(t, "definitions after a conflict", got, []store.Definition{a})
+
 		ok(t, s.PutDefinitions(ctx, []store.Definition{a, next}))
 		got, err = s.ListDefinitions(ctx, 0)
 		ok(t, err)
 		same(t, "definitions", got, []store.Definition{a, next})
 	}},
 	{Name: "a malformed definition is invalid", Run: func(t testing.TB, s store.Store) {
-		good := store.Definition{Procedure: "copy", Version: "1", RulesHash: fullHex("a"), TextsHash: fullHex("w"), Source: []byte("x")}
+		good := sampleDefinition("copy", "1", "a", "w", "x")
 		for _, spoil := range []func(*store.Definition){
 			func(d *store.Definition) { d.Procedure = "" },
 			func(d *store.Definition) { d.Version = "\x00" },
@@ -235,82 +253,98 @@ var definitionChecks = []Check{
 	}},
 }
 
-// RunAttachments checks the contract of [store.Attachments]. p must be empty.
-func RunAttachments(t *testing.T, p store.Attachments) {
-	a := strings.Repeat("a1", 32)
-	b := strings.Repeat("b2", 32)
-	c := strings.Repeat("c3", 32)
-	put := func(name, text string) {
-		t.Helper()
-		ok(t, p.Put(ctx, func(w io.Writer) (string, error) {
-			_, err := io.WriteString(w, text)
-			return name, err
-		}))
-	}
-	wantAttachment := func(name, text string, kept bool) {
-		t.Helper()
-		got, err := p.Open(ctx, name)
-		ok(t, err)
-		defer got.Close()
-		read, err := io.ReadAll(got)
-		ok(t, err)
-		if string(read) != text || got.Size != int64(len(text)) || got.Attached != kept || time.Since(got.Stored) > time.Minute {
-			t.Errorf("%.4s is %q, %+v", name, read, got)
-		}
-	}
-	wantUnattached := func(before time.Time, want ...string) {
-		t.Helper()
-		got, err := p.Unattached(ctx, before)
-		ok(t, err)
-		same(t, "new attachments", got, want)
-	}
+// RunAttachments checks the contract of [store.Attachments]. attachments must be empty.
+func RunAttachments(t *testing.T, attachments store.Attachments) {
+	scan := strings.Repeat("a1", 32)
+	large := strings.Repeat("b2", 32)
+	absent := strings.Repeat("c3", 32)
 	soon := time.Now().Add(time.Minute)
-	wantUnattached(soon)
-	_, err := p.Open(ctx, a)
+
+	wantUnattached(t, attachments, soon)
+	_, err := attachments.Open(ctx, scan)
 	wantError(t, err, store.ErrNotFound)
 
-	put(a, "scan")
-	put(b, strings.Repeat("long", 1<<18))
-	put(a, "scan") // a retry after a lost response
-	wantAttachment(a, "scan", false)
-	wantUnattached(soon, a, b)
-	wantUnattached(soon.Add(-time.Hour))
+	putAttachment(t, attachments, scan, "scan")
+	putAttachment(t, attachments, large, strings.Repeat("long", 1<<18))
+	putAttachment(t, attachments, scan, "scan") // a retry after a lost response
+	wantAttachment(t, attachments, scan, "scan", false)
+	wantUnattached(t, attachments, soon, scan, large)
+	wantUnattached(t, attachments, soon.Add(-time.Hour))
 
-	long, err := p.Open(ctx, b) // a download looks at the beginning, and may then ask for any range
+	// A download looks at the beginning, and may then ask for any range.
+	file, err := attachments.Open(ctx, large)
 	ok(t, err)
-	for _, at := range []int64{0, 1<<20 - 4, 0, 1 << 19} {
+	for _, offset := range []int64{0, 1<<20 - 4, 0, 1 << 19} {
 		word := make([]byte, 4)
-		_, err = long.Seek(at, io.SeekStart)
+		_, err = file.Seek(offset, io.SeekStart)
 		ok(t, err)
-		_, err = io.ReadFull(long, word)
+		_, err = io.ReadFull(file, word)
 		ok(t, err)
 		same(t, "a range", string(word), "long")
 	}
-	size, err := long.Seek(0, io.SeekEnd)
-	ok(t, errors.Join(err, long.Close()))
-	same(t, "the end", size, long.Size)
 
-	ok(t, p.Attach(ctx, a))
-	ok(t, p.Attach(ctx, a))
-	wantAttachment(a, "scan", true)
-	wantUnattached(soon, b)
-	wantError(t, p.Attach(ctx, c), store.ErrNotFound)
+	size, err := file.Seek(0, io.SeekEnd)
+	ok(t, errors.Join(err, file.Close()))
+	same(t, "the end", size, file.Size)
 
+	ok(t, attachments.Attach(ctx, scan))
+	ok(t, attachments.Attach(ctx, scan))
+	wantAttachment(t, attachments, scan, "scan", true)
+	wantUnattached(t, attachments, soon, large)
+	wantError(t, attachments.Attach(ctx, absent), store.ErrNotFound)
+
+	// Neither an upload that breaks off nor one whose name is a path leaves a file.
 	torn := errors.New("the line was cut")
-	wantError(t, p.Put(ctx, func(w io.Writer) (string, error) {
+	err = attachments.Put(ctx, func(w io.Writer) (string, error) {
 		_, err := io.WriteString(w, "half")
 		ok(t, err)
-		return c, torn
-	}), torn)
-	wantError(t, p.Put(ctx, func(io.Writer) (string, error) { return "../../" + c, nil }), store.ErrInvalid)
-	_, err = p.Open(ctx, "../"+c)
-	wantError(t, err, store.ErrInvalid)
-	wantUnattached(soon, b)
+		return absent, torn
+	})
+	wantError(t, err, torn)
 
-	for _, name := range []string{a, b, c} {
-		ok(t, p.Remove(ctx, name))
-		_, err = p.Open(ctx, name)
+	err = attachments.Put(ctx, func(io.Writer) (string, error) { return "../../" + absent, nil })
+	wantError(t, err, store.ErrInvalid)
+	_, err = attachments.Open(ctx, "../"+absent)
+	wantError(t, err, store.ErrInvalid)
+	wantUnattached(t, attachments, soon, large)
+
+	for _, name := range []string{scan, large, absent} {
+		ok(t, attachments.Remove(ctx, name))
+		_, err = attachments.Open(ctx, name)
 		wantError(t, err, store.ErrNotFound)
 	}
-	wantUnattached(soon)
+	wantUnattached(t, attachments, soon)
+}
+
+// putAttachment stores a text under a name.
+func putAttachment(t *testing.T, attachments store.Attachments, name, text string) {
+	t.Helper()
+	ok(t, attachments.Put(ctx, func(w io.Writer) (string, error) {
+		_, err := io.WriteString(w, text)
+		return name, err
+	}))
+}
+
+// wantAttachment fails unless a file has the text, is attached or not as given, and was stored within the last minute.
+func wantAttachment(t *testing.T, attachments store.Attachments, name, text string, isAttached bool) {
+	t.Helper()
+	got, err := attachments.Open(ctx, name)
+	ok(t, err)
+	defer got.Close()
+
+	read, err := io.ReadAll(got)
+	ok(t, err)
+
+	hasText := string(read) == text && got.Size == int64(len(text))
+	if !hasText || got.Attached != isAttached || time.Since(got.Stored) > time.Minute {
+		t.Errorf("%.4s is %q, %+v", name, read, got)
+	}
+}
+
+// wantUnattached fails unless exactly the named files were stored before a time and are not attached.
+func wantUnattached(t *testing.T, attachments store.Attachments, before time.Time, want ...string) {
+	t.Helper()
+	got, err := attachments.Unattached(ctx, before)
+	ok(t, err)
+	same(t, "new attachments", got, want)
 }

@@ -33,15 +33,21 @@ var readChecks = []Check{
 			keys = append(keys, store.Key{District: c.Row.District, Case: c.Row.Case})
 			want = append(want, c.Row)
 		}
-		for _, k := range []store.Key{{District: "d1", Case: id(1)}, {District: "nowhere", Case: id(0)}, {}} {
-			keys, want = append(keys, k), append(want, store.Row{})
+
+		// A key without a case gets the zero row, and a key may be given twice.
+		for _, key := range []store.Key{{District: "d1", Case: id(1)}, {District: "nowhere", Case: id(0)}, {}} {
+			keys = append(keys, key)
+			want = append(want, store.Row{})
 		}
-		keys, want = append(keys, keys[7]), append(want, want[7])
+		keys = append(keys, keys[7])
+		want = append(want, want[7])
 		slices.Reverse(keys)
 		slices.Reverse(want)
+
 		got, err := s.Rows(ctx, keys)
 		ok(t, err)
 		same(t, "rows", got, want)
+
 		none, err := s.Rows(ctx, nil)
 		ok(t, err)
 		same(t, "rows", len(none), 0)
@@ -75,9 +81,14 @@ var readChecks = []Check{
 	}},
 	{Name: "the journals of many cases are those of each", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
-		win(t, s, change("d1", id(1), 0, 2, uuid.Nil), change("d1", id(2), 0, 1, cmd(1)), change("d1", id(3), 0, 300, uuid.Nil))
+		win(t, s,
+			change("d1", id(1), 0, 2, uuid.Nil),
+			change("d1", id(2), 0, 1, cmd(1)),
+			change("d1", id(3), 0, 300, uuid.Nil),
+		)
 		win(t, s, change("d1", id(1), 2, 1, cmd(2)))
 		win(t, s, change("d2", id(4), 0, 1, uuid.Nil))
+
 		got, err := s.Journals(ctx, "d1", []uuid.UUID{id(3), id(4), id(1)})
 		ok(t, err)
 		same(t, "journals", got, [][]store.Record{journal(t, s, "d1", id(3)), nil, journal(t, s, "d1", id(1))})
@@ -85,12 +96,15 @@ var readChecks = []Check{
 	{Name: "the dependents of many cases are those of each", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		values := []store.PrivateValue{
-			{Seq: 1, Name: "b", Salt: []byte{1}, Value: []byte("Lan")}, {Seq: 2, Name: "a", Salt: []byte{2}, Value: []byte("Mai")},
+			{Seq: 1, Name: "b", Salt: []byte{1}, Value: []byte("Lan")},
+			{Seq: 2, Name: "a", Salt: []byte{2}, Value: []byte("Mai")},
 		}
 		numbered := change("d1", id(2), 0, 2, uuid.Nil)
-		numbered.Row.Number.Series, numbered.Private = "A-", values
+		numbered.Row.Number.Series = "A-"
+		numbered.Private = values
 		win(t, s, change("d1", id(1), 0, 1, uuid.Nil), numbered)
 		ok(t, s.Summarise(ctx, "d1", "", 0, 0, []store.Summary{summary(1, 1)}))
+
 		got, err := s.Dependents(ctx, "d1", []uuid.UUID{id(2), id(3), id(1)})
 		ok(t, err)
 		same(t, "dependents", got, []store.Dependents{{Private: values, NumberResolves: true}, {}, {Summary: summary(1, 1)}})
@@ -170,58 +184,65 @@ var listChecks = []Check{
 	{Name: "cases are listed by id, page by page, filtered", Run: checkList},
 }
 
-func checkList(t testing.TB, s store.Store) {
-	enrol(t, s, "d1", "d2")
+// checkList compares each filter of List, at several page sizes, with the rows that were written.
+func checkList(t testing.TB, db store.Store) {
+	enrol(t, db, "d1", "d2")
 	var rows []store.Row
 	for i := range 40 {
-		c := change("d1", id(i), 0, 1, uuid.Nil)
-		c.Row.Unit = fmt.Sprintf("u%d", i%5)
-		c.Row.Officer = []string{"", "lan", "minh"}[i%3]
+		ch := change("d1", id(i), 0, 1, uuid.Nil)
+		ch.Row.Unit = fmt.Sprintf("u%d", i%5)
+		ch.Row.Officer = []string{"", "lan", "minh"}[i%3]
 		if i%4 == 0 {
-			c.Row.Outcome = "granted"
+			ch.Row.Outcome = "granted"
 		}
-		rows = append(rows, c.Row)
-		win(t, s, c)
+		rows = append(rows, ch.Row)
+		win(t, db, ch)
 	}
-	win(t, s, change("d2", id(5), 0, 1, uuid.Nil))
-	for name, c := range map[string]struct {
-		q    store.Query
-		keep func(r store.Row) bool
+	win(t, db, change("d2", id(5), 0, 1, uuid.Nil)) // must be in no list of d1
+
+	filters := map[string]struct {
+		query store.Query
+		keep  func(r store.Row) bool
 	}{
 		"all":   {store.Query{}, func(store.Row) bool { return true }},
 		"open":  {store.Query{Status: store.Open}, func(r store.Row) bool { return r.Outcome == "" }},
 		"ended": {store.Query{Status: store.Ended}, func(r store.Row) bool { return r.Outcome != "" }},
-	} {
-		var want []store.Row
-		for _, r := range rows {
-			if c.keep(r) {
-				want = append(want, r)
-			}
-		}
+	}
+	for name, filter := range filters {
+		want := slices.DeleteFunc(slices.Clone(rows), func(r store.Row) bool { return !filter.keep(r) })
 		for _, limit := range []int{1, 7, 1000} {
-			q := c.q
-			q.District, q.Limit = "d1", limit
-			var got []store.Row
-			for {
-				page, err := s.List(ctx, q)
-				ok(t, err)
-				if len(page) > limit {
-					t.Fatalf("%s: a page of %d, limit %d", name, len(page), limit)
-				}
-				if len(page) == 0 {
-					break
-				}
-				got = append(got, page...)
-				q.After = page[len(page)-1].Case
-			}
-			same(t, name, got, want)
+			query := filter.query
+			query.District = "d1"
+			query.Limit = limit
+			same(t, name, listAllPages(t, db, name, query), want)
 		}
 	}
-	none, err := s.List(ctx, store.Query{District: "nowhere", Limit: 5})
+
+	none, err := db.List(ctx, store.Query{District: "nowhere", Limit: 5})
 	ok(t, err)
 	same(t, "cases of an unknown district", none, nil)
-	_, err = s.List(ctx, store.Query{District: "d1"})
+
+	_, err = db.List(ctx, store.Query{District: "d1"}) // a query needs a limit
 	wantError(t, err, store.ErrInvalid)
+}
+
+// listAllPages reads the rows that match a query, page by page. name identifies the query in a failure.
+func listAllPages(t testing.TB, s store.Store, name string, query store.Query) []store.Row {
+	t.Helper()
+	var all []store.Row
+	for {
+		page, err := s.List(ctx, query)
+		ok(t, err)
+		if len(page) > query.Limit {
+			t.Fatalf("%s: a page of %d, limit %d", name, len(page), query.Limit)
+		}
+		if len(page) == 0 {
+			return all
+		}
+
+		all = append(all, page...)
+		query.After = page[len(page)-1].Case
+	}
 }
 
 var logChecks = []Check{
@@ -249,7 +270,12 @@ var logChecks = []Check{
 		bad := change("d1", id(8), 0, 1, cmd(8))
 		bad.Row.Officer = "\x00"
 		for i := range 20 {
-			commit(t, s, change("d1", id(1), 0, 3, cmd(1)), change("d1", id(1), 77, 1, cmd(2)), bad, change("d1", id(10+i), 0, 1, cmd(10+i)))
+			commit(t, s,
+				change("d1", id(1), 0, 3, cmd(1)),  // wins once, and then replays
+				change("d1", id(1), 77, 1, cmd(2)), // stale
+				bad,
+				change("d1", id(10+i), 0, 1, cmd(10+i)),
+			)
 		}
 		wantGapless(t, s, "d1", 23)
 	}},
@@ -313,7 +339,10 @@ var dueChecks = []Check{
 				if at.Equal(want) {
 					return
 				}
-				if want.IsZero() && at.IsZero() || !want.IsZero() && (at.IsZero() || at.After(want)) {
+
+				// A zero bound means never. If want is zero, at is not, and so comes too early.
+				isTooLate := !want.IsZero() && (at.IsZero() || at.After(want))
+				if isTooLate {
 					t.Fatalf("next bound %v, want at or before %v", at, want)
 				}
 				wantDue(t, s, at)
@@ -341,8 +370,12 @@ var dueChecks = []Check{
 			setWake(t, s, d, 2, 0, hour(int64(20+i)))
 		}
 		next, err := s.NextSweeps(ctx, []store.Sweep{
-			{District: "d2", After: store.PageKey{At: hour(11), Case: id(1)}}, {District: "nowhere"}, {District: "d1"},
-			{District: "d3"}, {District: "d1", After: store.PageKey{At: hour(10), Case: id(0)}}, {District: "d1", After: store.PageKey{At: hour(20), Case: id(2)}},
+			{District: "d2", After: store.PageKey{At: hour(11), Case: id(1)}},
+			{District: "nowhere"},
+			{District: "d1"},
+			{District: "d3"},
+			{District: "d1", After: store.PageKey{At: hour(10), Case: id(0)}},
+			{District: "d1", After: store.PageKey{At: hour(20), Case: id(2)}},
 		})
 		ok(t, err)
 		same(t, "next bounds", next, []time.Time{hour(21), {}, hour(10), {}, hour(10), {}})
@@ -384,13 +417,15 @@ func wantDue(t testing.TB, s store.Store, now time.Time, cases ...int) {
 	for _, n := range cases {
 		want = append(want, id(n))
 	}
+
 	for _, limit := range []int{1, 2, 100} {
 		all := sweep(t, s, "d1", now, limit)
 		same(t, "due at "+now.String(), ids(all), want)
-		for _, w := range all {
-			row, err := store.Case(ctx, s, "d1", w.Case)
+
+		for _, due := range all {
+			row, err := store.Case(ctx, s, "d1", due.Case)
 			ok(t, err)
-			same(t, "row", w, row)
+			same(t, "row", due, row)
 		}
 	}
 }
@@ -406,10 +441,12 @@ func sweep(t testing.TB, s store.Store, district string, now time.Time, limit in
 		if len(due) > limit {
 			t.Fatalf("a page of %d, limit %d", len(due), limit)
 		}
+
 		all = append(all, due...)
 		if !more {
 			return all
 		}
+
 		if next == mark {
 			t.Fatal("there is more, and the mark stands still")
 		}

@@ -61,10 +61,15 @@ var registerChecks = []Check{
 		epoch.Kind = store.EpochKind
 		ok(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{epoch, record(3, hour(2))}))
 		ok(t, s.Append(ctx, "d1", 3, []store.RegisterRecord{record(4, hour(2))}))
+
 		early := change("d1", id(2), 0, 1, cmd(2)) // any other record of that instant would let it pass
-		lost, own := early, change("d1", id(1), 1, 2, cmd(3))
-		lost.Register, lost.Epoch = 4, hour(1)
-		own.Register, own.Epoch = 4, hour(2)
+		lost := early
+		lost.Register = 4
+		lost.Epoch = hour(1)
+		own := change("d1", id(1), 1, 2, cmd(3))
+		own.Register = 4
+		own.Epoch = hour(2)
+
 		wantKind(t, commit(t, s, early)[0], store.Conflict)
 		wantKind(t, commit(t, s, lost)[0], store.Conflict)
 		out := commit(t, s, early, lost, before, own, change("d2", id(3), 0, 1, cmd(4)))
@@ -275,15 +280,26 @@ var numberChecks = []Check{
 		taken := opening("d1", 1, "A-261201-") // another command opens the same case
 		taken.Entries[0].Command = cmd(99)
 		batch := []store.Change{
-			opening("d1", 2, "A-261201-"), taken, part, opening("d1", 4, "A-261202-"), opening("d2", 5, "A-261201-"),
-			opening("d1", 6, "A-261201-"), opening("d1", 7, ""), change("d1", id(1), 1, 1, cmd(8)), opening("d1", 9, "A-261201-"),
+			opening("d1", 2, "A-261201-"),
+			taken,
+			part,
+			opening("d1", 4, "A-261202-"),
+			opening("d2", 5, "A-261201-"),
+			opening("d1", 6, "A-261201-"),
+			opening("d1", 7, ""),
+			change("d1", id(1), 1, 1, cmd(8)),
+			opening("d1", 9, "A-261201-"),
 		}
 		out := commit(t, s, batch...)
 		counts(out, 2, 0, 2, 1, 1, 3, 0, 0, 4)
 		wantKind(t, out[1], store.Conflict)
 		wantKind(t, commit(t, s, opening("d1", 2, "A-261201-"))[0], store.Replayed)
 		counts(win(t, s, opening("d1", 10, "A-261201-")), 5)
-		for c, want := range map[int]string{1: "A-261201-0001", 2: "A-261201-0002", 4: "A-261202-0001", 6: "A-261201-0003", 7: "", 10: "A-261201-0005"} {
+
+		numbers := map[int]string{
+			1: "A-261201-0001", 2: "A-261201-0002", 4: "A-261202-0001", 6: "A-261201-0003", 7: "", 10: "A-261201-0005",
+		}
+		for c, want := range numbers {
 			row, err := store.Case(ctx, s, "d1", id(c))
 			ok(t, err)
 			same(t, "number", row.Number.String(), want)
@@ -307,10 +323,13 @@ var numberChecks = []Check{
 		ending(store.Number{Series: "1201-", Count: 1}, 9, id(1))
 		ending(store.Number{Series: "x", Count: 1}, 9)
 		ending(store.Number{Count: 77}, 9)
-		for _, none := range []store.Number{{Series: "A-261201-", Count: 6}, {Series: "A-261203-", Count: 1}, row.Number, {}} {
-			_, err := s.CaseByNumber(ctx, "d1", none)
+
+		unknown := []store.Number{{Series: "A-261201-", Count: 6}, {Series: "A-261203-", Count: 1}, row.Number, {}}
+		for _, number := range unknown {
+			_, err := s.CaseByNumber(ctx, "d1", number)
 			wantError(t, err, store.ErrNotFound)
 		}
+
 		for _, bad := range []store.Number{{Count: 1}, {Series: "A-", Count: 1}, {Series: "A."}, {Series: "A-", Count: -1}} {
 			ch := opening("d1", 20, "")
 			ch.Row.Number = bad
@@ -343,23 +362,12 @@ var numberChecks = []Check{
 		const each, callers = 10, 10
 		wait := make(chan error, callers)
 		for w := range callers {
-			go func() {
-				var err error
-				for i := range each {
-					var out []store.Outcome
-					if out, err = s.Commit(ctx, []store.Change{opening("d1", w*each+i, "A-")}); err == nil && out[0].Kind != store.Won {
-						err = fmt.Errorf("%v: %w", out[0].Kind, out[0].Err)
-					}
-					if err != nil {
-						break
-					}
-				}
-				wait <- err
-			}()
+			go func() { wait <- openInSeries(s, "A-", w*each, each) }()
 		}
 		for range callers {
 			ok(t, <-wait)
 		}
+
 		seen := map[uuid.UUID]bool{}
 		for n := range int64(each * callers) {
 			c, err := s.CaseByNumber(ctx, "d1", store.Number{Series: "A-", Count: n + 1})
@@ -368,4 +376,19 @@ var numberChecks = []Check{
 		}
 		same(t, "cases", len(seen), each*callers)
 	}},
+}
+
+// openInSeries opens count cases of district d1, one commit for each, with ids from first on. It stops at the first
+// that does not win.
+func openInSeries(s store.Store, series string, first, count int) error {
+	for i := range count {
+		out, err := s.Commit(ctx, []store.Change{opening("d1", first+i, series)})
+		if err != nil {
+			return err
+		}
+		if out[0].Kind != store.Won {
+			return fmt.Errorf("%v: %w", out[0].Kind, out[0].Err)
+		}
+	}
+	return nil
 }

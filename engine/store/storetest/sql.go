@@ -20,15 +20,21 @@ import (
 // release can start again, until a later migration no longer allows it.
 //
 // schema is what precedes the names of tables. open opens the database with the given migrations.
-func Upgrade(t *testing.T, files fs.FS, schema, step string, open func(steps fs.FS, reading bool) (store.Store, error)) {
+func Upgrade(
+	t *testing.T, files fs.FS, schema, step string, open func(steps fs.FS, reading bool) (store.Store, error),
+) {
 	t.Helper()
-	this := readMigrations(t, files)
-	allowing := func(release fstest.MapFS) string { // what the migration after a release says to allow it
-		return fmt.Sprintf("insert into %scompatibility (version, oldest) values (%d, %d);", schema, len(release)+1, len(release))
+
+	// allowing returns the statement by which the migration after a release allows that release.
+	allowing := func(release fstest.MapFS) string {
+		const insert = "insert into %scompatibility (version, oldest) values (%d, %d);"
+		return fmt.Sprintf(insert, schema, len(release)+1, len(release))
 	}
+	this := readMigrations(t, files)
 	next := withMigration(this, step+allowing(this))
 	third := withMigration(next, allowing(next))
 	undeclared := withMigration(third, "select 1;")
+
 	opens := func(release fstest.MapFS, reading bool, want error) store.Store {
 		t.Helper()
 		s, err := open(release, reading)
@@ -44,29 +50,22 @@ func Upgrade(t *testing.T, files fs.FS, schema, step string, open func(steps fs.
 	running := opens(this, false, nil)
 	enrol(t, running, "d1")
 	opens(next, true, store.ErrOlder) // reading changes nothing
-	migrated, worked := make(chan struct{}), make(chan error, 1)
-	go func() {
-		for n := 100; ; n++ {
-			_, err := running.Commit(ctx, []store.Change{change("d1", id(n), 0, 1, cmd(n))})
-			select {
-			case <-migrated:
-			default:
-				if err == nil {
-					continue
-				}
-			}
-			worked <- err
-			return
-		}
-	}()
+
+	// The next release migrates while this one commits.
+	migrated := make(chan struct{})
+	worked := make(chan error, 1)
+	go func() { worked <- commitUntil(running, migrated) }()
 	newer := opens(next, false, nil)
 	close(migrated)
 	ok(t, <-worked)
+
+	// Both releases write to one case in turn, and this release can start again.
 	for seq, s := range []store.Store{running, newer, opens(this, false, nil), newer} {
 		win(t, s, change("d1", id(1), int64(seq), 1, cmd(seq+1)))
 	}
 	same(t, "entries", len(journal(t, opens(this, true, nil), "d1", id(1))), 4)
 
+	// The third release allows only the one before it. A migration that declares nothing allows no earlier release.
 	opens(third, false, nil)
 	opens(next, false, nil)
 	opens(this, false, store.ErrNewer)
@@ -75,17 +74,35 @@ func Upgrade(t *testing.T, files fs.FS, schema, step string, open func(steps fs.
 	opens(third, false, store.ErrNewer)
 }
 
+// commitUntil opens one case after another in district d1, until stop is closed or a commit fails.
+func commitUntil(s store.Store, stop <-chan struct{}) error {
+	for n := 100; ; n++ {
+		if _, err := s.Commit(ctx, []store.Change{change("d1", id(n), 0, 1, cmd(n))}); err != nil {
+			return err
+		}
+
+		select {
+		case <-stop:
+			return nil
+		default:
+		}
+	}
+}
+
 // readMigrations returns the migrations of a store, each of which must state the oldest program
 // that it allows.
 func readMigrations(t *testing.T, files fs.FS) fstest.MapFS {
 	t.Helper()
 	names, err := fs.Glob(files, "migration/*.sql")
 	ok(t, err)
+
 	all := fstest.MapFS{}
 	for i, name := range names {
 		text, err := fs.ReadFile(files, name)
 		ok(t, err)
-		if !strings.Contains(strings.ToLower(string(text)), fmt.Sprintf("compatibility (version, oldest) values (%d, ", i+1)) {
+
+		declaration := fmt.Sprintf("compatibility (version, oldest) values (%d, ", i+1)
+		if !strings.Contains(strings.ToLower(string(text)), declaration) {
 			t.Errorf("%s does not state the oldest program that it allows", name)
 		}
 		all[name] = &fstest.MapFile{Data: text}
@@ -95,8 +112,9 @@ func readMigrations(t *testing.T, files fs.FS) fstest.MapFS {
 
 // withMigration returns a release's migrations and one more.
 func withMigration(release fstest.MapFS, statements string) fstest.MapFS {
+	name := fmt.Sprintf("migration/%05d_next.sql", len(release)+1)
 	next := maps.Clone(release)
-	next[fmt.Sprintf("migration/%05d_next.sql", len(release)+1)] = &fstest.MapFile{Data: []byte("-- +goose Up\n" + statements)}
+	next[name] = &fstest.MapFile{Data: []byte("-- +goose Up\n" + statements)}
 	return next
 }
 
@@ -107,32 +125,41 @@ func Statements(t *testing.T, files ...string) map[string]string {
 	t.Helper()
 	constants := map[string]string{}
 	statements := map[string]string{}
-	for _, name := range files {
-		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
+	for _, path := range files {
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
 		ok(t, err)
+
 		for node := range ast.Preorder(file) {
 			spec, isValue := node.(*ast.ValueSpec)
 			if !isValue {
 				continue
 			}
-			var text strings.Builder
-			for part := range ast.Preorder(spec.Values[0]) {
-				switch part := part.(type) {
-				case *ast.BasicLit:
-					text.WriteString(strings.Trim(part.Value, "`"))
-				case *ast.Ident:
-					text.WriteString(constants[part.Name])
-				}
-			}
+
 			name := spec.Names[0].Name
-			constants[name] = text.String()
+			text := concatenate(spec.Values[0], constants)
+			constants[name] = text
 			if strings.HasPrefix(strings.ToLower(name), "sql") {
-				statements[name] = strings.Join(strings.Fields(text.String()), " ")
+				statements[name] = strings.Join(strings.Fields(text), " ")
 			}
 		}
 	}
+
 	if len(statements) < 30 {
 		t.Fatalf("only %d statements found in %v", len(statements), files)
 	}
 	return statements
+}
+
+// concatenate returns the value of an expression that joins raw string literals and the given constants.
+func concatenate(expr ast.Expr, constants map[string]string) string {
+	var text strings.Builder
+	for part := range ast.Preorder(expr) {
+		switch part := part.(type) {
+		case *ast.BasicLit:
+			text.WriteString(strings.Trim(part.Value, "`"))
+		case *ast.Ident:
+			text.WriteString(constants[part.Name])
+		}
+	}
+	return text.String()
 }

@@ -17,6 +17,7 @@ import (
 	"iter"
 	"reflect"
 	"runtime"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -58,12 +59,15 @@ type Check struct {
 // Tests use it to show that the suite catches a store with a planted bug.
 func (c Check) Failures(t testing.TB, s store.Store) []string {
 	r := &recorder{TB: t}
+
+	// The check runs in a goroutine of its own, because a fatal failure ends the goroutine.
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		c.Run(r, s)
 	}()
 	<-done
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.failures
@@ -99,14 +103,11 @@ func (r *recorder) FailNow()          { r.Fatalf("failed") }
 
 // Checks returns the checks that need no capability.
 func Checks() []Check {
-	var all []Check
-	for _, port := range [][]Check{
+	return slices.Concat(
 		commitChecks, replayChecks, batchChecks, readChecks, listChecks, registerChecks, dueChecks, logChecks,
-		privateChecks, itemChecks, definitionChecks, cursorChecks, summaryChecks, numberChecks, leaseChecks, clockChecks, raceChecks, modelChecks,
-	} {
-		all = append(all, port...)
-	}
-	return all
+		privateChecks, itemChecks, definitionChecks, cursorChecks, summaryChecks, numberChecks, leaseChecks,
+		clockChecks, raceChecks, modelChecks,
+	)
 }
 
 // Races returns the checks with concurrent callers.
@@ -121,9 +122,13 @@ func Run(t *testing.T, open Open, can Capabilities) {
 			c.Run(t, s)
 		})
 	}
+
 	if can.Reopen != nil {
-		t.Run("what was acknowledged is there after reopening", func(t *testing.T) { checkReopen(t, open(t, true), can.Reopen) })
+		t.Run("what was acknowledged is there after reopening", func(t *testing.T) {
+			checkReopen(t, open(t, true), can.Reopen)
+		})
 	}
+
 	if can.Corrupt != nil {
 		t.Run("an altered row is corrupt and named", func(t *testing.T) {
 			s := open(t, false)
@@ -199,6 +204,7 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 	if expect > 0 {
 		ch.Since = hour(expect)
 	}
+
 	for i := range k {
 		e := store.Record{Seq: expect + int64(i) + 1}
 		if i == k-1 && command != uuid.Nil {
@@ -207,6 +213,7 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 		seal(&e, district, c)
 		ch.Entries = append(ch.Entries, e)
 	}
+
 	last := ch.Entries[k-1]
 	ch.Row = store.Row{
 		District: district, Case: c, Seq: last.Seq, At: hour(last.Seq), Unit: "một-cửa", Officer: "lan",
@@ -273,9 +280,10 @@ func wantKind(t testing.TB, o store.Outcome, want store.OutcomeKind) {
 // asStored returns the change's entries as a store returns them, the first at position first.
 func asStored(c *store.Change, first int64) []store.Record {
 	var all []store.Record
-	for i, e := range c.Entries {
-		e.Case, e.Position = c.Row.Case, first+int64(i)
-		all = append(all, e)
+	for i, entry := range c.Entries {
+		entry.Case = c.Row.Case
+		entry.Position = first + int64(i)
+		all = append(all, entry)
 	}
 	return all
 }
