@@ -30,7 +30,7 @@ const (
 	CodeAtMost      Code = "at_most"              // the move was made as often as allowed
 	CodeNeeds       Code = "needs"                // input is missing, ill-typed or not accepted
 	CodePastDate    Code = "past_date"            // a date must be in the future and is not
-	CodeClock       Code = "clock"                // a limit cannot be changed in this way, or a wait has not run out
+	CodeClock       Code = "clock"                // a time limit cannot be changed in this way, or a wait has not run out
 	CodeGuard       Code = "guard"                // a guard is false, or a branch refuses
 	CodeGuardError  Code = "guard_error"          // a guard cannot be evaluated
 	CodeNameTheUnit Code = "name_the_unit"        // a unit must be named, or the named one is not allowed
