@@ -76,6 +76,7 @@
 //     Officers need an invitation to the district that continues theirs. Their sessions and tokens stay valid until
 //     they use it.
 //   - Each node counts failed attempts separately, in memory.
+//   - Two nodes that get the same password and code at the same moment may both accept the code.
 //   - Someone who keeps guessing can keep an officer out of a new browser. An invitation lets them in.
 //   - A stolen session is valid until it ends, in any browser.
 //   - A token has all the rights of its officer, also most that they gain later. A file that keeps a serving

@@ -260,6 +260,14 @@ func (a *Access) checkCode(
 		district: who.District,
 		name:     hash(who.Officer + " " + strconv.FormatInt(step, 10)),
 	}
+
+	// The store cannot read and write an item in one step, so only one sign-in at a time may try a code.
+	key := itemKey{kv.Seen.Kind(), who.District, usedCode.name}
+	if _, isTaken := a.usedNow.LoadOrStore(key, true); isTaken {
+		return "right password, used code", nil
+	}
+	defer a.usedNow.Delete(key)
+
 	switch _, err := a.loadGrant(ctx, kv.Seen, who.District, usedCode.name); {
 	case err == nil:
 		return "right password, used code", nil

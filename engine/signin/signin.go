@@ -52,6 +52,7 @@ type Access struct {
 	limiter   limiter
 	hashSlots chan struct{} // semaphore for concurrent password hashing
 	settingUp sync.Mutex
+	usedNow   sync.Map // the codes that are being recorded as used, by itemKey
 }
 
 // New returns an Access for the districts of e.
