@@ -120,7 +120,7 @@ func amendRoles(root, table *node) {
 // amendLegal gives a file the legal sources of a table. The decision, its dates and what is unverified come only from
 // the table. For the other keys the file's values win, unless its basis is only [UnnamedDecision].
 func amendLegal(root, table *node) {
-	legal := table.get("legal")
+	legal := cmp.Or(table.get("legal"), &node{kind: mapNode})
 	for _, old := range root.get("legal").entries() {
 		key := old.key.text
 		isFromTable := key == "decision" || key == "from" || key == "to" || key == "unverified"
@@ -129,7 +129,7 @@ func amendLegal(root, table *node) {
 			legal.put(key, old.value)
 		}
 	}
-	root.put("legal", legal)
+	root.putMap("legal", legal)
 }
 
 // TotalComment begins the line above the total of an imported table, which repeats what the table says. So a later

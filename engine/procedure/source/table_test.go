@@ -188,3 +188,11 @@ func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
 		}
 	}
 }
+
+func TestADraftWithoutLegalSourcesKeepsThePublishedBasis(t *testing.T) {
+	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nfollows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: signer, duty: Ký, decides: true}}\n"
+	amended := source.Amend([]byte(draft+"legal: {basis: [Luật]}\n"), []byte(draft), 2).File
+	if table := source.ReadTable(amended, i18n.VI); table == nil || fmt.Sprint(table.Basis) != "[Luật]" {
+		t.Errorf("the basis is lost in\n%s", amended)
+	}
+}
