@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -220,13 +221,14 @@ func (c *Cluster) startSupervisor() error {
 
 	c.stdin = stdin
 	c.stdout = bufio.NewReader(stdout)
-	pipes = append(pipes, c.stdin)
+	pipes.Store(c.stdin, true)
 	go func() { c.done <- cmd.Wait() }()
 	return nil
 }
 
-// pipes keeps the supervisors' inputs from being garbage collected, which would close them.
-var pipes []io.WriteCloser
+// pipes keeps the supervisors' inputs from being garbage collected, which would close them. They are its keys.
+// Several clusters may start at once.
+var pipes sync.Map
 
 // send gives the supervisor a command, and waits for the echo which says that it is done.
 func (c *Cluster) send(word string) error {
