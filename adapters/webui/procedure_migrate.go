@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -58,7 +59,7 @@ func (req *request) migrate() error {
 	if page.Result, err = req.client.Within("").Migrate(req.ctx(), migration); err != nil {
 		return err
 	}
-	req.missing = page.Result.Missing
+	page.Missing = render.Text(page.Result.Missing, req.lang)
 	return req.render(status, "procedure_migrate.html", page)
 }
 
