@@ -181,8 +181,11 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	}
 	first := names[0]
 	made, err := c.store.Summaries(ctx, store.SummaryQuery{District: first, Limit: 1})
-	if err != nil || len(made) == 0 {
-		return 0, fmt.Errorf("no summaries in %s: %w", first, err)
+	if err != nil {
+		return 0, err
+	}
+	if len(made) == 0 {
+		return 0, fmt.Errorf("no summaries in %s", first)
 	}
 
 	// Only the last district is filled through the store. The database copies its rows to the others.
