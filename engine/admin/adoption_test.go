@@ -951,3 +951,25 @@ roles: {officer: planning}
 		t.Errorf("in force: %s", got)
 	}
 }
+
+func TestAFailingStoreLetsNoVersionInWithoutItsPart(t *testing.T) {
+	whole := decided("whole", 2, "2/QĐ", "duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part}},",
+		"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:")
+	p := virtualProvince(t)
+	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{decided("whole", 1, "2/QĐ")}})))
+	p.publish(decided("part", 1, "1/QĐ", "by: desk,", "by: parent,"))
+
+	for call := 1; ; call++ {
+		faulty := storetest.NewFaulty(p.Store)
+		node := AnotherNode(t, faulty, nil)
+		faulty.Inject(storetest.Fault{Op: "ListDefinitions", Call: call})
+		_, err := admin.For(node.Within("")).Adopt(t.Context(), admin.Adoption{Files: []engine.File{whole}, Districts: []string{"a"}})
+		if err == nil {
+			t.Fatalf("the version was adopted when read %d failed", call)
+		}
+		if !faulty.Fired() {
+			wantText(t, err.Error(), "adopt that procedure first")
+			return
+		}
+	}
+}

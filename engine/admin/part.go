@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // checkParts refuses a version that would leave a district with a procedure that cannot open one of its parts, which
@@ -97,25 +99,35 @@ func (c partCheck) misfits(ctx context.Context, tgt *target, name string) (list 
 			return nil, err
 		}
 
-		isRun := child.Machine != nil
-		switch {
-		case isRun && !c.canOpen(parent, child):
-			list = append(list, i18n.T("version %d of «%s» cannot open version %d of «%s»; adopt a fitting version of the part first, or both together", parent.Version, name, child.Version, part))
-		case !isRun && c.isNewPart(ctx, tgt, name, part):
+		if isRun := child.Machine != nil; isRun {
+			if !c.canOpen(parent, child) {
+				list = append(list, i18n.T("version %d of «%s» cannot open version %d of «%s»; adopt a fitting version of the part first, or both together", parent.Version, name, child.Version, part))
+			}
+			continue
+		}
+
+		isNew, err := c.isNewPart(ctx, tgt, name, part)
+		if err != nil {
+			return nil, err
+		}
+		if isNew {
 			list = append(list, i18n.T("version %d of «%s» opens «%s»; adopt that procedure first", parent.Version, name, part))
 		}
 	}
 	return list, nil
 }
 
-// isNewPart reports whether version t.From of the parent does not open the part. It is false if that version cannot be
-// read.
-func (c partCheck) isNewPart(ctx context.Context, t *target, parent, part string) bool {
+// isNewPart reports whether version t.From of the parent does not open the part. It is false if there is no such
+// version, as in a first adoption.
+func (c partCheck) isNewPart(ctx context.Context, t *target, parent, part string) (bool, error) {
 	before, err := c.Node.Machines.Find(ctx, parent, t.From)
-	if err != nil {
-		return false
+	if errors.Is(err, store.ErrNotFound) {
+		return false, nil
 	}
-	return !slices.Contains(localParts(t.lineage, before.Machine), part)
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+	return !slices.Contains(localParts(t.lineage, before.Machine), part), nil
 }
 
 // localParts returns the written procedures that m may open in the district itself.
