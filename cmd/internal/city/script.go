@@ -194,8 +194,10 @@ func (p *process) mustWait(d delay) { p.require(p.wait(p.city.between(d.low, d.h
 func (p *process) spend(low, high int) { p.require(p.wait(p.shareOfTimeLeft(low, high))) }
 
 // idlePast leaves the case alone until low to high working hours after an instant. The instant is a function because a
-// corrected calendar may move it.
+// corrected calendar may move it. A nil function aborts the script: the clock that it chose has stopped meanwhile.
 func (p *process) idlePast(instant func() time.Time, low, high int) {
+	p.require(instant != nil)
+
 	for first := true; first || !instant().Before(p.city.now); first = false {
 		at, err := p.addWorkingMinutes(calendar.Later(instant(), p.city.now), 60*p.city.between(low, high))
 		p.require(err == nil)
