@@ -628,3 +628,29 @@ func TestADeclaredRestoreKeepsTheLostPeriodOfItsPromotion(t *testing.T) {
 		t.Errorf("the loss is said to begin at %v, want %v", epochs[1].Since, epochs[0].Since)
 	}
 }
+
+// A district that is created after a rollback may have existed in the lost time, as after a restore.
+func TestANewDistrictSharesTheEpochOfARollback(t *testing.T) {
+	onlyWard := func() *City {
+		c := AnotherNode(t, memory.New(memory.Config{Virtual: true}), nil)
+		Must(t, c.Advance(t.Context(), Monday))
+		c.Load(strings.Replace(Ward, `police: ["police:hq"]`, "police: [desk]", 1))
+		return c
+	}
+	ctx, s := t.Context(), &SwappedStore{Store: onlyWard().Store}
+	c := AnotherNode(t, s, nil)
+	c.Open("")
+	c.Open("")
+
+	earlier := onlyWard()
+	secret, err := s.Secret(ctx, "ward")
+	Must(t, errors.Join(err, earlier.Store.SetSecret(ctx, "ward", secret)))
+	s.Store = earlier.Store
+	c.Open("")
+	wantEpochs(c, "shrunk")
+
+	c.Load(strings.NewReplacer("district: ward", "district: other", `police: ["police:hq"]`, "police: [desk]").Replace(Ward))
+	if d, err := c.Engine.Operator().Within("other").District(ctx); err != nil || len(d.Epochs) != 1 {
+		t.Errorf("the new district has the epochs %+v, %v", d.Epochs, err)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/health"
@@ -270,7 +271,10 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 
 	k.takeHighWaterMarks(known.District)
 	k.clearCaches()
-	return nil
+
+	// A district that is created next may have existed in the lost time. This comes last, because
+	// the item may be on a host that is down, which must not keep this district from going on.
+	return kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true)
 }
 
 // answering is a node's store, of which Districts leaves out those that do not answer.
