@@ -47,7 +47,8 @@ func openingOf(body *wire.Opening, id string) engine.Opening {
 func (c *call) openCase(in *struct {
 	wire.IdempotencyParam
 	Body wire.Opening
-}) (doc view.Answer, err error) {
+},
+) (doc view.Answer, err error) {
 	return c.answer(c.within(in.Body.District).OpenCase(c.ctx(), openingOf(&in.Body, in.Key)))
 }
 
@@ -81,7 +82,8 @@ func (c *call) showOptions(in *struct {
 	wire.CaseParam
 	wire.AsOfParam
 	Body wire.Draft
-}) (doc view.Options, err error) {
+},
+) (doc view.Options, err error) {
 	draft := engine.Opening{Command: commandOf(&in.Body.Form, in.Body.Event, "")}
 	return c.redactOptions(c.client.Options(c.ctx(), in.Case, draft))
 }
@@ -94,7 +96,8 @@ func (c *call) doCommand(in *struct {
 	wire.IdempotencyParam
 	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it, which is its base in quotes. The command fails with 412 if the case has changed since, and a program's move without it fails with 428" example:"\"3-9f2c1a7be0d34455\""`
 	Body  wire.Command
-}) (doc view.Answer, err error) {
+},
+) (doc view.Answer, err error) {
 	cmd := commandOf(&in.Body.Form, in.Body.Event, in.Key)
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
 		cmd.Base = match[1]

@@ -16,7 +16,8 @@ func (c *call) setNotificationSettings(in *struct {
 		Language string   `json:"language,omitempty" maxLength:"3" doc:"The language of the notifications: vi, en, or that of an installed catalogue; defaults to the server's"`
 		Phone    string   `json:"phone,omitempty" maxLength:"32" doc:"A number for chat or SMS, which is then used instead of e-mail"`
 	}
-}) (notification.NotificationSettings, error) {
+},
+) (notification.NotificationSettings, error) {
 	s := notification.NotificationSettings{Language: i18n.Lang(in.Body.Language), Phone: in.Body.Phone}
 	for _, topic := range in.Body.Topics {
 		s.Topics = append(s.Topics, view.Topic(topic))

@@ -38,8 +38,11 @@ func (dateSchema) Schema(huma.Registry) *huma.Schema {
 }
 
 func (momentSchema) Schema(huma.Registry) *huma.Schema {
-	return &huma.Schema{Type: huma.TypeString, Pattern: `^([0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9]{2}:[0-9]{2}:[0-9]{2}\+07:00)?)?$`,
-		Description: "A date, with the time of day if there is one: 2026-12-17, 2026-12-17T16:30:00+07:00"}
+	return &huma.Schema{
+		Type:        huma.TypeString,
+		Pattern:     `^([0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9]{2}:[0-9]{2}:[0-9]{2}\+07:00)?)?$`,
+		Description: "A date, with the time of day if there is one: 2026-12-17, 2026-12-17T16:30:00+07:00",
+	}
 }
 
 // humaConfig returns huma's configuration, with the general part of the OpenAPI

@@ -26,147 +26,261 @@ const anybody auth.Operation = "anybody"
 // keeps this order.
 var operations = []operation{
 	// district.go
-	{"district-list", http.MethodGet, "/districts", auth.OpDistrictList, handle((*call).listDistricts),
-		i18n.T("List the districts that the caller may see")},
-	{"district-show", http.MethodGet, "/districts/{district}", auth.OpDistrictShow, handle((*call).showDistrict),
-		i18n.T("Show a district: units, officers, roles, working time and procedures")},
-	{"district-history", http.MethodGet, "/districts/{district}/history", auth.OpDistrictHistory,
+	{
+		"district-list", http.MethodGet, "/districts", auth.OpDistrictList, handle((*call).listDistricts),
+		i18n.T("List the districts that the caller may see"),
+	},
+	{
+		"district-show", http.MethodGet, "/districts/{district}", auth.OpDistrictShow, handle((*call).showDistrict),
+		i18n.T("Show a district: units, officers, roles, working time and procedures"),
+	},
+	{
+		"district-history", http.MethodGet, "/districts/{district}/history", auth.OpDistrictHistory,
 		handle((*call).showDistrictHistory),
-		i18n.T("List the changes to a district's organisation")},
-	{"district-calendar", http.MethodGet, "/districts/{district}/calendar", auth.OpDistrictShow,
+		i18n.T("List the changes to a district's organisation"),
+	},
+	{
+		"district-calendar", http.MethodGet, "/districts/{district}/calendar", auth.OpDistrictShow,
 		handle((*call).showCalendar),
-		i18n.T("Show a year's calendar: opening hours, closures and their sources")},
-	{"district-load", http.MethodPut, "/districts/{district}", auth.OpDistrictLoad, handle((*call).loadDistrict),
-		i18n.T("Load a district file")},
-	{"district-export", http.MethodGet, "/districts/{district}/file", auth.OpDistrictLoad,
+		i18n.T("Show a year's calendar: opening hours, closures and their sources"),
+	},
+	{
+		"district-load", http.MethodPut, "/districts/{district}", auth.OpDistrictLoad, handle((*call).loadDistrict),
+		i18n.T("Load a district file"),
+	},
+	{
+		"district-export", http.MethodGet, "/districts/{district}/file", auth.OpDistrictLoad,
 		handle((*call).showDistrictFile),
-		i18n.T("Get the district's current file, to edit it and load it again")},
-	{"district-cancel", http.MethodDelete, "/districts/{district}/plans/{plan}", auth.OpDistrictLoad,
+		i18n.T("Get the district's current file, to edit it and load it again"),
+	},
+	{
+		"district-cancel", http.MethodDelete, "/districts/{district}/plans/{plan}", auth.OpDistrictLoad,
 		handle((*call).cancelPlan),
-		i18n.T("Cancel a scheduled change")},
-	{"district-erase", http.MethodDelete, "/districts/{district}/names/{officer}", auth.OpDistrictErase,
+		i18n.T("Cancel a scheduled change"),
+	},
+	{
+		"district-erase", http.MethodDelete, "/districts/{district}/names/{officer}", auth.OpDistrictErase,
 		handle((*call).eraseOfficer),
-		i18n.T("Erase a person's name and login")},
+		i18n.T("Erase a person's name and login"),
+	},
 
 	// procedure.go
-	{"procedure-list", http.MethodGet, "/procedures", auth.OpProcedureShow, handle((*call).listProcedures),
-		i18n.T("List published procedures and the districts that use them")},
-	{"procedure-show", http.MethodGet, "/procedures/{procedure}", auth.OpProcedureShow, handle((*call).showProcedure),
-		i18n.T("Show a procedure: documents, time limits, steps")},
-	{"procedure-lint", http.MethodPost, "/procedures/lint", auth.OpProcedureLint, handle((*call).lintProcedure),
-		i18n.T("Check a procedure file and report all errors at once")},
-	{"procedure-look-back", http.MethodPost, "/procedures/look-back", auth.OpReport, handle((*call).lookBack),
-		i18n.T("Apply the time limits of a draft to recorded cases")},
-	{"procedure-publish", http.MethodPost, "/procedures", auth.OpProcedurePublish, handle((*call).publishProcedure),
-		i18n.T("Publish a procedure for all districts; publish the procedures it opens first")},
-	{"procedure-adopt", http.MethodPost, "/adoptions", auth.OpProcedureAdopt, handle((*call).adopt),
-		i18n.T("Put a version of a procedure, or a calendar, in force in many districts")},
+	{
+		"procedure-list", http.MethodGet, "/procedures", auth.OpProcedureShow, handle((*call).listProcedures),
+		i18n.T("List published procedures and the districts that use them"),
+	},
+	{
+		"procedure-show", http.MethodGet, "/procedures/{procedure}", auth.OpProcedureShow, handle((*call).showProcedure),
+		i18n.T("Show a procedure: documents, time limits, steps"),
+	},
+	{
+		"procedure-lint", http.MethodPost, "/procedures/lint", auth.OpProcedureLint, handle((*call).lintProcedure),
+		i18n.T("Check a procedure file and report all errors at once"),
+	},
+	{
+		"procedure-look-back", http.MethodPost, "/procedures/look-back", auth.OpReport, handle((*call).lookBack),
+		i18n.T("Apply the time limits of a draft to recorded cases"),
+	},
+	{
+		"procedure-publish", http.MethodPost, "/procedures", auth.OpProcedurePublish, handle((*call).publishProcedure),
+		i18n.T("Publish a procedure for all districts; publish the procedures it opens first"),
+	},
+	{
+		"procedure-adopt", http.MethodPost, "/adoptions", auth.OpProcedureAdopt, handle((*call).adopt),
+		i18n.T("Put a version of a procedure, or a calendar, in force in many districts"),
+	},
 
 	// case.go (reads) and command.go (commands and their options)
-	{"case-list", http.MethodGet, "/cases", auth.OpCaseList, handle((*call).listCases),
-		i18n.T("List cases")},
-	{"case-open", http.MethodPost, "/cases", auth.OpCaseOpen, handle((*call).openCase),
-		i18n.T("Open a case")},
-	{"case-form", http.MethodPost, "/cases/options", auth.OpCaseOpen, handle((*call).showOpeningOptions),
-		i18n.T("Show the inputs needed to open a case")},
-	{"case-show", http.MethodGet, "/cases/{case}", auth.OpCaseShow, handle((*call).showCase),
-		i18n.T("Show a case: who holds it, what they must do, by when, and where it has been")},
-	{"case-options", http.MethodPost, "/cases/{case}/options", auth.OpCaseShow, handle((*call).showOptions),
-		i18n.T("List the moves possible now, their inputs, and why others are not possible")},
-	{"case-do", http.MethodPost, "/cases/{case}/commands", auth.OpCaseDo, handle((*call).doCommand),
-		i18n.T("Make a move")},
-	{"case-reassign", http.MethodPost, "/cases/reassign", auth.OpCaseDo, handle((*call).reassign),
-		i18n.T("Reassign all of an officer's open cases")},
-	{"case-migrate", http.MethodPost, "/cases/migrate", auth.OpCaseMigrate, handle((*call).migrate),
-		i18n.T("Migrate open cases to another version of their procedure")},
-	{"case-due", http.MethodGet, "/cases/{case}/due", auth.OpCaseShow, handle((*call).showDues),
-		i18n.T("Explain how the due dates were calculated")},
-	{"case-values", http.MethodGet, "/cases/{case}/values", auth.OpCasePersonal, handle((*call).showValues),
-		i18n.T("Show the personal values of a case")},
-	{"case-receipt", http.MethodGet, "/cases/{case}/receipt", auth.OpCasePersonal, handle((*call).showReceiptCode),
-		i18n.T("Show the code with which the applicant can look up the case")},
-	{"lookup", http.MethodPost, "/lookup", anybody, handle((*call).lookUp),
-		i18n.T("Look up a case by the number and the code on its receipt")},
+	{
+		"case-list", http.MethodGet, "/cases", auth.OpCaseList, handle((*call).listCases),
+		i18n.T("List cases"),
+	},
+	{
+		"case-open", http.MethodPost, "/cases", auth.OpCaseOpen, handle((*call).openCase),
+		i18n.T("Open a case"),
+	},
+	{
+		"case-form", http.MethodPost, "/cases/options", auth.OpCaseOpen, handle((*call).showOpeningOptions),
+		i18n.T("Show the inputs needed to open a case"),
+	},
+	{
+		"case-show", http.MethodGet, "/cases/{case}", auth.OpCaseShow, handle((*call).showCase),
+		i18n.T("Show a case: who holds it, what they must do, by when, and where it has been"),
+	},
+	{
+		"case-options", http.MethodPost, "/cases/{case}/options", auth.OpCaseShow, handle((*call).showOptions),
+		i18n.T("List the moves possible now, their inputs, and why others are not possible"),
+	},
+	{
+		"case-do", http.MethodPost, "/cases/{case}/commands", auth.OpCaseDo, handle((*call).doCommand),
+		i18n.T("Make a move"),
+	},
+	{
+		"case-reassign", http.MethodPost, "/cases/reassign", auth.OpCaseDo, handle((*call).reassign),
+		i18n.T("Reassign all of an officer's open cases"),
+	},
+	{
+		"case-migrate", http.MethodPost, "/cases/migrate", auth.OpCaseMigrate, handle((*call).migrate),
+		i18n.T("Migrate open cases to another version of their procedure"),
+	},
+	{
+		"case-due", http.MethodGet, "/cases/{case}/due", auth.OpCaseShow, handle((*call).showDues),
+		i18n.T("Explain how the due dates were calculated"),
+	},
+	{
+		"case-values", http.MethodGet, "/cases/{case}/values", auth.OpCasePersonal, handle((*call).showValues),
+		i18n.T("Show the personal values of a case"),
+	},
+	{
+		"case-receipt", http.MethodGet, "/cases/{case}/receipt", auth.OpCasePersonal, handle((*call).showReceiptCode),
+		i18n.T("Show the code with which the applicant can look up the case"),
+	},
+	{
+		"lookup", http.MethodPost, "/lookup", anybody, handle((*call).lookUp),
+		i18n.T("Look up a case by the number and the code on its receipt"),
+	},
 
 	// district.go
-	{"external-load", http.MethodPost, "/districts/{district}/lists", auth.OpCaseExternal, handle((*call).loadLists),
-		i18n.T("Load the lists of an official system, to track its cases as external cases")},
-	{"external-show", http.MethodGet, "/districts/{district}/lists/{digest}", auth.OpAudit, handle((*call).showList),
-		i18n.T("Show a list as it was loaded, even if it was replaced")},
+	{
+		"external-load", http.MethodPost, "/districts/{district}/lists", auth.OpCaseExternal, handle((*call).loadLists),
+		i18n.T("Load the lists of an official system, to track its cases as external cases"),
+	},
+	{
+		"external-show", http.MethodGet, "/districts/{district}/lists/{digest}", auth.OpAudit, handle((*call).showList),
+		i18n.T("Show a list as it was loaded, even if it was replaced"),
+	},
 
 	// attachment.go
-	{"attachment-upload", http.MethodPost, "/attachments", auth.OpCaseOpen, mountUpload,
-		i18n.T("Upload an attachment, for a command to submit as a document")},
-	{"document-get", http.MethodGet, "/cases/{case}/documents/{name}", auth.OpCasePersonal, mountDownload,
-		i18n.T("Download the attachment of a document")},
+	{
+		"attachment-upload", http.MethodPost, "/attachments", auth.OpCaseOpen, mountUpload,
+		i18n.T("Upload an attachment, for a command to submit as a document"),
+	},
+	{
+		"document-get", http.MethodGet, "/cases/{case}/documents/{name}", auth.OpCasePersonal, mountDownload,
+		i18n.T("Download the attachment of a document"),
+	},
 
 	// case.go
-	{"mine", http.MethodGet, "/mine", auth.OpWorkList, handle((*call).listWork),
-		i18n.T("List an officer's work: held, unclaimed, as a substitute, waiting")},
-	{"find", http.MethodGet, "/find", auth.OpCaseList, handle((*call).searchCases),
-		i18n.T("Search by case number, applicant's name, ID number or phone number")},
+	{
+		"mine", http.MethodGet, "/mine", auth.OpWorkList, handle((*call).listWork),
+		i18n.T("List an officer's work: held, unclaimed, as a substitute, waiting"),
+	},
+	{
+		"find", http.MethodGet, "/find", auth.OpCaseList, handle((*call).searchCases),
+		i18n.T("Search by case number, applicant's name, ID number or phone number"),
+	},
 
 	// report.go
-	{"work-log", http.MethodGet, "/work-log", auth.OpWorkLog, handle((*call).showWorkLog),
-		i18n.T("Show an officer's work log for a month")},
+	{
+		"work-log", http.MethodGet, "/work-log", auth.OpWorkLog, handle((*call).showWorkLog),
+		i18n.T("Show an officer's work log for a month"),
+	},
 
 	// feed.go
-	{"feed", http.MethodGet, "/feed", auth.OpFeed, mountFeed,
-		i18n.T("Follow a district's log as entries are written")},
+	{
+		"feed", http.MethodGet, "/feed", auth.OpFeed, mountFeed,
+		i18n.T("Follow a district's log as entries are written"),
+	},
 
 	// notification.go
-	{"notifications-show", http.MethodGet, "/notifications", auth.OpNotificationChoose,
+	{
+		"notifications-show", http.MethodGet, "/notifications", auth.OpNotificationChoose,
 		handle((*call).showNotificationSettings),
-		i18n.T("Show which notifications the caller gets")},
-	{"notifications-set", http.MethodPut, "/notifications", auth.OpNotificationChoose,
+		i18n.T("Show which notifications the caller gets"),
+	},
+	{
+		"notifications-set", http.MethodPut, "/notifications", auth.OpNotificationChoose,
 		handle((*call).setNotificationSettings),
-		i18n.T("Choose which notifications the caller gets")},
+		i18n.T("Choose which notifications the caller gets"),
+	},
 
 	// webhook.go
-	{"webhook-list", http.MethodGet, "/webhooks", auth.OpWebhookList, handle((*call).listWebhooks),
-		i18n.T("List webhooks and their failures")},
-	{"webhook-add", http.MethodPost, "/webhooks", auth.OpWebhookChange, handle((*call).addWebhook),
-		i18n.T("Add a webhook; its secret is shown only once")},
-	{"webhook-change", http.MethodPost, "/webhooks/{webhook}/change", auth.OpWebhookChange, handle((*call).changeWebhook),
-		i18n.T("Change a webhook's address or secret, or take it over")},
-	{"webhook-remove", http.MethodDelete, "/webhooks/{webhook}", auth.OpWebhookChange, handle((*call).removeWebhook),
-		i18n.T("Remove a webhook immediately")},
-	{"webhook-retry", http.MethodPost, "/webhooks/{webhook}/retry", auth.OpWebhookChange, handle((*call).retryWebhook),
-		i18n.T("Retry a webhook's undelivered events now")},
+	{
+		"webhook-list", http.MethodGet, "/webhooks", auth.OpWebhookList, handle((*call).listWebhooks),
+		i18n.T("List webhooks and their failures"),
+	},
+	{
+		"webhook-add", http.MethodPost, "/webhooks", auth.OpWebhookChange, handle((*call).addWebhook),
+		i18n.T("Add a webhook; its secret is shown only once"),
+	},
+	{
+		"webhook-change", http.MethodPost, "/webhooks/{webhook}/change", auth.OpWebhookChange, handle((*call).changeWebhook),
+		i18n.T("Change a webhook's address or secret, or take it over"),
+	},
+	{
+		"webhook-remove", http.MethodDelete, "/webhooks/{webhook}", auth.OpWebhookChange, handle((*call).removeWebhook),
+		i18n.T("Remove a webhook immediately"),
+	},
+	{
+		"webhook-retry", http.MethodPost, "/webhooks/{webhook}/retry", auth.OpWebhookChange, handle((*call).retryWebhook),
+		i18n.T("Retry a webhook's undelivered events now"),
+	},
 
 	// account.go
-	{"token-list", http.MethodGet, "/tokens", auth.OpTokenList, handle((*call).listTokens),
-		i18n.T("List API tokens")},
-	{"token-new", http.MethodPost, "/tokens", auth.OpTokenNew, handle((*call).createToken),
-		i18n.T("Create a token for the caller or for a service; it is shown only once")},
-	{"token-revoke", http.MethodDelete, "/tokens/{token}", auth.OpTokenRevoke, handle((*call).revokeToken),
-		i18n.T("Revoke a token immediately")},
-	{"approval-show", http.MethodGet, "/approval", auth.OpEpochApprove, handle((*call).showApproval),
-		i18n.T("Show whether a restored database awaits approval, and what that will send")},
-	{"approval-give", http.MethodPost, "/approval", auth.OpEpochApprove, handle((*call).approve),
-		i18n.T("Approve a restored database")},
-	{"password-change", http.MethodPut, "/password", auth.OpPasswordChange, handle((*call).updatePassword),
-		i18n.T("Change the caller's password; returns the tokens that remain valid")},
-	{"invitation-new", http.MethodPost, "/invitations", auth.OpPasswordReset, handle((*call).createInvitation),
-		i18n.T("Create a link that lets an officer set a password")},
+	{
+		"token-list", http.MethodGet, "/tokens", auth.OpTokenList, handle((*call).listTokens),
+		i18n.T("List API tokens"),
+	},
+	{
+		"token-new", http.MethodPost, "/tokens", auth.OpTokenNew, handle((*call).createToken),
+		i18n.T("Create a token for the caller or for a service; it is shown only once"),
+	},
+	{
+		"token-revoke", http.MethodDelete, "/tokens/{token}", auth.OpTokenRevoke, handle((*call).revokeToken),
+		i18n.T("Revoke a token immediately"),
+	},
+	{
+		"approval-show", http.MethodGet, "/approval", auth.OpEpochApprove, handle((*call).showApproval),
+		i18n.T("Show whether a restored database awaits approval, and what that will send"),
+	},
+	{
+		"approval-give", http.MethodPost, "/approval", auth.OpEpochApprove, handle((*call).approve),
+		i18n.T("Approve a restored database"),
+	},
+	{
+		"password-change", http.MethodPut, "/password", auth.OpPasswordChange, handle((*call).updatePassword),
+		i18n.T("Change the caller's password; returns the tokens that remain valid"),
+	},
+	{
+		"invitation-new", http.MethodPost, "/invitations", auth.OpPasswordReset, handle((*call).createInvitation),
+		i18n.T("Create a link that lets an officer set a password"),
+	},
 
 	// report.go
-	{"overview", http.MethodGet, "/overview", auth.OpReport, handle((*call).showOverview),
-		i18n.T("Show the results of a period, and which units need follow-up or did well")},
-	{"report", http.MethodGet, "/reports/{district}", auth.OpReport, handle((*call).showReport),
-		i18n.T("Report findings, late cases, loops and on-time rates")},
-	{"report-cases", http.MethodGet, "/reports/{district}/cases", auth.OpReport, handle((*call).inspect),
-		i18n.T("List the cases with a finding, or in a loop between two units")},
-	{"audit-request", http.MethodPost, "/districts/{district}/audits", auth.OpAudit, handle((*call).requestAudit),
-		i18n.T("Audit a district: replay every entry of its journals")},
-	{"audit-latest", http.MethodGet, "/districts/{district}/audits/latest", auth.OpAudit, handle((*call).showLatestAudit),
-		i18n.T("Show the progress or the result of a district's latest audit")},
-	{"case-audit", http.MethodGet, "/cases/{case}/audit", auth.OpAudit, handle((*call).auditCase),
-		i18n.T("Audit a case")},
-	{"seal-list", http.MethodGet, "/seals", anybody, handle((*call).listSealedLogs),
-		i18n.T("List the districts that have a seal")},
-	{"district-seal", http.MethodGet, "/districts/{district}/seal", anybody, handle((*call).showSeal),
-		i18n.T("Seal a district's log as it is now, for a witness to keep")},
-	{"coverage", http.MethodGet, "/coverage", auth.OpProcedureShow, handle((*call).showCoverage),
-		i18n.T("Show which districts use which procedures, and how well")},
+	{
+		"overview", http.MethodGet, "/overview", auth.OpReport, handle((*call).showOverview),
+		i18n.T("Show the results of a period, and which units need follow-up or did well"),
+	},
+	{
+		"report", http.MethodGet, "/reports/{district}", auth.OpReport, handle((*call).showReport),
+		i18n.T("Report findings, late cases, loops and on-time rates"),
+	},
+	{
+		"report-cases", http.MethodGet, "/reports/{district}/cases", auth.OpReport, handle((*call).inspect),
+		i18n.T("List the cases with a finding, or in a loop between two units"),
+	},
+	{
+		"audit-request", http.MethodPost, "/districts/{district}/audits", auth.OpAudit, handle((*call).requestAudit),
+		i18n.T("Audit a district: replay every entry of its journals"),
+	},
+	{
+		"audit-latest", http.MethodGet, "/districts/{district}/audits/latest", auth.OpAudit, handle((*call).showLatestAudit),
+		i18n.T("Show the progress or the result of a district's latest audit"),
+	},
+	{
+		"case-audit", http.MethodGet, "/cases/{case}/audit", auth.OpAudit, handle((*call).auditCase),
+		i18n.T("Audit a case"),
+	},
+	{
+		"seal-list", http.MethodGet, "/seals", anybody, handle((*call).listSealedLogs),
+		i18n.T("List the districts that have a seal"),
+	},
+	{
+		"district-seal", http.MethodGet, "/districts/{district}/seal", anybody, handle((*call).showSeal),
+		i18n.T("Seal a district's log as it is now, for a witness to keep"),
+	},
+	{
+		"coverage", http.MethodGet, "/coverage", auth.OpProcedureShow, handle((*call).showCoverage),
+		i18n.T("Show which districts use which procedures, and how well"),
+	},
 }

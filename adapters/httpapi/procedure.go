@@ -19,13 +19,15 @@ func (c *call) listProcedures(*struct{}) (view.Catalogue, error) {
 func (c *call) showProcedure(in *struct {
 	Procedure string `path:"procedure" maxLength:"64" doc:"The name of a procedure" example:"certified-copy"`
 	Version   int    `query:"version" minimum:"1" doc:"The version; defaults to the latest"`
-}) (doc view.Procedure, err error) {
+},
+) (doc view.Procedure, err error) {
 	return c.client.Procedure(c.ctx(), in.Procedure, in.Version)
 }
 
 func (c *call) lintProcedure(in *struct {
 	RawBody []byte `contentType:"application/yaml"`
-}) (doc admin.Lint, err error) {
+},
+) (doc admin.Lint, err error) {
 	return admin.For(c.client).Lint(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
@@ -34,7 +36,8 @@ func (c *call) lookBack(in *struct {
 	From     string `query:"from" format:"date" doc:"The first day of the period in which cases were opened; by default the period has 90 days" example:"2026-10-01"`
 	To       string `query:"to" format:"date" doc:"The last day of that period; defaults to today" example:"2026-12-31"`
 	RawBody  []byte `contentType:"application/yaml"`
-}) (doc admin.LookBack, err error) {
+},
+) (doc admin.LookBack, err error) {
 	// huma has checked the format. A missing date gives 0, which selects the default.
 	var options admin.LookBackOptions
 	options.From, _ = calendar.ParseDate(in.From)
@@ -46,7 +49,8 @@ func (c *call) lookBack(in *struct {
 
 func (c *call) publishProcedure(in *struct {
 	RawBody []byte `contentType:"application/yaml"`
-}) (doc view.Catalogue, err error) {
+},
+) (doc view.Catalogue, err error) {
 	return admin.For(c.client).Publish(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
@@ -63,7 +67,8 @@ func (c *call) adopt(in *struct {
 		Withdraw  bool     `json:"withdraw,omitempty" doc:"Return to the previous version; without a version, stop running the procedure"`
 		DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then listed in the response instead of causing an error"`
 	}
-}) (doc admin.Rollout, err error) {
+},
+) (doc admin.Rollout, err error) {
 	body := &in.Body
 	adoption := admin.Adoption{
 		Procedure: body.Procedure,

@@ -15,7 +15,8 @@ func (c *call) showWorkLog(in *struct {
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 	As       string `query:"as" maxLength:"128" doc:"The officer; defaults to the caller"`
 	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
-}) (doc report.WorkLog, err error) {
+},
+) (doc report.WorkLog, err error) {
 	return report.For(c.within(in.District)).WorkLog(c.ctx(), in.As, in.Month)
 }
 
@@ -23,7 +24,8 @@ func (c *call) showOverview(in *struct {
 	wire.AsOfParam
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to all on which the caller may report"`
 	Period   string `query:"period" maxLength:"7" doc:"The month, quarter or year whose results are counted; defaults to the current month" example:"2026-Q4"`
-}) (doc report.City, err error) {
+},
+) (doc report.City, err error) {
 	return report.For(c.client.Within(in.District)).Overview(c.ctx(), report.OverviewQuery{Period: view.Period(in.Period)})
 }
 
@@ -38,7 +40,8 @@ func (c *call) showReport(in *struct {
 	Network   bool   `query:"network" doc:"Include the handovers between units"`
 	Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
 	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank only units with at least this many cases"`
-}) (doc report.Report, err error) {
+},
+) (doc report.Report, err error) {
 	return report.For(c.within(in.District)).Report(c.ctx(), report.ReportQuery{
 		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
 		Network: in.Network, Designed: in.Designed, MinCases: in.Least,
@@ -53,7 +56,8 @@ func (c *call) inspect(in *struct {
 	From     string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
 	To       string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now"`
 	Designed bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
-}) (doc report.Inspection, err error) {
+},
+) (doc report.Inspection, err error) {
 	q := report.InspectionQuery{Finding: in.Finding, From: in.From, To: in.To, Designed: in.Designed}
 	q.Between[0], q.Between[1], _ = strings.Cut(in.Between, ",")
 	return report.For(c.within(in.District)).Inspect(c.ctx(), q)
@@ -83,6 +87,7 @@ func (c *call) showSeal(in *struct {
 	wire.DistrictParam
 	Since         int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
 	RegisterSince int64 `query:"register_since" minimum:"0" doc:"The register's size in that seal: also prove that the register still begins with those records"`
-}) (audit.Seal, error) {
+},
+) (audit.Seal, error) {
 	return c.sealer.Seal(c.ctx(), in.District, audit.SealSizes{Entries: in.Since, Records: in.RegisterSince})
 }

@@ -4,7 +4,8 @@ import "github.com/motcua/motcua/engine/webhook"
 
 func (c *call) listWebhooks(in *struct {
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-}) (webhook.Webhooks, error) {
+},
+) (webhook.Webhooks, error) {
 	return webhook.For(c.within(in.District)).List(c.ctx())
 }
 
@@ -14,7 +15,8 @@ func (c *call) addWebhook(in *struct {
 		Procedures []string `json:"procedures,omitempty" maxItems:"100" doc:"Post only the cases of these procedures"`
 		District   string   `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	}
-}) (webhook.Webhook, error) {
+},
+) (webhook.Webhook, error) {
 	endpoint := webhook.Endpoint{URL: in.Body.URL, Procedures: in.Body.Procedures}
 	return webhook.For(c.within(in.Body.District)).Add(c.ctx(), endpoint)
 }
@@ -31,7 +33,8 @@ func (c *call) changeWebhook(in *struct {
 		NewSecret bool   `json:"new_secret,omitempty" doc:"Replace the secret; the response shows the new one once"`
 		District  string `json:"district,omitempty" maxLength:"64" doc:"The webhook's district; defaults to the caller's"`
 	}
-}) (webhook.Webhook, error) {
+},
+) (webhook.Webhook, error) {
 	change := webhook.Change{URL: in.Body.URL, NewSecret: in.Body.NewSecret}
 	return webhook.For(c.within(in.Body.District)).Change(c.ctx(), in.Webhook, change)
 }
