@@ -31,7 +31,7 @@ func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
 		m.kind = m.Next()
 		switch m.kind {
 		case html.ErrorToken:
-			if m.Err() == io.EOF {
+			if m.Err() == io.EOF { //nolint:errorlint // a wrapped EOF is a read that failed, not the end
 				return nil
 			}
 			return ErrDamaged
