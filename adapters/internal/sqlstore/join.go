@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 
 	"github.com/motcua/motcua/engine/store"
@@ -49,7 +50,7 @@ func RunProgram(
 		if ctx.Err() != nil {
 			return err
 		}
-		if isProgramsFault := err == sql.ErrTxDone || !isDatabaseFailure(err); isProgramsFault {
+		if isProgramsFault := errors.Is(err, sql.ErrTxDone) || !isDatabaseFailure(err); isProgramsFault {
 			return Unusable(err)
 		}
 		return err
@@ -64,7 +65,7 @@ func Unusable(cause error) error {
 
 // JoinedOutcome returns the results of CommitWith for the error of its transaction, which translate converts.
 func JoinedOutcome(outcome store.Outcome, err error, translate func(error) error) (store.Outcome, error) {
-	if _, isProgramsFault := err.(*store.ProgramError); isProgramsFault {
+	if _, isProgramsFault := errors.AsType[*store.ProgramError](err); isProgramsFault {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil
 	}
 	if err != nil {
