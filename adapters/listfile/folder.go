@@ -372,8 +372,8 @@ const maxWarnings = 5
 func (f *Folder) Notes(err error) []i18n.Text {
 	var notes []i18n.Text
 	for i := range f.Skipped {
-		// Open returns a pointer into f.Skipped, so compare the pointers.
-		if skipped := &f.Skipped[i]; error(skipped) != err {
+		skipped := &f.Skipped[i]
+		if error(skipped) != err { //nolint:errorlint // Open returns a pointer into f.Skipped
 			notes = append(notes, skipped.Text())
 		}
 	}

@@ -54,8 +54,10 @@ var headings = []struct {
 		"Phòng ban", "Bộ phận đang xử lý", "Đơn vị giải quyết", "Đơn vị xử lý", "Địa bàn xử lý",
 		"Cơ quan thực hiện", "Cơ quan/đơn vị", "Đơn vị tiếp nhận", "Địa bàn tiếp nhận",
 	}},
-	{Officer, []string{"Cán bộ xử lý hiện tại", "Cán bộ đang xử lý", "Người xử lý",
-		"Cán bộ xử lý", "Cán bộ thụ lý", "Chuyên viên", "Cán bộ tiếp nhận"}},
+	{Officer, []string{
+		"Cán bộ xử lý hiện tại", "Cán bộ đang xử lý", "Người xử lý",
+		"Cán bộ xử lý", "Cán bộ thụ lý", "Chuyên viên", "Cán bộ tiếp nhận",
+	}},
 	{Status, []string{"Trạng thái hồ sơ", "Trạng thái", "Tình trạng"}},
 	{Received, []string{"Ngày tiếp nhận", "Ngày nhận"}},
 	{Filed, []string{"Ngày nộp hồ sơ", "Ngày nộp"}},
