@@ -46,7 +46,7 @@ func (s *Store) CommitWith(
 	batch := []pending{newPending(&change, &outcome)}
 	result, err := s.transactWith(ctx, batch, first)
 
-	_, isOfProgram := err.(*store.ProgramError)
+	_, isOfProgram := errors.AsType[*store.ProgramError](err)
 	switch {
 	case err == nil:
 		err = s.setOutcomes(ctx, batch, result)
@@ -96,7 +96,7 @@ func (s *Store) transactWith(
 	if err := sqlstore.RunProgram(ctx, tx, program, afterProgram, isLost, abort); err != nil {
 		// A program that ended the transaction may have committed a setting. Discard the connection, which gives
 		// it back to the program's pool with its settings restored.
-		failure, isOfProgram := err.(*store.ProgramError)
+		failure, isOfProgram := errors.AsType[*store.ProgramError](err)
 		if isOfProgram && errors.Is(failure.Err, store.ErrTxUnusable) {
 			abort()
 			_ = conn.Raw(func(any) error { return driver.ErrBadConn })

@@ -63,7 +63,7 @@ func readFacts(ctx context.Context, conn driver.QueryerContext, statement string
 	row := make([]driver.Value, 2)
 	for {
 		err := rows.Next(row)
-		if err == io.EOF {
+		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a lost connection, not the last row
 			return found, nil
 		}
 		if err != nil {
@@ -118,62 +118,118 @@ func isZeroUnlessCitus(value string, all facts) bool { return value == "0" || al
 func isTrueIfCitus(value string, all facts) bool { return value == "true" || all["citus"] != "true" }
 
 var rules = []rule{
-	{name: "server_version_num", wanted: "150000", ok: integer(func(n int64) bool { return n >= 150000 }),
-		why: i18n.T("older versions are not tested")},
-	{name: "server_version_num", wanted: "15 … 18", warn: true, ok: integer(func(n int64) bool { return n < 190000 }),
-		why: i18n.T("this newer version is not tested")},
-	{name: "fsync", wanted: "on", ok: equals("on"),
-		why: i18n.T("a power cut would lose acknowledged commits")},
-	{name: "full_page_writes", wanted: "on", ok: equals("on"),
-		why: i18n.T("a power cut could tear a page")},
-	{name: "synchronous_commit", wanted: "on", ok: isDurableCommit,
-		why: i18n.T("a commit would be acknowledged before it is on disk")},
-	{name: "synchronous_commit of a role", wanted: "on", ok: noneOf("off", "local"),
-		why: i18n.T("a role or database overrides it")},
-	{name: "default_transaction_isolation", wanted: "read committed", ok: equals("read committed"),
-		why: i18n.T("the commit function relies on it")},
-	{name: "pg_is_in_recovery", wanted: "false", ok: equals("false"),
-		why: i18n.T("a standby cannot write")},
-	{name: "default_transaction_read_only", wanted: "off", ok: equals("off"),
-		why: i18n.T("nothing could be written")},
-	{name: "TimeZone", wanted: "UTC", ok: equals("UTC"),
-		why: i18n.T("all times are stored in UTC")},
-	{name: "server_encoding", wanted: "UTF8", ok: equals("UTF8"),
-		why: i18n.T("Vietnamese names need UTF8")},
-	{name: "max_prepared_transactions", wanted: "0", ok: isZeroUnlessCitus,
-		why: i18n.T("a forgotten prepared transaction holds its locks forever; if the server preloads Citus, that raises it, and a database without Citus needs another server")},
-	{name: "login of the role", wanted: "true", ok: isTrueIfCitus,
-		why: i18n.T("Citus connects to its workers as this role; run alter role motcua_app login")},
-	{name: "autovacuum", wanted: "on", ok: equals("on"),
-		why: i18n.T("tables would grow without limit")},
-	{name: "track_counts", wanted: "on", ok: equals("on"),
-		why: i18n.T("autovacuum needs the counts")},
-	{name: "superuser", wanted: "false", ok: equals("false"),
-		why: i18n.T("the application must not be a superuser")},
-	{name: "bypassrls", wanted: "false", ok: equals("false"),
-		why: i18n.T("the application must not bypass row level security")},
-	{name: "owner of the tables", wanted: "false", ok: equals("false"),
-		why: i18n.T("the application must not own the tables")},
-	{name: "UPDATE, journal", wanted: "denied", ok: equals("denied"),
-		why: i18n.T("the journal is append-only and written only by the commit function")},
-	{name: "DELETE, journal", wanted: "denied", ok: equals("denied"),
-		why: i18n.T("the journal is append-only and written only by the commit function")},
-	{name: "autovacuum_naptime", wanted: "10s", warn: true, ok: integer(func(n int64) bool { return n <= 10 }),
-		why: i18n.T("indexes bloat between vacuum runs")},
-	{name: "max_wal_size", wanted: "4GB", warn: true, ok: integer(func(n int64) bool { return n >= 4096 }),
-		why: i18n.T("frequent checkpoints slow down writes")},
-	{name: "checkpoint_timeout", wanted: "15min", warn: true, ok: integer(func(n int64) bool { return n >= 900 }),
-		why: i18n.T("frequent checkpoints slow down writes")},
-	{name: "wal_compression", wanted: "lz4", warn: true, ok: noneOf("off"),
-		why: i18n.T("page images make up most of the WAL")},
-	{name: "planner settings of a role", wanted: "none", warn: true, ok: equals("none"),
-		why: i18n.T("only the commit function should set them; elsewhere they slow down reports")},
-	{name: "settings of motcua.cases", warn: true, ok: equals(casesSettings), wanted: casesSettings,
-		why: i18n.T("the table and its indexes bloat without free space in pages and regular vacuuming")},
-	{name: "settings of motcua.journal", warn: true, ok: equals(journalSettings), wanted: journalSettings,
-		why: i18n.T("its statistics and visibility map fall behind as it grows")},
-	{name: "settings of motcua.district", warn: true, ok: equals(districtSettings), wanted: districtSettings,
-		why: i18n.T("every commit updates its rows")},
+	{
+		name: "server_version_num", wanted: "150000", ok: integer(func(n int64) bool { return n >= 150000 }),
+		why: i18n.T("older versions are not tested"),
+	},
+	{
+		name: "server_version_num", wanted: "15 … 18", warn: true, ok: integer(func(n int64) bool { return n < 190000 }),
+		why: i18n.T("this newer version is not tested"),
+	},
+	{
+		name: "fsync", wanted: "on", ok: equals("on"),
+		why: i18n.T("a power cut would lose acknowledged commits"),
+	},
+	{
+		name: "full_page_writes", wanted: "on", ok: equals("on"),
+		why: i18n.T("a power cut could tear a page"),
+	},
+	{
+		name: "synchronous_commit", wanted: "on", ok: isDurableCommit,
+		why: i18n.T("a commit would be acknowledged before it is on disk"),
+	},
+	{
+		name: "synchronous_commit of a role", wanted: "on", ok: noneOf("off", "local"),
+		why: i18n.T("a role or database overrides it"),
+	},
+	{
+		name: "default_transaction_isolation", wanted: "read committed", ok: equals("read committed"),
+		why: i18n.T("the commit function relies on it"),
+	},
+	{
+		name: "pg_is_in_recovery", wanted: "false", ok: equals("false"),
+		why: i18n.T("a standby cannot write"),
+	},
+	{
+		name: "default_transaction_read_only", wanted: "off", ok: equals("off"),
+		why: i18n.T("nothing could be written"),
+	},
+	{
+		name: "TimeZone", wanted: "UTC", ok: equals("UTC"),
+		why: i18n.T("all times are stored in UTC"),
+	},
+	{
+		name: "server_encoding", wanted: "UTF8", ok: equals("UTF8"),
+		why: i18n.T("Vietnamese names need UTF8"),
+	},
+	{
+		name: "max_prepared_transactions", wanted: "0", ok: isZeroUnlessCitus,
+		why: i18n.T("a forgotten prepared transaction holds its locks forever; if the server preloads Citus, that raises it, and a database without Citus needs another server"),
+	},
+	{
+		name: "login of the role", wanted: "true", ok: isTrueIfCitus,
+		why: i18n.T("Citus connects to its workers as this role; run alter role motcua_app login"),
+	},
+	{
+		name: "autovacuum", wanted: "on", ok: equals("on"),
+		why: i18n.T("tables would grow without limit"),
+	},
+	{
+		name: "track_counts", wanted: "on", ok: equals("on"),
+		why: i18n.T("autovacuum needs the counts"),
+	},
+	{
+		name: "superuser", wanted: "false", ok: equals("false"),
+		why: i18n.T("the application must not be a superuser"),
+	},
+	{
+		name: "bypassrls", wanted: "false", ok: equals("false"),
+		why: i18n.T("the application must not bypass row level security"),
+	},
+	{
+		name: "owner of the tables", wanted: "false", ok: equals("false"),
+		why: i18n.T("the application must not own the tables"),
+	},
+	{
+		name: "UPDATE, journal", wanted: "denied", ok: equals("denied"),
+		why: i18n.T("the journal is append-only and written only by the commit function"),
+	},
+	{
+		name: "DELETE, journal", wanted: "denied", ok: equals("denied"),
+		why: i18n.T("the journal is append-only and written only by the commit function"),
+	},
+	{
+		name: "autovacuum_naptime", wanted: "10s", warn: true, ok: integer(func(n int64) bool { return n <= 10 }),
+		why: i18n.T("indexes bloat between vacuum runs"),
+	},
+	{
+		name: "max_wal_size", wanted: "4GB", warn: true, ok: integer(func(n int64) bool { return n >= 4096 }),
+		why: i18n.T("frequent checkpoints slow down writes"),
+	},
+	{
+		name: "checkpoint_timeout", wanted: "15min", warn: true, ok: integer(func(n int64) bool { return n >= 900 }),
+		why: i18n.T("frequent checkpoints slow down writes"),
+	},
+	{
+		name: "wal_compression", wanted: "lz4", warn: true, ok: noneOf("off"),
+		why: i18n.T("page images make up most of the WAL"),
+	},
+	{
+		name: "planner settings of a role", wanted: "none", warn: true, ok: equals("none"),
+		why: i18n.T("only the commit function should set them; elsewhere they slow down reports"),
+	},
+	{
+		name: "settings of motcua.cases", warn: true, ok: equals(casesSettings), wanted: casesSettings,
+		why: i18n.T("the table and its indexes bloat without free space in pages and regular vacuuming"),
+	},
+	{
+		name: "settings of motcua.journal", warn: true, ok: equals(journalSettings), wanted: journalSettings,
+		why: i18n.T("its statistics and visibility map fall behind as it grows"),
+	},
+	{
+		name: "settings of motcua.district", warn: true, ok: equals(districtSettings), wanted: districtSettings,
+		why: i18n.T("every commit updates its rows"),
+	},
 }
 
 // The storage parameters that the migrations set.
