@@ -319,9 +319,11 @@ func (p *reportPrinter) items(d *report.DistrictReport) {
 
 // caseHeads returns the column headings for flowCells.
 func (p *reportPrinter) caseHeads() []string {
-	return []string{p.Say("carried over"), p.Say("in_period::new"),
+	return []string{
+		p.Say("carried over"), p.Say("in_period::new"),
 		p.Say("early"), p.Say("on time"), p.Say("late"),
-		p.Say("no limit"), p.Say("stopped"), p.Say("open"), p.Say("already::overdue")}
+		p.Say("no limit"), p.Say("stopped"), p.Say("open"), p.Say("already::overdue"),
+	}
 }
 
 func flowCells(c report.CaseFlow) []string {
