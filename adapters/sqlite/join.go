@@ -51,7 +51,7 @@ func (s *Store) CommitWith(
 	})
 
 	switch {
-	case err == errNotWon:
+	case errors.Is(err, errNotWon):
 		err = nil
 	case outcome.Kind == store.Won && hasCode(err, lib.SQLITE_CONSTRAINT_FOREIGNKEY):
 		// A deferred constraint has failed the commit, and only a program defers one.
