@@ -70,7 +70,7 @@ func (req *request) uploads() iter.Seq2[engine.Upload, error] {
 
 		for {
 			part, err := parts.NextPart()
-			if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
+			if err == io.EOF { // a wrapped EOF is a form that was cut off
 				return
 			}
 			if err != nil {
@@ -98,7 +98,7 @@ type formFile struct{ part io.Reader }
 
 func (f formFile) Read(b []byte) (int, error) {
 	n, err := f.part.Read(b)
-	if err != nil && err != io.EOF { //nolint:errorlint // as above
+	if err != nil && err != io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
 		err = unreadableForm(err)
 	}
 	return n, err
