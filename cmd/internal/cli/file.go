@@ -84,13 +84,13 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 	var line []byte
 	for {
 		line, err = readLine(reader, line[:0])
-		if err != nil && err != io.EOF {
+		isLast := err == io.EOF //nolint:errorlint // a wrapped EOF is a read that failed, not the end
+		if err != nil && !isLast {
 			return errors.Join(writer.Flush(), ReadError(file, err))
 		}
-		if len(line) == 0 {
+		if len(line) == 0 { // the last line need not end in a newline, so it may come with the EOF
 			return nil
 		}
-		isLast := err == io.EOF // the last line need not end in a newline
 
 		if err := encoder.Encode(a.answerLine(line, answer)); err != nil {
 			return Failed(err, "cannot write")
@@ -126,7 +126,7 @@ func readLine(r *bufio.Reader, line []byte) ([]byte, error) {
 		if len(line) <= maxLine {
 			line = append(line, part...)
 		}
-		if err != bufio.ErrBufferFull {
+		if !errors.Is(err, bufio.ErrBufferFull) {
 			return line, err
 		}
 	}

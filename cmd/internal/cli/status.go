@@ -164,8 +164,8 @@ func hintFor(err error) i18n.Text {
 		engineErr = &engine.Error{} // the rules about the store may still apply
 	}
 	noun := engineErr.Noun
-	isUnknown := engineErr.Kind == engine.ErrNotFound
-	isUnavailable := engineErr.Kind == engine.ErrUnavailable
+	isUnknown := errors.Is(engineErr.Kind, engine.ErrNotFound)
+	isUnavailable := errors.Is(engineErr.Kind, engine.ErrUnavailable)
 	isName := noun == errs.NounOfficer || noun == errs.NounUnit // as a filter, an unknown one is ErrInvalid
 
 	rules := []struct {
