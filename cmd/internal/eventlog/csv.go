@@ -96,7 +96,7 @@ func (s *csvReader) read() error {
 	var buffered int64
 	for {
 		record, err := s.readRecord()
-		if err == io.EOF {
+		if isEndOfRecords(err) {
 			s.normaliseDates()
 			return nil
 		}
@@ -170,6 +170,11 @@ func (s *csvReader) readRecord() ([]string, error) {
 		}
 	}
 	return record, nil
+}
+
+// isEndOfRecords reports whether an error of readRecord means that the last record has been read.
+func isEndOfRecords(err error) bool {
+	return err == io.EOF //nolint:errorlint // an *Error that wraps an EOF is a read that failed
 }
 
 // recordError converts an error of the CSV decoder, or of the readers beneath it, to an *Error.
@@ -274,10 +279,10 @@ func guessSeparator(head string) rune {
 }
 
 func csvError(err error) *Error {
-	switch err {
-	case csv.ErrFieldCount:
+	switch {
+	case errors.Is(err, csv.ErrFieldCount):
 		return newError("the number of cells differs from the header")
-	case csv.ErrQuote, csv.ErrBareQuote:
+	case errors.Is(err, csv.ErrQuote), errors.Is(err, csv.ErrBareQuote):
 		return newError("a quote is misplaced or not closed")
 	}
 	return wrapError(err, i18n.T("the line is not valid CSV"))
@@ -287,7 +292,7 @@ func csvError(err error) *Error {
 // the same name, the last counts.
 func (s *csvReader) readHeader() error {
 	record, err := s.readRecord()
-	if err == io.EOF {
+	if isEndOfRecords(err) {
 		return newError("the file is empty").at(1, 1)
 	}
 	if err != nil {

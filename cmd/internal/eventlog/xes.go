@@ -1,6 +1,7 @@
 package eventlog
 
 import (
+	"errors"
 	"io"
 	"iter"
 )
@@ -209,7 +210,7 @@ func (r *xesReader) readEventAttribute(event *Event) (err error) {
 
 func badTime(text string, err error) *Error {
 	text = string(clip([]byte(text)))
-	if err == errZone {
+	if errors.Is(err, errZone) {
 		return newError("the time %q has no offset: use --offset", text)
 	}
 	return newError("%q is not a valid time", text)

@@ -45,8 +45,8 @@ const (
 	tokenClose                  // </name>, and the second half of <name …/>
 )
 
-func newScanner(r io.Reader, max, maxDepth int) *scanner {
-	return &scanner{r: bufio.NewReaderSize(r, 64<<10), max: max, maxDepth: maxDepth, line: 1, col: 1}
+func newScanner(r io.Reader, maxToken, maxDepth int) *scanner {
+	return &scanner{r: bufio.NewReaderSize(r, 64<<10), max: maxToken, maxDepth: maxDepth, line: 1, col: 1}
 }
 
 // next reads the next tag. After tokenOpen, name and attrs describe it.
