@@ -287,7 +287,7 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 		return typed, nil
 	}
 	unknown, ok := errors.AsType[*engine.Error](err)
-	if !ok || unknown.Kind != engine.ErrNotFound || noun == errs.NounUnit {
+	if !ok || !errors.Is(unknown.Kind, engine.ErrNotFound) || noun == errs.NounUnit {
 		return typed, err
 	}
 
