@@ -242,9 +242,16 @@ type Rule struct {
 
 // Rules lists all ways of counting, in the order of the help text.
 var Rules = []Rule{
-	{"working_days", WorkingDay, 1}, {"working_hours", WorkingMinute, 60}, {"working_minutes", WorkingMinute, 1},
-	{"calendar_days", Day, 1}, {"hours", Minute, 60}, {"minutes", Minute, 1},
-	{"weeks", Day, 7}, {"months", Month, 1}, {"years", Month, 12}, {"same_day", SameDay, 1},
+	{"working_days", WorkingDay, 1},
+	{"working_hours", WorkingMinute, 60},
+	{"working_minutes", WorkingMinute, 1},
+	{"calendar_days", Day, 1},
+	{"hours", Minute, 60},
+	{"minutes", Minute, 1},
+	{"weeks", Day, 7},
+	{"months", Month, 1},
+	{"years", Month, 12},
+	{"same_day", SameDay, 1},
 }
 
 // RuleLimit returns the limit of n by the named rule. The error is an *InputError, also
