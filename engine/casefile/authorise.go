@@ -82,7 +82,7 @@ func (d *decider) refuseActor(by []string) error {
 		refusal = d.refuseWithNames(CodeNotYours, textNotServing(actor))
 	}
 
-	refusal.(*Refusal).Args = d.notYoursArgs(by)
+	asRefusal(refusal).Args = d.notYoursArgs(by)
 	return refusal
 }
 

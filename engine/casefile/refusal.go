@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -157,9 +158,15 @@ func (d *decider) notYoursArgs(by []string) map[string]string {
 	return args
 }
 
+// asRefusal returns the *Refusal of an error that refuse has returned.
+func asRefusal(err error) *Refusal {
+	refusal, _ := errors.AsType[*Refusal](err)
+	return refusal
+}
+
 // withArg adds an argument to a refusal that refuse has returned.
 func withArg(refusal error, key, value string) error {
-	r := refusal.(*Refusal)
+	r := asRefusal(refusal)
 	if r.Args == nil {
 		r.Args = map[string]string{}
 	}
@@ -194,7 +201,7 @@ func (d *decider) refuseAtMost(mv *procedure.Move) error {
 // refuseWithNames is refuse for a reason that mentions officers.
 func (d *decider) refuseWithNames(code Code, reason reasonFunc, names ...string) error {
 	err := d.refuse(code, reason(func(officer string) string { return officer }), names...)
-	err.(*Refusal).buildReason = reason
+	asRefusal(err).buildReason = reason
 	return err
 }
 
