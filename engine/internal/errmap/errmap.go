@@ -115,7 +115,7 @@ func errLeft(err error) *errs.Error {
 // ErrNotFound.
 func AsInvalid(err error) error {
 	unknown, ok := errors.AsType[*errs.Error](err)
-	if ok && unknown.Kind == errs.ErrNotFound && unknown.Noun != errs.NounDistrict {
+	if ok && errors.Is(unknown.Kind, errs.ErrNotFound) && unknown.Noun != errs.NounDistrict {
 		unknown.Kind = errs.ErrInvalid
 	}
 	return err
