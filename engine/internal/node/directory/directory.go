@@ -34,6 +34,11 @@ const (
 // errUnreachable is the error of a district that has timed out.
 var errUnreachable = fmt.Errorf("%w: no answer within %s", store.ErrUnavailable, concurrent.Timeout)
 
+// hasTimedOut reports whether err means that the very district that was read has timed out.
+func hasTimedOut(err error) bool {
+	return err == errUnreachable //nolint:errorlint // a *MissingError that wraps it may be about another district
+}
+
 // MissingError reports that some districts could not be read, while others could.
 type MissingError struct {
 	// Districts are sorted. Cause is the error of the first.
@@ -152,7 +157,7 @@ func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	for _, names := range byHost {
 		probes.Go(func() {
 			result := readWithTimeout(ctx, names[0], read)
-			d.setUnreachable(result.err == errUnreachable, names...)
+			d.setUnreachable(hasTimedOut(result.err), names...)
 		})
 	}
 	probes.Wait()

@@ -58,7 +58,7 @@ func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T
 	result := reply[T]{err: errUnreachable}
 	if _, unreachable := d.group([]string{name}); len(unreachable) == 0 {
 		result = readWithTimeout(ctx, name, read)
-		d.setUnreachable(result.err == errUnreachable, name)
+		d.setUnreachable(hasTimedOut(result.err), name)
 	}
 
 	if result.err == nil {
@@ -97,7 +97,7 @@ func Gather[T any](ctx context.Context, dir *Directory, names []string, read Rea
 		all.values = append(all.values, ofHost.values...)
 		for name, err := range ofHost.failed {
 			all.fail(err, name)
-			dir.setUnreachable(err == errUnreachable, name)
+			dir.setUnreachable(hasTimedOut(err), name)
 		}
 	}
 	if len(all.failed) == 0 {
