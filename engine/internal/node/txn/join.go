@@ -41,7 +41,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 		defer cancelUnlock()
 		return inTx(ctx, sqlTx)
 	})
-	if _, programFailed := outcome.Err.(*store.ProgramError); programFailed {
+	if _, programFailed := errors.AsType[*store.ProgramError](outcome.Err); programFailed {
 		return tx.replayOrFail(ctx, &change, outcome)
 	}
 
