@@ -38,12 +38,12 @@ func Deref[T any](p *T) (v T) {
 	return v
 }
 
-// Replaced replaces the first occurrence of old in file by new. It panics if old does not occur.
-func Replaced(file, old, new string) string {
+// Replaced returns file with replacement for the first occurrence of old. It panics if old does not occur.
+func Replaced(file, old, replacement string) string {
 	if !strings.Contains(file, old) {
 		panic(old + " is not in the file")
 	}
-	return strings.Replace(file, old, new, 1)
+	return strings.Replace(file, old, replacement, 1)
 }
 
 // ItemsText returns the names and values of stored items as one text, in which a test can search for what must not be
