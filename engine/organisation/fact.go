@@ -93,26 +93,26 @@ func (f *File) Facts() []Fact {
 // key identifies a leave. An officer can begin only one leave a day.
 func (l *Leave) key() string { return l.Officer + " " + l.From.String() }
 
-// Diff returns the changes that turn old into new: the facts that were added or changed,
+// Diff returns the changes that turn before into after: the facts that were added or changed,
 // and an empty body for each that was removed. Both must be sorted like the result of
 // Facts.
-func Diff(old, new []Fact) []Fact {
+func Diff(before, after []Fact) []Fact {
 	var changes []Fact
-	for len(old) > 0 || len(new) > 0 {
-		isRemoved := len(new) == 0 || (len(old) > 0 && compareFacts(old[0], new[0]) < 0)
+	for len(before) > 0 || len(after) > 0 {
+		isRemoved := len(after) == 0 || (len(before) > 0 && compareFacts(before[0], after[0]) < 0)
 		switch {
 		case isRemoved:
-			changes = append(changes, Fact{Kind: old[0].Kind, Key: old[0].Key})
-			old = old[1:]
-		case len(old) == 0 || compareFacts(new[0], old[0]) < 0: // added
-			changes = append(changes, new[0])
-			new = new[1:]
+			changes = append(changes, Fact{Kind: before[0].Kind, Key: before[0].Key})
+			before = before[1:]
+		case len(before) == 0 || compareFacts(after[0], before[0]) < 0: // added
+			changes = append(changes, after[0])
+			after = after[1:]
 		default: // in both
-			if new[0].Body != old[0].Body {
-				changes = append(changes, new[0])
+			if after[0].Body != before[0].Body {
+				changes = append(changes, after[0])
 			}
-			old = old[1:]
-			new = new[1:]
+			before = before[1:]
+			after = after[1:]
 		}
 	}
 	return changes
