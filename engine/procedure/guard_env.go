@@ -13,7 +13,12 @@ import (
 // string "+", indexing, conversions, time functions, bytes, doubles and anything that passes
 // over a list more than once.
 var operations = []operation{
-	{"_&&_", nil}, {"_||_", nil}, {"!_", nil}, {"_?_:_", nil}, {"_==_", nil}, {"_!=_", nil},
+	{"_&&_", nil},
+	{"_||_", nil},
+	{"!_", nil},
+	{"_?_:_", nil},
+	{"_==_", nil},
+	{"_!=_", nil},
 	{"@not_strictly_false", nil},
 	{"@in", []string{"in_list"}},
 	{"_<_", []string{"less_int64", "less_string", "less_timestamp"}},
@@ -27,7 +32,9 @@ var operations = []operation{
 	{"_%_", []string{"modulo_int64"}},
 	{"-_", []string{"negate_int64"}},
 	{"size", []string{"size_string", "size_list", "string_size", "list_size"}},
-	{"startsWith", nil}, {"endsWith", nil}, {"contains", nil},
+	{"startsWith", nil},
+	{"endsWith", nil},
+	{"contains", nil},
 }
 
 // operation is an operator or function, under CEL's name, with its allowed overloads. Nil
