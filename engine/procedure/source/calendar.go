@@ -1,6 +1,8 @@
 package source
 
 import (
+	"errors"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -45,7 +47,7 @@ func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	cal, err := calendar.New(stated.Data)
 	if err != nil {
 		fault := r.fault("C04", "calendar")
-		if refused, ok := err.(*calendar.InputError); ok {
+		if refused, ok := errors.AsType[*calendar.InputError](err); ok {
 			fault.Message = refused.Text()
 		}
 		return nil, r.faults.Err()
