@@ -285,7 +285,7 @@ func hash(secret string) string {
 // explainUnreadable turns the error for an item that cannot be decoded into an error of the engine.
 // It returns any other error as it is.
 func explainUnreadable(err error) error {
-	corrupt, ok := err.(*store.CorruptError) // the engine has already wrapped those of the store
+	corrupt, ok := err.(*store.CorruptError) //nolint:errorlint // the engine has already wrapped those of the store
 	if !ok {
 		return err
 	}
