@@ -76,8 +76,12 @@ var privateChecks = []Check{
 			district, name string
 			value          []byte
 		}{
-			{"d1", store.HandleName, h}, {"d1", store.HandleName, other}, {"d1", store.HandleName, h}, {"d1", "name", h},
-			{"d2", store.HandleName, h}, {"d1", store.HandleName, h},
+			{"d1", store.HandleName, h},
+			{"d1", store.HandleName, other},
+			{"d1", store.HandleName, h},
+			{"d1", "name", h},
+			{"d2", store.HandleName, h},
+			{"d1", store.HandleName, h},
 		} {
 			a := change(c.district, id(i+1), 0, 1, cmd(i+1))
 			a.Private = []store.PrivateValue{{Seq: 1, Name: c.name, Value: c.value}}
@@ -102,8 +106,11 @@ var privateChecks = []Check{
 	{Name: "cases are found by a prefix of a value until it is erased", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		for i, c := range []struct{ district, name, value string }{
-			{"d1", "@find>name", "nguyen van a"}, {"d1", "@find>name", "nguyen thi b"}, {"d1", "name", "nguyen"},
-			{"d2", "@find>name", "nguyen van a"}, {"d1", "@find<phone", "0912"},
+			{"d1", "@find>name", "nguyen van a"},
+			{"d1", "@find>name", "nguyen thi b"},
+			{"d1", "name", "nguyen"},
+			{"d2", "@find>name", "nguyen van a"},
+			{"d1", "@find<phone", "0912"},
 		} {
 			a := change(c.district, id(i+1), 0, 1, cmd(i+1))
 			a.Private = []store.PrivateValue{{Seq: 1, Name: c.name, Value: []byte(c.value)}}
