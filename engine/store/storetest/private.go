@@ -156,6 +156,7 @@ var privateChecks = []Check{
 
 		n, err = s.Erase(ctx, "d1", id(1))
 		ok(t, err)
+		same(t, "erased", n, 0)
 		found("d1", "nguyen", 9)
 	}},
 	{Name: "each district has a secret of its own", Run: func(t testing.TB, s store.Store) {
