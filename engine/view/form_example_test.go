@@ -71,8 +71,8 @@ roles: {one_stop: desk}
 procedures: {permit: {version: 1}}
 `
 
-// A browser gets the form of a procedure, and posts it. The procedure declares only the field "floors", and has the
-// others from the one that it follows.
+// A browser gets the form of a procedure, and posts it. The procedure's file declares only "floors". The application
+// and the contact fields are added for it.
 func Example_form() {
 	ctx := context.Background()
 	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})

@@ -124,7 +124,6 @@ func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Tex
 		date = cal.Zone().FormatDate(day)
 	}
 
-	// The due date of an external case is never provisional, because its own system has set it.
 	isProvisional := c.External == nil && IsProvisional(cal, *c.ResultDue)
 	return i18n.T("Result due %s%s", date, ProvisionalNote(isProvisional))
 }
