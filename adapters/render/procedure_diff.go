@@ -40,6 +40,9 @@ type Difference struct {
 	What   string `json:"what"` // the property that changed; empty if Of is new or gone
 	Was    string `json:"was"`
 	Is     string `json:"is"`
+
+	// removed and added are Was and Is without the items that they share.
+	removed, added string
 }
 
 // NewProcedureDiff compares two versions; from is the zero value if to is the first.
@@ -157,7 +160,11 @@ func (p *Printer) differenceSentence(change *Difference) string {
 	if change.Of != "" && strings.HasSuffix(change.Path, ".title") {
 		return p.Say("«%s» is now called «%s»", change.Was, change.Is)
 	}
-	was, is := withoutCommon(change.Was, change.Is)
+
+	was, is := change.removed, change.added
+	if was == "" && is == "" { // as when a list has only changed its order
+		was, is = change.Was, change.Is
+	}
 
 	// "No longer" alone would hide that one person may now make both moves.
 	if strings.HasSuffix(change.Path, ".not_by") {
@@ -179,21 +186,4 @@ func (p *Printer) differenceSentence(change *Difference) string {
 		return subject + ": " + p.Say("no longer ") + was
 	}
 	return subject + ": " + is + p.Say(" instead of ") + was
-}
-
-// withoutCommon removes the items that two "; "-separated lists share. If they differ only in
-// order, it returns both unchanged.
-func withoutCommon(was, is string) (onlyWas, onlyIs string) {
-	without := func(list, other string) string {
-		otherItems := strings.Split(other, "; ")
-		isShared := func(item string) bool { return slices.Contains(otherItems, item) }
-		return strings.Join(slices.DeleteFunc(strings.Split(list, "; "), isShared), "; ")
-	}
-
-	onlyWas = without(was, is)
-	onlyIs = without(is, was)
-	if onlyWas == "" && onlyIs == "" {
-		return was, is
-	}
-	return onlyWas, onlyIs
 }

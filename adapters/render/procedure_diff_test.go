@@ -133,3 +133,40 @@ func TestAnOpinionIsToldInWords(t *testing.T) {
 		t.Errorf("the derived name is shown:\n%s", told)
 	}
 }
+
+func TestOnlyWholeItemsAreLeftOutOfADifference(t *testing.T) {
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nfee: Free; copies cost 5\n" +
+		"legal: {basis: [Law A, Law B; article 1]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
+		"steps: {a: {owner: officer, duty: Examine, decides: true}}\n"
+	before, _ := compile("p", []byte(file))
+	for _, test := range []struct{ old, edited, want string }{
+		{"cost 5", "cost 7", "fee: Free; copies cost 7 instead of Free; copies cost 5"},
+		{"article 1", "article 2", "basis: Law B; article 2 instead of Law B; article 1"},
+		{"Law A, ", "", "basis: no longer Law A"},
+		{"Law A, ", "Law A, Law C, ", "basis: also Law C"},
+		{"Law A, Law B; article 1", "Law B; article 1, Law A", "basis: Law B; article 1; Law A instead of Law A; Law B; article 1"},
+	} {
+		after, _ := compile("p", []byte(strings.Replace(file, test.old, test.edited, 1)))
+		told := render.Text(render.NewProcedureDiff(before, after, i18n.EN), i18n.EN)
+		if !strings.Contains(told, "  "+test.want+"\n") {
+			t.Errorf("%q is missing:\n%s", test.want, told)
+		}
+	}
+}
+
+func TestOnlyTheChangedLimitOfAnAllowanceIsTold(t *testing.T) {
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\n" +
+		"data: {floors: {type: integer, title: Floors}}\nwithin: [{when: data.floors > 2, within: 9 days}, 5 days]\n" +
+		"steps: {a: {owner: officer, duty: Examine, decides: true}}\n"
+	before, _ := compile("p", []byte(file))
+	after, _ := compile("p", []byte(strings.Replace(file, "5 days", "4 days", 1)))
+	diff := render.NewProcedureDiff(before, after, i18n.EN)
+
+	told := render.Text(diff, i18n.EN)
+	if !strings.Contains(told, ": otherwise: 4 days instead of otherwise: 5 days\n") {
+		t.Fatal(told)
+	}
+	if got, want := diff.Differences[0].Is, after.Clocks[0].Allowance.EN; got != want {
+		t.Errorf("the allowance is %q in the difference, and %q in the procedure", got, want)
+	}
+}

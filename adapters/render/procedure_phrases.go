@@ -70,6 +70,21 @@ func (w *procedurePhrases) nationalStatus(s view.State) string {
 	return fmt.Sprintf("%d %s", s.NationalStatus, procedure.NationalStatus(s.NationalStatus).Text().In(w.lang))
 }
 
+// limits describes each limit of an allowance, in the words of [procedure.Allowance.Text].
+func (w *procedurePhrases) limits(allowance procedure.Allowance) []string {
+	if len(allowance.Limits) <= 1 {
+		return []string{allowance.Text().In(w.lang)}
+	}
+
+	return mapSlice(allowance.Limits, func(limit procedure.GuardedLimit) string {
+		alone := procedure.Allowance{Limits: []procedure.GuardedLimit{limit}}
+		if limit.When == nil {
+			return w.say("otherwise: %s", alone.Text())
+		}
+		return alone.Text().In(w.lang)
+	})
+}
+
 // extensions describes each extension of a time limit that a move can grant, in sorted order.
 func (w *procedurePhrases) extensions(m view.Move) []string {
 	var list []string

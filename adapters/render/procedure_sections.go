@@ -21,18 +21,44 @@ type section struct {
 
 // property is one attribute of a section. Two properties may share a key: the first is prose,
 // and the second is the file's notation, reported only if the prose did not change.
-type property struct{ key, label, value string }
+type property struct {
+	key, label string
+	items      []string // the value; one that is not a list is a single item
+}
+
+func textProperty(key, label, text string) property {
+	return property{key: key, label: label, items: []string{text}}
+}
+
+func listProperty(key, label string, items []string) property {
+	return property{key: key, label: label, items: items}
+}
+
+func joinItems(items []string) string { return strings.Join(items, "; ") }
+
+// without returns the items that are not among others.
+func without(items, others []string) []string {
+	isShared := func(item string) bool { return slices.Contains(others, item) }
+	return slices.DeleteFunc(slices.Clone(items), isShared)
+}
 
 // differences compares two sections with the same path, which have the same properties.
 func differences(was, is section) []Difference {
 	var all []Difference
 	for i, prop := range is.properties {
-		old := was.properties[i].value
-		path := is.path + prop.key
-		if old != prop.value && !hasDifferenceAt(all, path) { // two properties may share a key
-			all = append(all, Difference{
-				Change: DifferenceChanged, Path: path, Of: is.title, What: prop.label, Was: old, Is: prop.value,
-			})
+		old := was.properties[i]
+		change := Difference{
+			Change:  DifferenceChanged,
+			Path:    is.path + prop.key,
+			Of:      is.title,
+			What:    prop.label,
+			Was:     joinItems(old.items),
+			Is:      joinItems(prop.items),
+			removed: joinItems(without(old.items, prop.items)),
+			added:   joinItems(without(prop.items, old.items)),
+		}
+		if change.Was != change.Is && !hasDifferenceAt(all, change.Path) { // two properties may share a key
+			all = append(all, change)
 		}
 	}
 
@@ -72,7 +98,8 @@ func sections(proc, titled view.Procedure, lang i18n.Lang) section {
 	children := w.declarationSections(proc)
 	children = append(children, w.moveSection("open", proc.Open, ""))
 	for _, state := range proc.States {
-		children = append(children, w.stateSection(state))
+		within := proc.Machine.State(state.Name).Within
+		children = append(children, w.stateSection(state, within))
 	}
 	return section{properties: w.procedureProperties(proc), children: children}
 }
@@ -88,20 +115,20 @@ func (w *procedurePhrases) procedureProperties(proc view.Procedure) []property {
 	}
 
 	return []property{
-		{"title", w.say("title"), proc.Title.In(w.lang)},
-		{"code", w.say("label::code"), proc.Code},
-		{"level", w.say("level"), proc.Level},
-		{"sector", w.say("sector"), w.text(proc.Sector)},
-		{"fee", w.say("fee"), w.text(proc.Fee)},
-		{"confidential", w.say("confidential"), textIf(proc.Confidential, w.say("yes"))},
-		{"legal.decision", w.say("publishing decision"), proc.Legal.Decision},
-		{"legal.basis", w.say("basis"), strings.Join(proc.Legal.Basis, "; ")},
-		{"legal.source", w.say("source"), proc.Legal.Source},
-		{"legal.from", w.say("in force from"), formatOptionalDate(proc.Legal.From)},
-		{"legal.to", w.say("in force until"), formatOptionalDate(proc.Legal.To)},
-		{"legal.unverified", w.say("unverified"), strings.Join(proc.Legal.Unverified, "; ")},
-		{"legal.differs", w.say("differs from the general rule"), exceptions},
-		{"loop_policy", w.say("maximum returns between two units"), loopPolicy},
+		textProperty("title", w.say("title"), proc.Title.In(w.lang)),
+		textProperty("code", w.say("label::code"), proc.Code),
+		textProperty("level", w.say("level"), proc.Level),
+		textProperty("sector", w.say("sector"), w.text(proc.Sector)),
+		textProperty("fee", w.say("fee"), w.text(proc.Fee)),
+		textProperty("confidential", w.say("confidential"), textIf(proc.Confidential, w.say("yes"))),
+		textProperty("legal.decision", w.say("publishing decision"), proc.Legal.Decision),
+		listProperty("legal.basis", w.say("basis"), proc.Legal.Basis),
+		textProperty("legal.source", w.say("source"), proc.Legal.Source),
+		textProperty("legal.from", w.say("in force from"), formatOptionalDate(proc.Legal.From)),
+		textProperty("legal.to", w.say("in force until"), formatOptionalDate(proc.Legal.To)),
+		listProperty("legal.unverified", w.say("unverified"), proc.Legal.Unverified),
+		textProperty("legal.differs", w.say("differs from the general rule"), exceptions),
+		textProperty("loop_policy", w.say("maximum returns between two units"), loopPolicy),
 	}
 }
 
@@ -120,7 +147,7 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 	for _, document := range proc.Documents {
 		resultOf := strings.Join(slices.Sorted(slices.Values(document.ResultOf)), ", ")
 		all = append(all, w.namedSection("documents.", document.Named, "the document",
-			property{".result_of", w.say("result of"), resultOf}))
+			textProperty(".result_of", w.say("result of"), resultOf)))
 	}
 
 	for _, field := range proc.Data {
@@ -130,17 +157,17 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 			textIf(field.Personal, w.say(", personal")) +
 			textIf(field.FromParent, w.say(", from the parent case")) +
 			textIf(field.Search, w.say(", searchable"))
-		all = append(all, w.namedSection("data.", field.Named, "the field", property{".type", w.say("type"), kind}))
+		all = append(all, w.namedSection("data.", field.Named, "the field", textProperty(".type", w.say("type"), kind)))
 	}
 
 	for _, clock := range proc.Clocks {
 		all = append(all, w.namedSection("clocks.", clock.Named, "the time limit",
-			property{".within", "", clock.Allowance.In(w.lang)},
-			property{".basis", w.say("basis"), strings.Join(clock.Basis, "; ")},
-			property{".starts", w.say("starts on entering"), joinMapped(clock.Starts, "; ", w.stateTitle)},
-			property{".stops", w.say("stops on entering"), joinMapped(clock.Stops, "; ", w.stateTitle)},
-			property{".paused_in", w.say("paused in"), joinMapped(clock.PausedIn, "; ", w.stateTitle)},
-			property{".warn_at", w.say("warnings"), strings.Join(clock.WarnAt, "; ")}))
+			listProperty(".within", "", w.limits(proc.Machine.Clock(clock.Name).Within)),
+			listProperty(".basis", w.say("basis"), clock.Basis),
+			listProperty(".starts", w.say("starts on entering"), mapSlice(clock.Starts, w.stateTitle)),
+			listProperty(".stops", w.say("stops on entering"), mapSlice(clock.Stops, w.stateTitle)),
+			listProperty(".paused_in", w.say("paused in"), mapSlice(clock.PausedIn, w.stateTitle)),
+			listProperty(".warn_at", w.say("warnings"), clock.WarnAt)))
 	}
 	return all
 }
@@ -152,7 +179,7 @@ func (w *procedurePhrases) namedSection(prefix string, part view.Named, kind i18
 		path:       prefix + part.Name,
 		title:      title,
 		phrase:     w.say(kind) + " «" + title + "»",
-		properties: append(properties, property{".title", w.say("title"), title}),
+		properties: append(properties, textProperty(".title", w.say("title"), title)),
 	}
 	if part.Title.IsZero() {
 		s.title = part.Name
@@ -161,7 +188,7 @@ func (w *procedurePhrases) namedSection(prefix string, part view.Named, kind i18
 	return s
 }
 
-func (w *procedurePhrases) stateSection(state view.State) section {
+func (w *procedurePhrases) stateSection(state view.State, within procedure.Allowance) section {
 	path := "states." + state.Name
 	title := w.stateTitle(state.Name)
 
@@ -181,18 +208,18 @@ func (w *procedurePhrases) stateSection(state view.State) section {
 		phrase:   w.say("the step") + " «" + title + "»",
 		children: children,
 		properties: []property{
-			{".within", "", w.text(state.Allowance)},
-			{".owner", w.say("holder"), w.role(state.Owner)},
-			{".duty", w.say("duty"), w.text(state.Duty)},
-			{".title", w.say("title"), textIf(hasOwnTitle, state.Title.In(w.lang))},
-			{".owner", w.say("holder"), state.Owner},
-			{".waits_for", w.say("waits for"), w.keyword(state.WaitsFor)},
-			{".agency", w.say("outside body"), w.text(state.Agency)},
-			{".task", w.say("task"), state.Task},
-			{".outcome", w.say("outcome"), w.keyword(state.Outcome)},
-			{".warn_at", w.say("warnings"), strings.Join(state.WarnAt, "; ")},
-			{".forward_to", w.say("may hand over to"), joinMapped(state.ForwardTo, "; ", w.role)},
-			{".national_status", w.say("status on the national portal"), w.nationalStatus(state)},
+			listProperty(".within", "", w.limits(within)),
+			textProperty(".owner", w.say("holder"), w.role(state.Owner)),
+			textProperty(".duty", w.say("duty"), w.text(state.Duty)),
+			textProperty(".title", w.say("title"), textIf(hasOwnTitle, state.Title.In(w.lang))),
+			textProperty(".owner", w.say("holder"), state.Owner),
+			textProperty(".waits_for", w.say("waits for"), w.keyword(state.WaitsFor)),
+			textProperty(".agency", w.say("outside body"), w.text(state.Agency)),
+			textProperty(".task", w.say("task"), state.Task),
+			textProperty(".outcome", w.say("outcome"), w.keyword(state.Outcome)),
+			listProperty(".warn_at", w.say("warnings"), state.WarnAt),
+			listProperty(".forward_to", w.say("may hand over to"), mapSlice(state.ForwardTo, w.role)),
+			textProperty(".national_status", w.say("status on the national portal"), w.nationalStatus(state)),
 		},
 	}
 }
@@ -210,14 +237,14 @@ func (w *procedurePhrases) childSection(path string, child view.ChildDefinition)
 		title:  child.Name,
 		phrase: phrase,
 		properties: []property{
-			{".procedure", w.say("procedure"), textIf(!isOpinion, child.Procedure)},
-			{".at", w.say("label::at"), w.role(child.At)},
-			{".within", w.say("time to answer"), child.WithinText.In(w.lang)},
-			{".silence", w.say("if nobody answers"), textIf(child.Silence != "", w.say("silence counts as agreement"))},
-			{".when", w.say("if"), child.WhenText.In(w.lang)},
-			{".when", w.say("if"), child.When},
-			{".with", w.say("passes"), formatMapping(child.With)},
-			{".returns", w.say("returns"), formatMapping(child.Returns)},
+			textProperty(".procedure", w.say("procedure"), textIf(!isOpinion, child.Procedure)),
+			textProperty(".at", w.say("label::at"), w.role(child.At)),
+			textProperty(".within", w.say("time to answer"), child.WithinText.In(w.lang)),
+			textProperty(".silence", w.say("if nobody answers"), textIf(child.Silence != "", w.say("silence counts as agreement"))),
+			textProperty(".when", w.say("if"), child.WhenText.In(w.lang)),
+			textProperty(".when", w.say("if"), child.When),
+			textProperty(".with", w.say("passes"), formatMapping(child.With)),
+			textProperty(".returns", w.say("returns"), formatMapping(child.Returns)),
 		},
 	}
 }
@@ -247,21 +274,21 @@ func (w *procedurePhrases) moveSection(path string, move view.Move, step string)
 	}
 
 	result.properties = []property{
-		{".title", w.say("title"), title},
-		{".to", w.say("leads to"), strings.Join(targetsInProse, "; ")},
-		{".to", w.say("leads to"), strings.Join(targetsInNotation, "; ")},
-		{".by", w.say("label::by"), who},
-		{".not_by", w.say("not by the person who did"), joinMapped(move.NotBy, "; ", w.event)},
-		{".when", w.say("if"), move.WhenText.In(w.lang)},
-		{".when", w.say("if"), move.When},
-		{".needs", w.say("needs"), joinMapped(move.Needs, "; ", w.need)},
-		{".at_most", w.say("at most"), textIf(move.AtMost > 0, strconv.Itoa(move.AtMost))},
-		{".take_back", w.say("take-back"), textIf(move.NoTakeBack, w.say("forbidden"))},
-		{".after", w.say("automatic"), w.text(move.After)},
-		{".issues", w.say("issues"), joinMapped(move.Issues, "; ", w.keyword)},
-		{".extends", w.say("extends"), strings.Join(w.extensions(move), "; ")},
-		{".extends", w.say("extends"), formatMapping(move.Extends)},
-		{".suspends", w.say("suspends"), w.text(move.Suspends)},
+		textProperty(".title", w.say("title"), title),
+		listProperty(".to", w.say("leads to"), targetsInProse),
+		listProperty(".to", w.say("leads to"), targetsInNotation),
+		textProperty(".by", w.say("label::by"), who),
+		listProperty(".not_by", w.say("not by the person who did"), mapSlice(move.NotBy, w.event)),
+		textProperty(".when", w.say("if"), move.WhenText.In(w.lang)),
+		textProperty(".when", w.say("if"), move.When),
+		listProperty(".needs", w.say("needs"), mapSlice(move.Needs, w.need)),
+		textProperty(".at_most", w.say("at most"), textIf(move.AtMost > 0, strconv.Itoa(move.AtMost))),
+		textProperty(".take_back", w.say("take-back"), textIf(move.NoTakeBack, w.say("forbidden"))),
+		textProperty(".after", w.say("automatic"), w.text(move.After)),
+		listProperty(".issues", w.say("issues"), mapSlice(move.Issues, w.keyword)),
+		listProperty(".extends", w.say("extends"), w.extensions(move)),
+		textProperty(".extends", w.say("extends"), formatMapping(move.Extends)),
+		textProperty(".suspends", w.say("suspends"), w.text(move.Suspends)),
 	}
 	return result
 }
