@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The tests of motcua. Works on a fresh Debian machine with Go, git and bash.
 #
-#   ./test.sh          gofmt, vet, staticcheck, and all tests but those that only a word below runs
+#   ./test.sh          gofmt, vet, golangci-lint, and all tests but those that only a word below runs
 #   ./test.sh quick    gofmt, vet and go test -short: installs nothing, and says what it skipped
 #   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
@@ -28,7 +28,7 @@ set -euo pipefail
 cd "$(dirname "$0")"
 export GOGC=${GOGC:-400} # most tests end before collecting garbage pays off
 
-staticcheck=v0.8.2
+golangci_lint=2.12.2
 skipped=
 apt_updated=
 npm_root=
@@ -168,16 +168,26 @@ vet() {
   go vet ./...
 }
 
+# install_golangci_lint PREFIX puts it in PREFIX/bin. conda-forge has it ready, and go needs a few minutes to build it.
+install_golangci_lint() {
+  local prefix=$1
+  if has micromamba && micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "golangci-lint=$golangci_lint"; then
+    return
+  fi
+  GOBIN=$prefix/bin go install -ldflags=-w "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$golangci_lint"
+}
+
 # lint checks the source without running it.
 lint() {
+  local prefix=$PWD/.cache/golangci-lint-$golangci_lint
   vet
   if has shellcheck; then
     say "shellcheck"
     shellcheck test.sh .ci/run cmd/motcua/release/{build.sh,postinst,prerm} cmd/motcua/testdata/failover.sh
   fi
-  say "staticcheck"
-  staticcheck -version 2>/dev/null | grep -qF "${staticcheck#v})" || go install -ldflags=-w "honnef.co/go/tools/cmd/staticcheck@$staticcheck"
-  staticcheck ./...
+  say "golangci-lint"
+  [ -x "$prefix/bin/golangci-lint" ] || install_golangci_lint "$prefix"
+  "$prefix/bin/golangci-lint" run
 }
 
 quick() {
@@ -189,7 +199,7 @@ quick() {
   skip "all but seven scripts of the command line, the simulation's old failures, and wards that move between databases"
   skip "the audit of each altered row, and the store that fails each call in turn"
   skip "the guide for auditors, planted bugs in the store and the API's description, and all but one of the outsiders who probe a ward"
-  skip "staticcheck, and half of the random cases; ./test.sh runs all of these"
+  skip "golangci-lint, and half of the random cases; ./test.sh runs all of these"
   say "go test -short"
   test_all -short
 }

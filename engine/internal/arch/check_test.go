@@ -76,6 +76,7 @@ func check(p *pkg) (breaches []string) {
 		for _, d := range tree.Decls {
 			checkComments(d, report)
 		}
+		checkStatements(tree, report)
 		for _, b := range bans {
 			if in(file, b.in) && !in(file, b.except) {
 				b.check(p.info, tree, report)

@@ -2,7 +2,7 @@
 // package may import which, what the code of each layer may not do, and that packages and exported
 // names are documented. The limits on the size of packages and types are in limits_test.go.
 // Each rule is shown to catch a planted breach. The package also lists the public surface, so
-// that each addition shows in a diff. It repeats nothing that gofmt, vet or staticcheck report.
+// that each addition shows in a diff. It repeats nothing that gofmt, vet or golangci-lint report.
 package arch
 
 import "slices"
