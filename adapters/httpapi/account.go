@@ -9,20 +9,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func (c *call) listTokens(in *struct {
-	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-},
+func (c *call) listTokens(
+	in *struct {
+		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
+	},
 ) (doc view.Tokens, err error) {
 	return c.Access.As(c.caller, c.lang).Tokens(c.ctx(), in.District)
 }
 
-func (c *call) createToken(in *struct {
-	Body struct {
-		Days     int           `json:"days" minimum:"1" maximum:"366" doc:"How many days the token is valid" example:"90"`
-		Service  *view.Service `json:"service,omitempty" doc:"Issue the token to this service, not to the caller; only for administrators"`
-		District string        `json:"district,omitempty" maxLength:"64" doc:"The district of the service; defaults to the caller's"`
-	}
-},
+func (c *call) createToken(
+	in *struct {
+		Body struct {
+			Days     int           `json:"days" minimum:"1" maximum:"366" doc:"How many days the token is valid" example:"90"`
+			Service  *view.Service `json:"service,omitempty" doc:"Issue the token to this service, not to the caller; only for administrators"`
+			District string        `json:"district,omitempty" maxLength:"64" doc:"The district of the service; defaults to the caller's"`
+		}
+	},
 ) (doc view.Token, err error) {
 	account := c.Access.As(c.caller, c.lang)
 	life := time.Duration(in.Body.Days) * 24 * time.Hour
@@ -37,10 +39,11 @@ func (c *call) createToken(in *struct {
 	return account.NewToken(c.ctx(), "", "", life)
 }
 
-func (c *call) revokeToken(in *struct {
-	Token    string `path:"token" maxLength:"64" doc:"The id of a token"`
-	District string `query:"district" maxLength:"64" doc:"The token's district; defaults to the caller's"`
-},
+func (c *call) revokeToken(
+	in *struct {
+		Token    string `path:"token" maxLength:"64" doc:"The id of a token"`
+		District string `query:"district" maxLength:"64" doc:"The token's district; defaults to the caller's"`
+	},
 ) (doc view.Tokens, err error) {
 	account := c.Access.As(c.caller, c.lang)
 	if err := account.RevokeToken(c.ctx(), in.District, in.Token); err != nil {
@@ -49,30 +52,33 @@ func (c *call) revokeToken(in *struct {
 	return account.Tokens(c.ctx(), in.District)
 }
 
-func (c *call) showApproval(in *struct {
-	District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
-},
+func (c *call) showApproval(
+	in *struct {
+		District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
+	},
 ) (admin.Approval, error) {
 	return admin.For(c.client.Within(in.District)).Approval(c.ctx())
 }
 
-func (c *call) approve(in *struct {
-	District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
-	Body     struct {
-		Base string `json:"base" minLength:"1" maxLength:"64" doc:"The base from the response of GET /approval"`
-	}
-},
+func (c *call) approve(
+	in *struct {
+		District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
+		Body     struct {
+			Base string `json:"base" minLength:"1" maxLength:"64" doc:"The base from the response of GET /approval"`
+		}
+	},
 ) (admin.Approval, error) {
 	return admin.For(c.client.Within(in.District)).Approve(c.ctx(), in.Body.Base)
 }
 
-func (c *call) updatePassword(in *struct {
-	Body struct {
-		Current string `json:"current_password" maxLength:"1000" doc:"The current password"`
-		New     string `json:"new_password" maxLength:"1000" doc:"The new password, at least 12 characters"`
-		Code    string `json:"code,omitempty" maxLength:"7" doc:"The second-factor code, if the account has one" example:"123456"`
-	}
-},
+func (c *call) updatePassword(
+	in *struct {
+		Body struct {
+			Current string `json:"current_password" maxLength:"1000" doc:"The current password"`
+			New     string `json:"new_password" maxLength:"1000" doc:"The new password, at least 12 characters"`
+			Code    string `json:"code,omitempty" maxLength:"7" doc:"The second-factor code, if the account has one" example:"123456"`
+		}
+	},
 ) (doc view.Tokens, err error) {
 	if err := c.changePassword(c.w, c.r, c.caller, in.Body.Current, in.Body.Code, in.Body.New); err != nil {
 		return doc, err
@@ -84,12 +90,13 @@ func (c *call) updatePassword(in *struct {
 	return doc, err
 }
 
-func (c *call) createInvitation(in *struct {
-	Body struct {
-		Officer  string `json:"officer" minLength:"1" maxLength:"128" doc:"The id of the officer" example:"binh"`
-		District string `json:"district,omitempty" maxLength:"64" doc:"The officer's district; defaults to the caller's"`
-	}
-},
+func (c *call) createInvitation(
+	in *struct {
+		Body struct {
+			Officer  string `json:"officer" minLength:"1" maxLength:"128" doc:"The id of the officer" example:"binh"`
+			District string `json:"district,omitempty" maxLength:"64" doc:"The officer's district; defaults to the caller's"`
+		}
+	},
 ) (doc view.Invitation, err error) {
 	return c.Access.As(c.caller, c.lang).Invite(c.ctx(), in.Body.District, in.Body.Officer, c.baseURL(c.r))
 }

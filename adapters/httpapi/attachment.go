@@ -36,9 +36,10 @@ func mountUpload(s *server, op huma.Operation) {
 	handle((*call).uploadAttachment)(s, op)
 }
 
-func (c *call) uploadAttachment(in *struct {
-	Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
-},
+func (c *call) uploadAttachment(
+	in *struct {
+		Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
+	},
 ) (doc render.UploadedAttachment, err error) {
 	// A multipart form would be stored whole, as if it were the file.
 	contentType := strings.ToLower(c.r.Header.Get("Content-Type"))
@@ -73,10 +74,12 @@ func mountDownload(s *server, op huma.Operation) {
 		Content:     binaryContent,
 	}
 
-	huma.Register(s.api, op, func(ctx context.Context, in *struct {
-		wire.CaseParam
-		Name string `path:"name" maxLength:"80" doc:"The ref of the file: the name of its document, followed by .2 for the second file, and so on. Append @4 for the file that entry 4 submitted" example:"original"`
-	},
+	huma.Register(s.api, op, func(
+		ctx context.Context,
+		in *struct {
+			wire.CaseParam
+			Name string `path:"name" maxLength:"80" doc:"The ref of the file: the name of its document, followed by .2 for the second file, and so on. Append @4 for the file that entry 4 submitted" example:"original"`
+		},
 	) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		attachment, err := c.client.Attachment(ctx, in.Case, in.Name)

@@ -13,11 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func (c *call) showCase(in *struct {
-	wire.CaseParam
-	wire.AsOfParam
-	Entry int64 `query:"entry" minimum:"1" doc:"Show the case as it was after this journal entry"`
-},
+func (c *call) showCase(
+	in *struct {
+		wire.CaseParam
+		wire.AsOfParam
+		Entry int64 `query:"entry" minimum:"1" doc:"Show the case as it was after this journal entry"`
+	},
 ) (doc view.CaseDetail, err error) {
 	c.rewind(in.Case, in.Entry)
 	doc, err = c.client.Case(c.ctx(), in.Case)
@@ -27,12 +28,13 @@ func (c *call) showCase(in *struct {
 	return doc, err
 }
 
-func (c *call) showDues(in *struct {
-	wire.CaseParam
-	wire.AsOfParam
-	Entry int64  `query:"entry" minimum:"1" doc:"Show the case as it was after this journal entry"`
-	Clock string `query:"clock" maxLength:"64" doc:"Only this time limit; visit is the limit of the current step"`
-},
+func (c *call) showDues(
+	in *struct {
+		wire.CaseParam
+		wire.AsOfParam
+		Entry int64  `query:"entry" minimum:"1" doc:"Show the case as it was after this journal entry"`
+		Clock string `query:"clock" maxLength:"64" doc:"Only this time limit; visit is the limit of the current step"`
+	},
 ) (doc view.CaseDues, err error) {
 	c.rewind(in.Case, in.Entry)
 	return c.client.Deadlines(c.ctx(), in.Case, in.Clock)
@@ -115,12 +117,13 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 	return c.within(in.District).Cases(c.ctx(), query)
 }
 
-func (c *call) listCases(in *struct {
-	wire.ListParams
-	Sample int    `query:"sample" minimum:"1" maximum:"500" doc:"Draw a sample of this size: the cases with the lowest SHA-256 of the seed, a newline and the case number"`
-	Seed   string `query:"seed" maxLength:"256" doc:"The seed that determines the sample"`
-	UpTo   string `query:"up_to" maxLength:"4096" doc:"Sample only cases opened up to these log positions, as given by a seal, such as xa-a:120,xa-b:95"`
-},
+func (c *call) listCases(
+	in *struct {
+		wire.ListParams
+		Sample int    `query:"sample" minimum:"1" maximum:"500" doc:"Draw a sample of this size: the cases with the lowest SHA-256 of the seed, a newline and the case number"`
+		Seed   string `query:"seed" maxLength:"256" doc:"The seed that determines the sample"`
+		UpTo   string `query:"up_to" maxLength:"4096" doc:"Sample only cases opened up to these log positions, as given by a seal, such as xa-a:120,xa-b:95"`
+	},
 ) (doc view.Cases, err error) {
 	var q engine.Query
 	if in.Sample != 0 || in.Seed+in.UpTo != "" {
@@ -132,18 +135,20 @@ func (c *call) listCases(in *struct {
 	return c.queryCases(&in.ListParams, q)
 }
 
-func (c *call) searchCases(in *struct {
-	wire.ListParams
-	Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"A key, or the end of a case number; or a name (without diacritics), ID number or phone number, for cases whose personal values the caller may see" example:"nguyen van a"`
-},
+func (c *call) searchCases(
+	in *struct {
+		wire.ListParams
+		Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"A key, or the end of a case number; or a name (without diacritics), ID number or phone number, for cases whose personal values the caller may see" example:"nguyen van a"`
+	},
 ) (doc view.Cases, err error) {
 	return c.queryCases(&in.ListParams, engine.Query{Text: in.Text})
 }
 
-func (c *call) listWork(in *struct {
-	wire.ListParams
-	As string `query:"as" maxLength:"128" doc:"The officer whose work to list; defaults to the caller"`
-},
+func (c *call) listWork(
+	in *struct {
+		wire.ListParams
+		As string `query:"as" maxLength:"128" doc:"The officer whose work to list; defaults to the caller"`
+	},
 ) (doc view.Cases, err error) {
 	return c.queryCases(&in.ListParams, engine.Query{Mine: cmp.Or(in.As, c.caller.Officer)})
 }

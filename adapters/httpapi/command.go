@@ -44,10 +44,11 @@ func openingOf(body *wire.Opening, id string) engine.Opening {
 	}
 }
 
-func (c *call) openCase(in *struct {
-	wire.IdempotencyParam
-	Body wire.Opening
-},
+func (c *call) openCase(
+	in *struct {
+		wire.IdempotencyParam
+		Body wire.Opening
+	},
 ) (doc view.Answer, err error) {
 	return c.answer(c.within(in.Body.District).OpenCase(c.ctx(), openingOf(&in.Body, in.Key)))
 }
@@ -78,11 +79,12 @@ func (c *call) redactOptions(doc view.Options, err error) (view.Options, error) 
 	return doc, err
 }
 
-func (c *call) showOptions(in *struct {
-	wire.CaseParam
-	wire.AsOfParam
-	Body wire.Draft
-},
+func (c *call) showOptions(
+	in *struct {
+		wire.CaseParam
+		wire.AsOfParam
+		Body wire.Draft
+	},
 ) (doc view.Options, err error) {
 	draft := engine.Opening{Command: commandOf(&in.Body.Form, in.Body.Event, "")}
 	return c.redactOptions(c.client.Options(c.ctx(), in.Case, draft))
@@ -91,12 +93,13 @@ func (c *call) showOptions(in *struct {
 // etagPattern matches the ETag of a case, which is its base in quotes.
 var etagPattern = regexp.MustCompile(`^"([0-9]+-[0-9a-f]+)"$`)
 
-func (c *call) doCommand(in *struct {
-	wire.CaseParam
-	wire.IdempotencyParam
-	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it, which is its base in quotes. The command fails with 412 if the case has changed since, and a program's move without it fails with 428" example:"\"3-9f2c1a7be0d34455\""`
-	Body  wire.Command
-},
+func (c *call) doCommand(
+	in *struct {
+		wire.CaseParam
+		wire.IdempotencyParam
+		Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it, which is its base in quotes. The command fails with 412 if the case has changed since, and a program's move without it fails with 428" example:"\"3-9f2c1a7be0d34455\""`
+		Body  wire.Command
+	},
 ) (doc view.Answer, err error) {
 	cmd := commandOf(&in.Body.Form, in.Body.Event, in.Key)
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {

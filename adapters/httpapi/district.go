@@ -17,27 +17,30 @@ func (c *call) listDistricts(*struct{ wire.AsOfParam }) (view.Districts, error) 
 	return c.client.Within("").Districts(c.ctx())
 }
 
-func (c *call) showDistrict(in *struct {
-	wire.DistrictParam
-	wire.AsOfParam
-},
+func (c *call) showDistrict(
+	in *struct {
+		wire.DistrictParam
+		wire.AsOfParam
+	},
 ) (doc view.Districts, err error) {
 	return c.within(in.District).Districts(c.ctx())
 }
 
-func (c *call) showDistrictHistory(in *struct {
-	wire.DistrictParam
-	wire.AsOfParam
-},
+func (c *call) showDistrictHistory(
+	in *struct {
+		wire.DistrictParam
+		wire.AsOfParam
+	},
 ) (doc view.RegisterHistory, err error) {
 	return admin.For(c.within(in.District)).DistrictHistory(c.ctx())
 }
 
-func (c *call) showCalendar(in *struct {
-	wire.DistrictParam
-	Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; defaults to the current year" example:"2026"`
-	Version string `query:"version" maxLength:"256" doc:"The calendar version named in an entry; defaults to the one in force"`
-},
+func (c *call) showCalendar(
+	in *struct {
+		wire.DistrictParam
+		Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; defaults to the current year" example:"2026"`
+		Version string `query:"version" maxLength:"256" doc:"The calendar version named in an entry; defaults to the one in force"`
+	},
 ) (doc render.Year, err error) {
 	cal, err := c.within(in.District).Calendar(c.ctx(), in.Version)
 	if err != nil {
@@ -55,12 +58,13 @@ func (c *call) showCalendar(in *struct {
 	return render.NewYear(cal, year), nil
 }
 
-func (c *call) loadDistrict(in *struct {
-	wire.DistrictParam
-	On      string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
-	DryRun  bool   `query:"dry_run" doc:"Only report what the file changes, and which open cases it affects"`
-	RawBody []byte `contentType:"application/yaml"`
-},
+func (c *call) loadDistrict(
+	in *struct {
+		wire.DistrictParam
+		On      string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
+		DryRun  bool   `query:"dry_run" doc:"Only report what the file changes, and which open cases it affects"`
+		RawBody []byte `contentType:"application/yaml"`
+	},
 ) (doc admin.LoadResult, err error) {
 	options := admin.LoadOptions{DryRun: in.DryRun}
 	if in.On != "" {
@@ -79,10 +83,11 @@ func (c *call) showDistrictFile(in *struct{ wire.DistrictParam }) (admin.Distric
 	return admin.For(c.within(in.District)).DistrictFile(c.ctx())
 }
 
-func (c *call) cancelPlan(in *struct {
-	wire.DistrictParam
-	Plan string `path:"plan" maxLength:"64" doc:"The id of a plan in the district's history"`
-},
+func (c *call) cancelPlan(
+	in *struct {
+		wire.DistrictParam
+		Plan string `path:"plan" maxLength:"64" doc:"The id of a plan in the district's history"`
+	},
 ) (doc view.RegisterHistory, err error) {
 	if err := admin.For(c.within(in.District)).CancelPlan(c.ctx(), in.Plan); err != nil {
 		return doc, err
@@ -90,10 +95,11 @@ func (c *call) cancelPlan(in *struct {
 	return admin.For(c.within(in.District)).DistrictHistory(c.ctx())
 }
 
-func (c *call) eraseOfficer(in *struct {
-	wire.DistrictParam
-	Officer string `path:"officer" maxLength:"128" doc:"The id of an officer"`
-},
+func (c *call) eraseOfficer(
+	in *struct {
+		wire.DistrictParam
+		Officer string `path:"officer" maxLength:"128" doc:"The id of an officer"`
+	},
 ) (doc view.Districts, err error) {
 	if err := admin.For(c.within(in.District)).ForgetOfficer(c.ctx(), in.Officer); err != nil {
 		return doc, err
@@ -101,15 +107,16 @@ func (c *call) eraseOfficer(in *struct {
 	return c.within(in.District).Districts(c.ctx())
 }
 
-func (c *call) loadLists(in *struct {
-	wire.DistrictParam
-	DryRun bool `query:"dry_run" doc:"Only report what each list would change, with any warnings"`
-	Body   struct {
-		//i18n:keep sample
-		System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the case codes" example:"Đất đai"`
-		Lists  []externallist.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
-	}
-},
+func (c *call) loadLists(
+	in *struct {
+		wire.DistrictParam
+		DryRun bool `query:"dry_run" doc:"Only report what each list would change, with any warnings"`
+		Body   struct {
+			//i18n:keep sample
+			System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the case codes" example:"Đất đai"`
+			Lists  []externallist.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
+		}
+	},
 ) (doc external.ExternalLists, err error) {
 	if in.DryRun {
 		return external.For(c.within(in.District)).CheckLists(c.ctx(), in.Body.System, in.Body.Lists)
@@ -117,10 +124,11 @@ func (c *call) loadLists(in *struct {
 	return external.For(c.within(in.District)).Load(c.ctx(), in.Body.System, in.Body.Lists)
 }
 
-func (c *call) showList(in *struct {
-	wire.DistrictParam
-	Digest string `path:"digest" maxLength:"64" doc:"The list's digest in the district's history, or its first 12 digits"`
-},
+func (c *call) showList(
+	in *struct {
+		wire.DistrictParam
+		Digest string `path:"digest" maxLength:"64" doc:"The list's digest in the district's history, or its first 12 digits"`
+	},
 ) (doc external.StoredList, err error) {
 	return external.For(c.within(in.District)).ExternalList(c.ctx(), in.Digest)
 }

@@ -218,11 +218,13 @@ func mountFeed(s *server, op huma.Operation) {
 		}},
 	}
 
-	huma.Register(s.api, op, func(ctx context.Context, in *struct {
-		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's. A position belongs to one log, so after a merger also follow each district listed in continues"`
-		After    string `query:"after" pattern:"^([0-9a-f]{16}-)?[0-9]{1,18}$" doc:"Start after the event with this id, or 0 for the whole log; defaults to new entries only. An id that was lost in a restore gets status 410" example:"0"`
-		Last     string `header:"Last-Event-ID" pattern:"^([0-9a-f]{16}-)?[0-9]{1,18}$" doc:"The same as after; browsers send it when they reconnect"`
-	},
+	huma.Register(s.api, op, func(
+		ctx context.Context,
+		in *struct {
+			District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's. A position belongs to one log, so after a merger also follow each district listed in continues"`
+			After    string `query:"after" pattern:"^([0-9a-f]{16}-)?[0-9]{1,18}$" doc:"Start after the event with this id, or 0 for the whole log; defaults to new entries only. An id that was lost in a restore gets status 410" example:"0"`
+			Last     string `header:"Last-Event-ID" pattern:"^([0-9a-f]{16}-)?[0-9]{1,18}$" doc:"The same as after; browsers send it when they reconnect"`
+		},
 	) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		district := cmp.Or(in.District, c.caller.District)

@@ -16,27 +16,30 @@ func (c *call) listProcedures(*struct{}) (view.Catalogue, error) {
 	return c.client.Procedures(c.ctx())
 }
 
-func (c *call) showProcedure(in *struct {
-	Procedure string `path:"procedure" maxLength:"64" doc:"The name of a procedure" example:"certified-copy"`
-	Version   int    `query:"version" minimum:"1" doc:"The version; defaults to the latest"`
-},
+func (c *call) showProcedure(
+	in *struct {
+		Procedure string `path:"procedure" maxLength:"64" doc:"The name of a procedure" example:"certified-copy"`
+		Version   int    `query:"version" minimum:"1" doc:"The version; defaults to the latest"`
+	},
 ) (doc view.Procedure, err error) {
 	return c.client.Procedure(c.ctx(), in.Procedure, in.Version)
 }
 
-func (c *call) lintProcedure(in *struct {
-	RawBody []byte `contentType:"application/yaml"`
-},
+func (c *call) lintProcedure(
+	in *struct {
+		RawBody []byte `contentType:"application/yaml"`
+	},
 ) (doc admin.Lint, err error) {
 	return admin.For(c.client).Lint(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
-func (c *call) lookBack(in *struct {
-	District string `query:"district" maxLength:"64" doc:"Only this district; defaults to all whose reports the caller may see"`
-	From     string `query:"from" format:"date" doc:"The first day of the period in which cases were opened; by default the period has 90 days" example:"2026-10-01"`
-	To       string `query:"to" format:"date" doc:"The last day of that period; defaults to today" example:"2026-12-31"`
-	RawBody  []byte `contentType:"application/yaml"`
-},
+func (c *call) lookBack(
+	in *struct {
+		District string `query:"district" maxLength:"64" doc:"Only this district; defaults to all whose reports the caller may see"`
+		From     string `query:"from" format:"date" doc:"The first day of the period in which cases were opened; by default the period has 90 days" example:"2026-10-01"`
+		To       string `query:"to" format:"date" doc:"The last day of that period; defaults to today" example:"2026-12-31"`
+		RawBody  []byte `contentType:"application/yaml"`
+	},
 ) (doc admin.LookBack, err error) {
 	// huma has checked the format. A missing date gives 0, which selects the default.
 	var options admin.LookBackOptions
@@ -47,27 +50,29 @@ func (c *call) lookBack(in *struct {
 	return admin.For(c.client.Within(in.District)).LookBack(c.ctx(), draft, options)
 }
 
-func (c *call) publishProcedure(in *struct {
-	RawBody []byte `contentType:"application/yaml"`
-},
+func (c *call) publishProcedure(
+	in *struct {
+		RawBody []byte `contentType:"application/yaml"`
+	},
 ) (doc view.Catalogue, err error) {
 	return admin.For(c.client).Publish(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
-func (c *call) adopt(in *struct {
-	Body struct {
-		Procedure string   `json:"procedure,omitempty" maxLength:"64" doc:"The name of a published procedure" example:"extract"`
-		Version   int      `json:"version,omitempty" minimum:"1" doc:"Its version; defaults to the latest, and to all when cancelling or withdrawing" example:"1"`
-		Decision  string   `json:"decision,omitempty" maxLength:"200" doc:"In place of a procedure: the number of a decision, for all versions that name it"`
-		Calendar  string   `json:"calendar,omitempty" maxLength:"262144" doc:"In place of a procedure: the text of a calendar file"`
-		Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts; defaults to all that run the procedure, or to all if none does"`
-		On        string   `json:"on,omitempty" maxLength:"10" doc:"The date from which it is in force; defaults to the date in the procedure, or now" example:"2027-01-01"`
-		Variant   bool     `json:"variant,omitempty" doc:"Allow a procedure beside another with the same national code and level"`
-		Cancel    bool     `json:"cancel,omitempty" doc:"Cancel the scheduled adoption"`
-		Withdraw  bool     `json:"withdraw,omitempty" doc:"Return to the previous version; without a version, stop running the procedure"`
-		DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then listed in the response instead of causing an error"`
-	}
-},
+func (c *call) adopt(
+	in *struct {
+		Body struct {
+			Procedure string   `json:"procedure,omitempty" maxLength:"64" doc:"The name of a published procedure" example:"extract"`
+			Version   int      `json:"version,omitempty" minimum:"1" doc:"Its version; defaults to the latest, and to all when cancelling or withdrawing" example:"1"`
+			Decision  string   `json:"decision,omitempty" maxLength:"200" doc:"In place of a procedure: the number of a decision, for all versions that name it"`
+			Calendar  string   `json:"calendar,omitempty" maxLength:"262144" doc:"In place of a procedure: the text of a calendar file"`
+			Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts; defaults to all that run the procedure, or to all if none does"`
+			On        string   `json:"on,omitempty" maxLength:"10" doc:"The date from which it is in force; defaults to the date in the procedure, or now" example:"2027-01-01"`
+			Variant   bool     `json:"variant,omitempty" doc:"Allow a procedure beside another with the same national code and level"`
+			Cancel    bool     `json:"cancel,omitempty" doc:"Cancel the scheduled adoption"`
+			Withdraw  bool     `json:"withdraw,omitempty" doc:"Return to the previous version; without a version, stop running the procedure"`
+			DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then listed in the response instead of causing an error"`
+		}
+	},
 ) (doc admin.Rollout, err error) {
 	body := &in.Body
 	adoption := admin.Adoption{

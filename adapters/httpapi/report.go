@@ -10,37 +10,40 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func (c *call) showWorkLog(in *struct {
-	wire.AsOfParam
-	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-	As       string `query:"as" maxLength:"128" doc:"The officer; defaults to the caller"`
-	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
-},
+func (c *call) showWorkLog(
+	in *struct {
+		wire.AsOfParam
+		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
+		As       string `query:"as" maxLength:"128" doc:"The officer; defaults to the caller"`
+		Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
+	},
 ) (doc report.WorkLog, err error) {
 	return report.For(c.within(in.District)).WorkLog(c.ctx(), in.As, in.Month)
 }
 
-func (c *call) showOverview(in *struct {
-	wire.AsOfParam
-	District string `query:"district" maxLength:"64" doc:"The district; defaults to all on which the caller may report"`
-	Period   string `query:"period" maxLength:"7" doc:"The month, quarter or year whose results are counted; defaults to the current month" example:"2026-Q4"`
-},
+func (c *call) showOverview(
+	in *struct {
+		wire.AsOfParam
+		District string `query:"district" maxLength:"64" doc:"The district; defaults to all on which the caller may report"`
+		Period   string `query:"period" maxLength:"7" doc:"The month, quarter or year whose results are counted; defaults to the current month" example:"2026-Q4"`
+	},
 ) (doc report.City, err error) {
 	return report.For(c.client.Within(in.District)).Overview(c.ctx(), report.OverviewQuery{Period: view.Period(in.Period)})
 }
 
-func (c *call) showReport(in *struct {
-	wire.DistrictParam
-	wire.AsOfParam
-	Unit      string `query:"unit" maxLength:"64" doc:"Only the cases and findings of this unit"`
-	Procedure string `query:"procedure" maxLength:"64" doc:"Only this procedure"`
-	From      string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning" example:"2026-12-01"`
-	To        string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now" example:"2026-12-31"`
-	Owner     string `query:"not_mine" maxLength:"128" doc:"A unit or an officer: show how long each case was with them and how long with others"`
-	Network   bool   `query:"network" doc:"Include the handovers between units"`
-	Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
-	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank only units with at least this many cases"`
-},
+func (c *call) showReport(
+	in *struct {
+		wire.DistrictParam
+		wire.AsOfParam
+		Unit      string `query:"unit" maxLength:"64" doc:"Only the cases and findings of this unit"`
+		Procedure string `query:"procedure" maxLength:"64" doc:"Only this procedure"`
+		From      string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning" example:"2026-12-01"`
+		To        string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now" example:"2026-12-31"`
+		Owner     string `query:"not_mine" maxLength:"128" doc:"A unit or an officer: show how long each case was with them and how long with others"`
+		Network   bool   `query:"network" doc:"Include the handovers between units"`
+		Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
+		Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank only units with at least this many cases"`
+	},
 ) (doc report.Report, err error) {
 	return report.For(c.within(in.District)).Report(c.ctx(), report.ReportQuery{
 		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
@@ -48,15 +51,16 @@ func (c *call) showReport(in *struct {
 	})
 }
 
-func (c *call) inspect(in *struct {
-	wire.DistrictParam
-	wire.AsOfParam
-	Finding  string `query:"finding" maxLength:"64" doc:"List the cases with a finding of this indicator" example:"ping-pong"`
-	Between  string `query:"between" maxLength:"129" doc:"Instead, list the cases in a loop between these two units, separated by a comma"`
-	From     string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
-	To       string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now"`
-	Designed bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
-},
+func (c *call) inspect(
+	in *struct {
+		wire.DistrictParam
+		wire.AsOfParam
+		Finding  string `query:"finding" maxLength:"64" doc:"List the cases with a finding of this indicator" example:"ping-pong"`
+		Between  string `query:"between" maxLength:"129" doc:"Instead, list the cases in a loop between these two units, separated by a comma"`
+		From     string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
+		To       string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now"`
+		Designed bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
+	},
 ) (doc report.Inspection, err error) {
 	q := report.InspectionQuery{Finding: in.Finding, From: in.From, To: in.To, Designed: in.Designed}
 	q.Between[0], q.Between[1], _ = strings.Cut(in.Between, ",")
@@ -83,11 +87,12 @@ func (c *call) listSealedLogs(*struct{}) (audit.SealedLogs, error) {
 	return c.sealer.Logs(c.ctx())
 }
 
-func (c *call) showSeal(in *struct {
-	wire.DistrictParam
-	Since         int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
-	RegisterSince int64 `query:"register_since" minimum:"0" doc:"The register's size in that seal: also prove that the register still begins with those records"`
-},
+func (c *call) showSeal(
+	in *struct {
+		wire.DistrictParam
+		Since         int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
+		RegisterSince int64 `query:"register_since" minimum:"0" doc:"The register's size in that seal: also prove that the register still begins with those records"`
+	},
 ) (audit.Seal, error) {
 	return c.sealer.Seal(c.ctx(), in.District, audit.SealSizes{Entries: in.Since, Records: in.RegisterSince})
 }

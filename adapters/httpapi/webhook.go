@@ -2,20 +2,22 @@ package httpapi
 
 import "github.com/motcua/motcua/engine/webhook"
 
-func (c *call) listWebhooks(in *struct {
-	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-},
+func (c *call) listWebhooks(
+	in *struct {
+		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
+	},
 ) (webhook.Webhooks, error) {
 	return webhook.For(c.within(in.District)).List(c.ctx())
 }
 
-func (c *call) addWebhook(in *struct {
-	Body struct {
-		URL        string   `json:"url" maxLength:"2000" doc:"Where the events are posted: a public HTTPS address, or one that the server's operator has allowed" example:"https://portal.example/motcua"`
-		Procedures []string `json:"procedures,omitempty" maxItems:"100" doc:"Post only the cases of these procedures"`
-		District   string   `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
-	}
-},
+func (c *call) addWebhook(
+	in *struct {
+		Body struct {
+			URL        string   `json:"url" maxLength:"2000" doc:"Where the events are posted: a public HTTPS address, or one that the server's operator has allowed" example:"https://portal.example/motcua"`
+			Procedures []string `json:"procedures,omitempty" maxItems:"100" doc:"Post only the cases of these procedures"`
+			District   string   `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
+		}
+	},
 ) (webhook.Webhook, error) {
 	endpoint := webhook.Endpoint{URL: in.Body.URL, Procedures: in.Body.Procedures}
 	return webhook.For(c.within(in.Body.District)).Add(c.ctx(), endpoint)
@@ -26,14 +28,15 @@ type webhookParams struct {
 	District string `query:"district" maxLength:"64" doc:"The webhook's district; defaults to the caller's"`
 }
 
-func (c *call) changeWebhook(in *struct {
-	Webhook string `path:"webhook" maxLength:"64" doc:"The id of a webhook"`
-	Body    struct {
-		URL       string `json:"url,omitempty" maxLength:"2000" doc:"The new address; by default the address stays" example:"https://portal.example/motcua"`
-		NewSecret bool   `json:"new_secret,omitempty" doc:"Replace the secret; the response shows the new one once"`
-		District  string `json:"district,omitempty" maxLength:"64" doc:"The webhook's district; defaults to the caller's"`
-	}
-},
+func (c *call) changeWebhook(
+	in *struct {
+		Webhook string `path:"webhook" maxLength:"64" doc:"The id of a webhook"`
+		Body    struct {
+			URL       string `json:"url,omitempty" maxLength:"2000" doc:"The new address; by default the address stays" example:"https://portal.example/motcua"`
+			NewSecret bool   `json:"new_secret,omitempty" doc:"Replace the secret; the response shows the new one once"`
+			District  string `json:"district,omitempty" maxLength:"64" doc:"The webhook's district; defaults to the caller's"`
+		}
+	},
 ) (webhook.Webhook, error) {
 	change := webhook.Change{URL: in.Body.URL, NewSecret: in.Body.NewSecret}
 	return webhook.For(c.within(in.Body.District)).Change(c.ctx(), in.Webhook, change)
