@@ -68,7 +68,7 @@ type Adoption struct {
 // central administrator has adopted. Other callers can only catch up with the version that most districts run or, if no
 // district has ever run the procedure, adopt its highest version.
 //
-// Adopt checks every district before it records anything. It returns
+// Adopt checks every district before it records the adoption in any. It returns
 //
 //   - [engine.ErrNotFound] if the version, the decision or a district is unknown, or if there is nothing to cancel or
 //     withdraw;

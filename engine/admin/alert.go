@@ -117,6 +117,7 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 	}
 
 	logs, err := host.Node.Districts.Logs(ctx)
+	// Districts that do not answer are left out, and are not an error.
 	if _, err = directory.Missing(err); err != nil {
 		return all, errmap.Wrap(err)
 	}

@@ -65,6 +65,7 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]vi
 
 	parked, parkedErr := host.Districts.Parked(ctx, "")
 	for _, p := range parked {
+		// A parked case waits for its delivery. It raises an alert only if a failure is the reason.
 		if p.HasFailed() && subscriptions[p.Subscription] != nil {
 			alerts.addParked(ctx, p)
 		}
@@ -73,6 +74,7 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]vi
 	recipients := map[int][]string{} // of the rejected notifications, by the index of their alert
 	letters, lettersErr := host.Districts.DeadLetters(ctx, "")
 	for _, letter := range letters {
+		// An old rejection raises no alert. The receiver may have meant it, and nobody could then end the alert.
 		if now.Sub(letter.Since) >= subscription.DeadLetterAge {
 			continue
 		}

@@ -76,6 +76,7 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	if err != nil {
 		return doc, err
 	}
+	// If nothing waits, there is nothing to approve by accident, so a repeated call succeeds with its old base.
 	if len(waiting) > 0 && base != "" && base != doc.Base {
 		return doc, errApprovalIsStale()
 	}
@@ -129,6 +130,7 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 		return doc, nil, err
 	}
 
+	// The predecessors of a merged district have their own registers, which may await approval too.
 	metadata, err := c.metadataOf(ctx, districts)
 	var continued []string
 	for _, meta := range metadata {

@@ -192,6 +192,7 @@ func (c *call) coverageOf(
 		}
 
 		at := slices.IndexFunc(versions, func(v catalogue.Listed) bool { return v.Version == run.Version })
+		// No published version matches if the district does not run the procedure: its version is then 0.
 		if at < 0 {
 			doc.Lacking = append(doc.Lacking, district.District)
 			continue
@@ -259,6 +260,8 @@ func (c *call) addOpenCases(
 		return nil
 	}
 
+	// Cases that were opened after the adoption have the version in force, so they need not be read. All open cases
+	// are read if no version is in force, or if the district has predecessors.
 	run := d.Run(name)
 	var openedBefore time.Time
 	if run.Version != 0 && len(d.Continues) == 0 {
@@ -303,6 +306,7 @@ func (c *call) scheduledAdoptions(
 
 	for _, plan := range plans {
 		district := districtOf[plan.District]
+		// Skip a planned district file, and the plan of a district that the report does not cover.
 		if plan.Adoption == nil || district == nil {
 			continue
 		}
@@ -311,6 +315,7 @@ func (c *call) scheduledAdoptions(
 		if err != nil {
 			return nil, err
 		}
+		// The district has moved past this adoption, so the plan will be skipped on its date.
 		if isOvertaken {
 			continue
 		}

@@ -109,6 +109,7 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 
 	doc := DistrictFile{District: district, Base: file.Base, File: string(source.FormatDistrict(file))}
 	for key := range call.Node.Registers.Cached(district).Timeline.Adoptions() {
+		// The adoption of a calendar is recorded under this key, beside those of the procedures.
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)
 		}
@@ -161,6 +162,7 @@ func (c Client) loadDistrict(ctx context.Context, file engine.File, opts distric
 	if err != nil {
 		return LoadResult{}, err
 	}
+	// If the operator names an author, confidential cases are hidden from the result as they are from that officer.
 	call.Rights.ActAs(opts.By)
 	opts.By, err = call.authorOf(checkCtx, &file, opts.By)
 	if err != nil {
@@ -217,6 +219,7 @@ func onlyCalendars(find source.Lookup) source.Lookup {
 
 // authorOf checks that the caller may load a file, and returns the author to record.
 func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string, error) {
+	// The operator needs no right. If the client is confined to one district, the file must still describe that one.
 	if c.IsOperator && !c.IsConfined {
 		return cmp.Or(by, register.CommandLine), nil
 	}

@@ -78,6 +78,7 @@ func (l *lookBackCounter) add(found *presenter.Case) error {
 	}
 	l.addRemovedMoves(found)
 
+	// A migrated case has run under several versions. Each version is compared with the draft only once.
 	for _, version := range append([]*procedure.Machine{found.Machine}, found.Former...) {
 		if !l.seen[version] {
 			l.seen[version] = true
@@ -125,6 +126,7 @@ func (l *lookBackCounter) addRemovedMoves(c *presenter.Case) {
 		if isMove && !l.draftHasMove(state, entry.Event) {
 			used[[2]string{state, entry.Event}] = true
 		}
+		// An entry that changes no state has no To.
 		state = cmp.Or(entry.To, state)
 	}
 

@@ -18,10 +18,12 @@ import (
 // are its child cases. Such a part is cancelled, and the applicant is refused for it. A withdrawal is only warned of
 // that, because it may be urgent.
 func (x *act) checkParts(ctx context.Context) error {
+	// Only a procedure whose definition has "opens" can be a parent.
 	rulesHashes, err := x.Node.Machines.Mentioning(ctx, "opens")
 	if err != nil {
 		return errmap.Wrap(err)
 	}
+	// Adopting a calendar changes no version.
 	if x.req.Calendar != nil {
 		return nil
 	}
@@ -58,6 +60,8 @@ type partCheck struct {
 // addMisfits adds to t the parts that could not be opened after its change: as obstacles, or as warnings for a
 // withdrawal.
 func (c partCheck) addMisfits(ctx context.Context, t *target) error {
+	// No machine is loaded if only plans change, or if the district is left with no version. Withdrawing the last
+	// version of a part therefore gives no warning, even if a parent still opens it.
 	if t.machine.Machine == nil || t.To == t.From {
 		return nil
 	}
@@ -86,6 +90,7 @@ func (c partCheck) misfits(ctx context.Context, tgt *target, name string) (list 
 	if err != nil {
 		return nil, err
 	}
+	// The district will not run this parent.
 	if parent.Machine == nil {
 		return nil, nil
 	}
@@ -106,6 +111,7 @@ func (c partCheck) misfits(ctx context.Context, tgt *target, name string) (list 
 			continue
 		}
 
+		// The district will not run the part. That is reported only if the parent's earlier version did not open it.
 		isNew, err := c.isNewPart(ctx, tgt, name, part)
 		if err != nil {
 			return nil, err

@@ -32,6 +32,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+	// A plan without a file is an adoption.
 	i := slices.IndexFunc(plans, func(p districts.Plan) bool { return p.ID == id && p.File != nil })
 	if i < 0 {
 		return errs.New(errs.ErrNotFound, "no such change is scheduled")

@@ -87,6 +87,7 @@ func (c Client) Lint(ctx context.Context, f engine.File) (doc Lint, err error) {
 // shows. That portal is Viet Nam's, so a procedure without Vietnamese text needs no codes.
 func missingStatuses(files []engine.File) source.Faults {
 	var codes []i18n.Text
+	// The codes are consecutive, and the first number past them has no text.
 	for status := procedure.NationalStatus(1); !status.Text().IsZero(); status++ {
 		codes = append(codes, i18n.T("%d %s", status, status.Text()))
 	}

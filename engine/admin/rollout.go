@@ -111,6 +111,7 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 		}
 	}
 
+	// The file was found by its name, and may declare another procedure or version.
 	r.subject = compiled[0]
 	if r.subject.Name != r.Procedure || r.subject.Version != version {
 		return missing
@@ -163,6 +164,7 @@ func (r *rollout) findTargets(ctx context.Context) error {
 		return err
 	}
 	isNamed := len(names) > 0
+	// Only a call for all districts bars a version or lifts the bar; see withdrawals.
 	r.isForAll = r.isCentral && !isNamed
 	if !isNamed {
 		if names, err = r.districtsToRead(ctx); err != nil {
@@ -251,6 +253,7 @@ func (r *rollout) districtsToRead(ctx context.Context) (names []string, err erro
 	if err != nil {
 		return nil, err
 	}
+	// A central administrator has the right everywhere, and each district must be written, so none represents another.
 	if r.isCentral {
 		return districts.DistrictsOf(all), nil
 	}
@@ -318,6 +321,7 @@ func (r *rollout) checkRights(ctx context.Context) error {
 
 // keepConcerned keeps the targets that a call concerns when it names no district.
 func (r *rollout) keepConcerned() {
+	// For a cancellation or a withdrawal, dropUnaffected selects the targets.
 	if r.req.isUndo() {
 		return
 	}

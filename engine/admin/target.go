@@ -121,10 +121,13 @@ func (r *rollout) replaces(a *districts.Adoption) bool {
 }
 
 // checkTargets decides what will happen in each district, and finds the obstacles.
+//
+// A cancellation changes only plans, and so does the withdrawal of a version that the district does not run. If no plan
+// is affected either, the district is listed only because the version is being barred.
 func (r *rollout) checkTargets(ctx context.Context) (err error) {
 	for _, t := range r.targets {
 		l := t.lineage
-		if l.targets == nil {
+		if l.targets == nil { // the rollouts of one call share the lineage, so look its author up only once
 			if l.by, err = r.Rights.AuthorIn(ctx, l.district); err != nil {
 				return err
 			}
@@ -254,7 +257,7 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", title)
 		return denied
 	}
-	if t.To == 0 { // a calendar, or the district is left without the procedure
+	if t.To == 0 { // a calendar, or the district is left without the procedure: no version is chosen
 		return nil
 	}
 
@@ -307,6 +310,7 @@ func (r *rollout) completeAdoption(ctx context.Context, tgt *target) (err error)
 	tgt.IsCommon = r.isCentral
 	tgt.IsEverywhere = r.isEverywhere
 	if r.isList() {
+		// The adoptions of one list share this text, which makes them wait for one another.
 		tgt.Act = cmp.Or(r.req.Decision, r.rollouts[0].Procedure)
 	}
 	if r.req.Calendar != nil {
@@ -324,6 +328,7 @@ func (r *rollout) completeAdoption(ctx context.Context, tgt *target) (err error)
 		}
 	}
 
+	// To is 0 for a calendar, and for a withdrawal that leaves the district with no version.
 	if tgt.To != 0 {
 		if tgt.machine, err = r.version(ctx, tgt.To); err != nil {
 			return err
@@ -421,6 +426,7 @@ func (r *rollout) warnIfWithdrawn(t *target) {
 // versionBefore returns the version to which a district returns after a withdrawal, or 0 if there is none. A version
 // that is scheduled there waits for its date.
 func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
+	// Version 0 withdraws every version, so none is left to return to.
 	if r.Version == 0 {
 		return 0, nil
 	}
@@ -469,7 +475,7 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 	case on < legal:
 		return 0, errs.New(errs.ErrInvalid, "version %d of «%v» applies only from %s", t.To, t.machine.Title, format(legal)).
 			WithHint("choose that date or a later one")
-	case t.notBefore > today:
+	case t.notBefore > today: // the district keeps the date on which it was to start the procedure; see joinsStart
 		return t.notBefore, nil
 	case on <= today:
 		return 0, nil
@@ -484,9 +490,11 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 func (r *rollout) checkCalendar(t *target) (isSame bool, err error) {
 	current := t.state.LatestCalendar()
 	adopted := r.req.Calendar
+	// r.now is zero on a virtual clock that has not started, and there is then no date to check.
 	if on := max(t.on, current.DateOf(r.now)); !r.now.IsZero() && !adopted.Covers(on) {
 		return false, errs.New(errs.ErrInvalid, "%v does not cover %s", r.subjectText(), t.state.Zone().FormatDate(on))
 	}
+	// Compare the time zones by the instant at which the same date begins in both calendars.
 	if day := max(current.Data().From, adopted.Data().From); !current.Midnight(day).Equal(adopted.Midnight(day)) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
@@ -540,6 +548,7 @@ func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
 				By:       lin.by,
 				Adoption: &t.Adoption,
 			})
+			// An unchanged version is recorded as adopted too, so that no district file changes it later.
 		case RolloutAdopted, RolloutUnchanged:
 			immediate = append(immediate, &t.Adoption)
 		}

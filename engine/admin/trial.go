@@ -52,6 +52,7 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 	}
 	trial := trialHost{core.Unwrap(sandbox)}
 
+	// The published versions of the draft's procedure are not copied, so the draft may reuse a version number.
 	name, _ := call.Node.Machines.Declares(draft)
 	others, err := call.copyTrialData(ctx, scratch, district, name)
 	if err != nil {
@@ -63,6 +64,7 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 		}
 	}
 
+	// Reuse the compiled procedures, so that the trial need not compile them again.
 	trial.Node.Machines.CopyFrom(call.Node.Machines)
 	published, err := trial.Districts.Publish(ctx, []engine.File{draft})
 	if err != nil {
@@ -117,6 +119,7 @@ func (c *call) copyTrialData(
 		return nil, err
 	}
 
+	// Bound lists the other districts whose units this one binds, which may therefore receive its child cases.
 	for _, name := range append(state.Metadata().Bound, district) {
 		var records []store.RegisterRecord
 		for rec, err := range c.Store.Register(ctx, name, 0) {
@@ -207,6 +210,7 @@ func (t trialHost) putInForce(ctx context.Context, district string, machine *pro
 	var removals []organisation.Fact
 	for _, fact := range state.Timeline.Facts() {
 		if fact.Kind == organisation.TighteningFact && strings.HasPrefix(fact.Key, machine.Name+"/") {
+			// A fact without a body removes the fact of that kind and key.
 			removals = append(removals, organisation.Fact{Kind: fact.Kind, Key: fact.Key})
 		}
 	}

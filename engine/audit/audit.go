@@ -140,6 +140,8 @@ func Sealed(
 	if err != nil {
 		return result, errmap.Wrap(err)
 	}
+	// A second audit is only for a discrepancy that a concurrent write could explain. Damage, and sealed history that
+	// a restore has lost (IsLost), are final.
 	if isDamaged || result.OK || result.IsLost() {
 		return result, nil
 	}

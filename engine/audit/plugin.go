@@ -68,6 +68,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 			failures = errors.Join(failures, err)
 			continue
 		}
+		// isDone is false if another engine holds the lease, and the next audit in the queue is then tried.
 		if isDone {
 			return true, failures
 		}
@@ -76,7 +77,8 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 }
 
 // run takes an audit from the queue to its result. The caller holds the district's lease. An audit that is interrupted
-// stays in the queue.
+// by a shutdown, a lost lease or an unavailable store stays in the queue. Any other error of the replay ends it as
+// failed.
 func (w *worker) run(ctx context.Context, s scope) error {
 	job, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, s.name())
 	if err != nil {

@@ -217,6 +217,7 @@ func (c *call) sealCovering(
 		if err != nil {
 			return nil, seal.Seal{}, errmap.Wrap(err)
 		}
+		// The seal is usable only if the store, at the sealed sizes, still has the hashes that were sealed.
 		if trees.Checkpoint == kept.Checkpoint {
 			return trees, kept.Seal, nil
 		}
@@ -248,6 +249,7 @@ func addInclusions(doc *view.CaseProof, trees *logtree.Trees, entries []casefile
 		if err != nil {
 			continue
 		}
+		// A record without a body removes a fact, and describes nothing.
 		if decoded.Body == "" {
 			continue
 		}

@@ -245,6 +245,7 @@ func (c *Calendar) LastOpen(t time.Time) time.Time {
 
 	// No session has begun on this date, so the last close is that of the previous open day.
 	previous := c.rankOf(date) - 1
+	// Outside the validity, unknown open days may lie between t and the last close that the calendar has.
 	if previous < 0 || !c.covers(date) {
 		return t
 	}

@@ -160,6 +160,7 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 // countOpenDays finds the close of the nth open day after base, counting only days at
 // whose close the clock runs.
 func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) {
+	// A count that begins outside the validity fails, unless the clock is paused from then on and needs no date.
 	if !c.covers(base + 1) {
 		if c.isPausedFrom(pauses, (base+1)*day) {
 			return result{never: true}, nil
@@ -209,7 +210,8 @@ func (c *Calendar) countDates(base, target int64, pauses []Pause, isDue bool) (r
 		target += max(firstResumed-firstPaused, 0)
 	}
 
-	// A warning or reminder is not moved off a closed date, so it may lie outside the validity.
+	// A warning or reminder is not moved off a closed date, so it may lie outside the validity. A date past the year
+	// 9999 could overflow in microseconds, so it goes on to the range check.
 	endOfTarget := result{at: (target + 1) * day}
 	if !isDue && target <= maxInstant/day {
 		return endOfTarget, nil

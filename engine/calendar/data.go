@@ -357,7 +357,7 @@ func checkHours(list []Span) error {
 }
 
 // checkDates returns an *InputError if a closure or a worked day is outside the validity, or repeats the date of
-// another, or if a closure has invalid hours.
+// another, or if a closure has invalid hours. A worked day may share its date with a closure of some hours.
 func checkDates(data *Data) error {
 	taken := map[Date]bool{}
 	take := func(date Date) error {

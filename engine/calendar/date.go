@@ -161,6 +161,7 @@ func ParseInstant(s string, z Zone) (time.Time, bool) {
 	if at < minInstant-day || at > maxInstant { // without the day of margin that minInstant has
 		return time.Time{}, false
 	}
+	// The first instant of the year 1 is rejected too, because callers would take it for the zero time.
 	t := time.UnixMicro(at).UTC()
 	return t, !t.IsZero()
 }

@@ -350,6 +350,7 @@ func (c *Calendar) gross(start, due time.Time) *Gross {
 // pauseProof computes what one pause took from the count before the due.
 func (c *Calendar) pauseProof(question Question, pause Pause, due time.Time) PauseProof {
 	proof := PauseProof{From: pause.From, To: nilIfZero(pause.To)}
+	// An open pause has no length yet, and a pause that restarts the count takes nothing from it.
 	if pause.Open() || question.Restart {
 		return proof
 	}

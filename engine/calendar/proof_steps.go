@@ -35,6 +35,7 @@ func (w *walk) proof() RunProof {
 	if err != nil { // the count itself would have failed
 		return proof
 	}
+	// For "same day" the start's own date may count, so the proof names no date as uncounted.
 	if w.limit.Unit != SameDay {
 		proof.NotCounted = new(Date(base))
 		proof.Moved = base != dayOf(start)

@@ -90,7 +90,8 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 		return first, nil
 	}
 
-	// The wait ends with the last requested document, and not when an officer notices it.
+	// The wait ends with the last requested document, and not when an officer notices it. That applies only if the
+	// state has exactly one move with which the case then continues.
 	hasAllDocuments := d.c.fold.awaitsDocuments && len(d.c.Lacks) == 0
 	if hasAllDocuments && !d.c.Supplied && d.m.SupplementMove(state) != nil {
 		d.offer(&first, alarm{at: d.c.fold.notBefore, rank: rankSupplied})
@@ -215,6 +216,7 @@ func (d *decider) advanceWarningAt(t *Timer, w *procedure.Warning) (time.Time, e
 		return ignoreRange(d.cal.BeforeDue(w.Limit, due))
 	}
 
+	// A timer without a limit has nothing to take a percentage of, or to subtract from.
 	if t.Limit.N == 0 {
 		return time.Time{}, nil
 	}
@@ -343,6 +345,7 @@ func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move)
 		if d.c.IsCurrent(child) && (child.Open() || awaitsHead) {
 			return time.Time{}, nil
 		}
+		// A request that was dropped or replaced, or whose answer is set aside, does not affect the time of the move.
 		if !d.takesAnswerOf(child) {
 			continue
 		}

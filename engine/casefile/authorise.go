@@ -52,6 +52,8 @@ func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) 
 	actor := d.cmd.Actor
 	named := d.cmd.For
 
+	// The engine passes no test of a person. authorise handles acting for the applicant, who has no substitute. An
+	// officer who may not read a confidential case cannot work on it in a reader's name either.
 	switch {
 	case actor == Engine || named == Applicant || d.isShutOut(actor):
 		return "", false
@@ -150,6 +152,7 @@ func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
 		return withArg(d.refuse(CodeNotYours, textOtherTask), "by", strings.Join(move.By, ","))
 	}
 
+	// not_by bars whoever has made one of the listed moves. It is waived for an imported event log that lacks the data.
 	for _, earlier := range d.c.fold.actions {
 		byActor := earlier.person == d.cmd.Actor
 		byPrincipal := whom != "" && earlier.person == whom

@@ -77,6 +77,7 @@ func (d *decider) takePassed(now time.Time) error {
 	)
 	switch {
 	case child != nil:
+		// The case takes no values from a request that was dropped or replaced, or whose answer is set aside.
 		if !d.takesAnswerOf(child) {
 			return nil
 		}
@@ -105,6 +106,7 @@ func (d *decider) takePassed(now time.Time) error {
 	})
 
 	isRepeated := passed.Seq <= lastArrived
+	// An ended case is not updated, because only its own head can correct what it issued.
 	if d.c.Ended() || isRepeated || len(data)+len(documents) == 0 {
 		return nil
 	}
