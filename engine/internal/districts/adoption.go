@@ -237,6 +237,7 @@ func jsonOf(v any) string {
 // that has fallen vacant is no obstacle, just as it is none under the version in force.
 func (svc *Service) checkStillFits(ctx context.Context, state *register.State, a *Adoption) error {
 	org := state.Timeline.Latest()
+	// Stopping a procedure, or keeping the version in force, needs nothing of the district.
 	if a.To == 0 || a.To == org.Version(a.Procedure) {
 		return nil
 	}
@@ -330,7 +331,7 @@ func leadingBatch(plans []Plan) []Plan {
 // held up does not count, so that the district can still make other changes.
 func (o *organisations) checkKeepsSchedule(file *checkedFile) error {
 	for _, log := range append([]string{file.District}, file.Continues...) {
-		if o.find(log) == nil {
+		if o.find(log) == nil { // a district that the file creates has no adoptions yet
 			continue
 		}
 

@@ -102,6 +102,7 @@ func (svc *Service) findBaseCalendar(
 	file *organisation.File, local source.Lookup,
 ) (base *calendar.Calendar, isOwn bool, err error) {
 	var earlier keptOverrides
+	// A new district has no register, and so no earlier calendar. checkFile has already read any other into the cache.
 	if state := svc.Node.Registers.Cached(file.District); state != nil && state.LatestCalendar() != nil {
 		earlier, err = overridesOf(state)
 		if err != nil {
@@ -155,7 +156,8 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 }
 
 // adoptedCalendar returns the base calendar that a file's district has adopted, or nil. It warns if the file names
-// another calendar, or has a later edition beside it.
+// another calendar, or has beside it a calendar with other content and the same or a later edition.
+// chooseVersions must have set file.Inherited.
 func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calendar.Data, warnings source.Faults) {
 	base = file.Inherited[organisation.BaseCalendar].Calendar
 	if base == nil {

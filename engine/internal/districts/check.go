@@ -144,6 +144,8 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 
 // checkAuthor replaces the name of a file's author with their id, and checks that they may make the file's changes.
 func (o *organisations) checkAuthor(file *checkedFile) error {
+	// The operator is no officer, and the author of a scheduled file was identified when it was scheduled. Any other
+	// text that is not the id of a possible author may be an officer's name.
 	typed := file.opts.By
 	isTrusted := typed == register.CommandLine || file.opts.isPlanned
 	if !isTrusted && !o.maySign(file.File, typed) {
@@ -221,6 +223,8 @@ func (svc *Service) holdBackEarly(
 		running := current.Version(listed.Name)
 		isEarly := on < named.Legal.From
 		replacesAnother := running != 0 && running != listed.Version
+		// A district that does not run the procedure has no version to stay on, and one that already runs the named
+		// version keeps it.
 		if !isEarly || !replacesAnother {
 			continue
 		}
@@ -399,6 +403,7 @@ func (o *organisations) openCasesText(log string, machine *procedure.Machine) (i
 		return i18n.Text{}, err
 	}
 
+	// OpenCases covers the whole lineage and all versions.
 	isOther := func(c *casefile.Case) bool { return c.District != log || c.Version != machine.Version }
 	open = slices.DeleteFunc(open, isOther)
 	if len(open) == 0 {

@@ -160,12 +160,13 @@ func (o *organisations) checkKeepsOverseers(file *organisation.File, home, offic
 	lineage := append(o.allContinued(file), file.District)
 	for _, log := range lineage {
 		before := o.find(log)
-		if before == nil {
+		if before == nil { // a new district has no overseers to lose
 			continue
 		}
 
 		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
 			for _, unit := range o.currentUnits(before.BoundUnits("", role), file.District) {
+				// A unit of the lineage itself, including one that the file merges into it, is the district's own affair.
 				district, _, isForeign := strings.Cut(unit, ":")
 				isOutside := isForeign && !slices.Contains(lineage, district)
 				if !isOutside || slices.Contains(after.BoundUnits("", role), unit) {

@@ -85,7 +85,7 @@ func (svc *Service) Send(ctx context.Context, name string, send func() error) er
 		if pause.Until.After(now) {
 			return &subscription.PostponedError{Until: pause.Until, Reason: pause.Reason}
 		}
-		if pause.Failures == 0 {
+		if pause.Failures == 0 { // the destination has answered, so the other messages need not wait for this one
 			release()
 		}
 	}

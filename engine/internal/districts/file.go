@@ -45,6 +45,7 @@ func (svc *Service) CurrentFile(ctx context.Context, district string) (*organisa
 		return nil, 0, err
 	}
 
+	// The register uses the id as the title of a district whose file gave none.
 	if state.Title.String() != district {
 		file.Title = state.Title
 	}
@@ -65,7 +66,7 @@ func (svc *Service) checkNamesAreRecorded(
 
 	for _, item := range items {
 		officer := item.Name
-		if _, isListed := people[officer]; !isListed {
+		if _, isListed := people[officer]; !isListed { // the name of somebody who has left is not in the file
 			continue
 		}
 		name, err := kv.Decode[register.Name](item)

@@ -158,8 +158,8 @@ func (svc *Service) Lists(ctx context.Context, district string) ([]List, error) 
 	return svc.lists.decode(district, inForce, erased)
 }
 
-// decode returns the lists that the items of a district hold. It decodes them only if the items or the erasures have
-// changed since the last call.
+// decode returns the lists that the items of a district hold. It decodes them unless the cache has them for the same
+// items and erasures.
 func (c *listCache) decode(district string, items []store.Item, erased map[string]bool) ([]List, error) {
 	itemsHash := hashListItems(items, len(erased))
 
@@ -182,6 +182,7 @@ func (c *listCache) decode(district string, items []store.Item, erased map[strin
 		externalCases += len(list.Cases)
 	}
 
+	// The count includes lists that were replaced since, so it is an upper bound of what the cache holds.
 	c.externalCases += externalCases
 	if c.externalCases > maxCachedExternalCases {
 		c.byDistrict.Clear()

@@ -76,6 +76,7 @@ func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions
 		svc.TryApplyPlans(ctx, now)
 	}
 
+	// A file that was exported names the state from which it was made, its base. Only its edits since then apply.
 	var rebaseWarnings source.Faults
 	if !opts.IgnoresBase {
 		rebaseWarnings, err = svc.rebase(ctx, &file, &opts)
@@ -195,6 +196,7 @@ func (svc *Service) recordFile(
 		if err != nil {
 			return nil, err
 		}
+		// Only the first records of a new district carry the plans and the epoch below.
 		if exists := state.Position > 0; exists {
 			return records, nil
 		}
@@ -229,7 +231,8 @@ func (svc *Service) withInheritedEpoch(
 	return append(records, more...), err
 }
 
-// correctCases applies the new records to the cases of the lineage, and adds the adjustments to loaded.
+// correctCases applies the new records to the cases of the lineage, and adds the adjustments to loaded. It stops at
+// the first error; the records stay in force, and the call can be repeated.
 func (svc *Service) correctCases(ctx context.Context, loaded *Loaded) error {
 	now, err := svc.Now(ctx)
 	if err != nil {

@@ -38,7 +38,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	if err != nil {
 		return err
 	}
-	if by == register.CommandLine {
+	if by == register.CommandLine { // the operator administers every district
 		return nil
 	}
 

@@ -101,6 +101,7 @@ func (svc *Service) appendWithNames(
 		return update, err
 	}
 
+	// The hooks' items, such as security alerts, are stored with the names. The plugins are woken after that write.
 	if len(hookItems) > 0 {
 		defer hooks.Wake(district)
 	}
@@ -109,8 +110,9 @@ func (svc *Service) appendWithNames(
 
 // ForgetOfficer erases an officer's names, login and other personal values in a district, in the districts that it
 // continues and in scheduled files. The registers record by as the author of the erasure. It returns ErrNotFound if
-// no name is stored.
+// no name is stored, and no plan or alert had anything to erase.
 func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by string) error {
+	// An id that no store accepts as the name of an item cannot have a stored name.
 	isStorable := officer != "" && store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) == nil
 	if !isStorable {
 		return svc.errNoName(ctx, district, officer)
@@ -132,7 +134,8 @@ func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by str
 		return errmap.Wrap(err)
 	}
 
-	// The names go last, because the erasers above need them if an interrupted erasure is repeated.
+	// The names go last, because the erasers above need them if an interrupted erasure is repeated. No hooks are
+	// passed, because the plugins have been told of the erasure above.
 	nameless := map[string]organisation.Person{officer: {}}
 	nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
 	for _, log := range logs {
@@ -198,7 +201,7 @@ func (svc *Service) nameChanges(
 				commitments[id] = ""
 			}
 			item = kv.Name.Deletion(id)
-		case old.Person == person && old.Commitment() == recorded:
+		case old.Person == person && old.Commitment() == recorded: // the name is stored and recorded already
 			continue
 		default:
 			name := register.Name{Person: person, Salt: make([]byte, 32), Earlier: state.EarlierNames(id, old)}

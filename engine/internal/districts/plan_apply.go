@@ -138,6 +138,7 @@ func (svc *Service) applyBatch(ctx context.Context, batch []Plan) (applied bool,
 		first.By = register.CommandLine
 	}
 
+	// A record takes the clock's time, so a virtual clock must first reach the plan's date.
 	if svc.IsVirtual {
 		if err := svc.Store.Advance(ctx, first.At); err != nil {
 			return false, errmap.Wrap(err)
@@ -176,6 +177,7 @@ func (svc *Service) applyFile(ctx context.Context, plan *Plan) error {
 			return err
 		}
 
+		// In conflicts of which its author was not warned, the plan has left the later values alone. The register says so.
 		if hasYielded := !plan.overrides(conflicts); hasYielded {
 			return svc.recordOmission(ctx, plan, conflicts)
 		}

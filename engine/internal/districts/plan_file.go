@@ -45,6 +45,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	plan.District = loaded.District
 	plan.ID = filePlanID(opts.On, plan.By, file.Name)
 
+	// For a district that exists, the plan keeps today's file, so that only its own changes are applied on the date.
 	if districtExists := loaded.Position > 0; districtExists {
 		current, err := svc.addBase(ctx, &plan, loaded.Position)
 		if err != nil {
@@ -244,8 +245,8 @@ func (p *Plan) lapsedText() i18n.Text {
 }
 
 // dropSuperseded removes and returns the scheduled files that a recorded file supersedes: those of its district up
-// to the time until, and all those of the districts that it continues. These files have failed, and must not take
-// effect unexpectedly at some later time.
+// to the time until, and all those of the districts that it continues. The former have failed, and the latter are for
+// districts that were merged. Neither must take effect unexpectedly at some later time.
 func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until time.Time) (dropped []Plan, err error) {
 	for _, update := range append([]registerUpdate{loaded.registerUpdate}, loaded.Continued...) {
 		plans, err := svc.Plans(ctx, update.District)
@@ -306,6 +307,7 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Ti
 		plans = plans[len(batch):]
 		first := &batch[0]
 
+		// Only a file can lapse, because an adoption has no Rights, and a file is always a batch of its own.
 		lapsed, err := svc.dropIfLapsed(ctx, first)
 		if err != nil {
 			return err

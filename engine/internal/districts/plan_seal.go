@@ -142,7 +142,7 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 			plan.By = commitment.By
 		case states[i].Position == 0: // no register could have recorded the plan
 			plan.By = register.CommandLine
-		default:
+		default: // the item was altered, or its register has no commitment to it
 			continue
 		}
 		genuine = append(genuine, plan)

@@ -37,6 +37,7 @@ func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, err
 			}
 		}
 
+		// A new district has no cases, and a file that adds no record changes none.
 		mayTouchCases := trial.before.Position != 0 && len(trial.records) > 0
 		if !file.opts.DryRun || !mayTouchCases {
 			continue

@@ -46,7 +46,8 @@ func (svc *Service) AppendToRegister(
 	return svc.AppendAt(ctx, district, now, changes)
 }
 
-// AppendAt is [Service.AppendToRegister] at a given time, or as soon after it as the store allows.
+// AppendAt is [Service.AppendToRegister] at a given time, or as soon after it as the store allows. Once the records
+// are stored it tells the plugins, so it can return an error although update counts new records.
 func (svc *Service) AppendAt(
 	ctx context.Context, district string, now time.Time,
 	changes func(*register.State, time.Time) ([]register.Record, error),

@@ -111,6 +111,7 @@ func (o *organisations) inForce(
 // those that were withdrawn. It warns where the file says otherwise. isAlone is as in [LoadOptions].
 func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lookup, isAlone bool) source.Faults {
 	running, adoptions := o.inForce(file.File)
+	// The copy keeps all adoptions for the file's records and for adoptedCalendar, because the loop below deletes some.
 	file.Inherited = maps.Clone(adoptions)
 	chooser := &versionChooser{orgs: o, file: file, local: local, isAlone: isAlone, running: running}
 
@@ -164,6 +165,7 @@ func (c *versionChooser) choose(listed organisation.Procedure, isAdopted bool) (
 	if isAdopted || named == 0 {
 		version = c.running[name]
 	}
+	// The version is still 0 if the district does not run the procedure, and the file names no version that counts.
 	isNew := version == 0
 	switch {
 	case isNew && isAdopted: // an adoption has withdrawn the procedure from this district
@@ -175,10 +177,10 @@ func (c *versionChooser) choose(listed organisation.Procedure, isAdopted bool) (
 	switch {
 	case isGone:
 		c.warn(name, "«%s» was withdrawn, and a file does not bring it back; remove it here, or adopt it again", name)
-	case named != 0 && named != version:
+	case named != 0 && named != version: // only an adoption overrules a version that the file may name
 		c.warn(name, "version %d of «%s» was adopted and stays in force; remove «version: %d» from the file",
 			version, name, named)
-	case named == 0 && !isNew:
+	case named == 0 && !isNew: // the district keeps its version, although the author may expect a newer file to apply
 		if later := c.orgs.unpublishedVersion(name, c.local); later > version {
 			c.warn(name, "«%s» has a version %d, but new cases get version %d until it is adopted", name, later, version)
 		}

@@ -107,7 +107,7 @@ func (svc *Service) RecordWithdrawals(
 	})
 }
 
-// withdrawals reads the withdrawn versions on first use, so a file that changes no version does not depend on them.
+// withdrawals reads the withdrawn versions on first use. It keeps the store's error in o.err.
 func (o *organisations) withdrawals() Withdrawals {
 	if o.withdrawn != nil {
 		return o.withdrawn

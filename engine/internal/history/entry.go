@@ -103,6 +103,7 @@ func isReview(s *procedure.State) bool {
 
 // classify fills in the meaning of an entry that has not been applied yet.
 func (h *History) classify(entry *Entry) {
+	// These entries are no work on the case, so they have no route and bring no progress.
 	if entry.Kind.IsAnnotation() || entry.Kind.IsCorrection() {
 		return
 	}
@@ -116,7 +117,7 @@ func (h *History) classify(entry *Entry) {
 		entry.IsProgress = true
 	case casefile.Forwarded:
 		entry.Route = h.routeOfForward(entry.At)
-	case casefile.Reorganised, casefile.Recomputed:
+	case casefile.Reorganised, casefile.Recomputed: // both record a change of the register, which may change the holder
 		entry.Route = Relieved
 	case casefile.Stayed:
 		entry.HasFacts = entry.HasFacts || byApplicant || len(entry.Data) > 0
@@ -129,6 +130,8 @@ func (h *History) classify(entry *Entry) {
 		}
 		entry.HasFacts = entry.HasFacts || byApplicant
 	case casefile.Moved:
+		// Values that accompany a move which can send the case back are no facts, and such a move is no progress by
+		// reaching a new state.
 		canReturn := false
 		if entry.Move != nil {
 			entry.Route, canReturn = routeOf(h.Machine.State(h.Case.State), entry.Move, entry.Branch)
@@ -237,6 +240,8 @@ func (h *History) trackHolders(e *Entry) {
 		h.progressSeq = e.Seq
 	}
 
+	// A colleague has moved or forwarded a case that had returned to another officer. A claim sets TakenFrom too, but
+	// not HeldBy, and begins its period as an ordinary arrival.
 	if e.TakenFrom != "" && e.HeldBy != "" {
 		h.beginTakeOver(e)
 	}
@@ -250,7 +255,7 @@ func (h *History) trackHolders(e *Entry) {
 	switch {
 	case isHandover && (e.Holder.Officer == "" || staysWithMover):
 		h.pool = handover{seq: e.Seq, route: e.Route}
-	case isHandover || e.Holder.IsLocked():
+	case isHandover || e.Holder.IsLocked(): // an officer has the case, so the next one does not get it from the pool
 		h.pool = handover{}
 	}
 }

@@ -112,6 +112,7 @@ func (h *History) Append(entry *casefile.Entry) error {
 
 	// Apply has not checked the entry yet, so the sequence numbers in it may be out of range.
 	isEarlier := func(seq int64) bool { return 0 < seq && seq < entry.Seq }
+	// A reopening undoes the move TakesBack and every later one.
 	if entry.Kind == casefile.Reopened && isEarlier(entry.TakesBack) {
 		h.cancel(h.Entries[entry.TakesBack-1:])
 	}
@@ -264,6 +265,8 @@ func blankEnding(ending *Entry) {
 // exactly as the next sweep will write them. Errors come from deciding or applying them.
 func (h *History) FireTimers(until time.Time) error {
 	h.Until = until
+	// A history of observations has no machine, and an empty one has no timers. Up to the time of the last entry,
+	// the journal already has what fell due.
 	if h.Machine == nil || !h.Case.Started() || !until.After(h.Case.At) {
 		return nil
 	}

@@ -89,6 +89,8 @@ func (h *History) Expiry(e *Entry) *Entry {
 	recounted.At = calendar.Later(e.At, due.Add(calendar.Tick))
 	recounted.Effective = time.Time{}
 
+	// If the run had stopped before the new due date, the holder of that time does not answer for it, and the entry
+	// keeps its own holder.
 	if atDue, nextSeq := h.caseAt(due, e.Seq); atDue != nil && isRunning(atDue, &e.Deadline) {
 		recounted.Seq = nextSeq
 		recounted.Before = atDue
@@ -127,6 +129,8 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 		h.noteRecounts(e)
 		h.noteRecomputed(e)
 
+		// If the run had stopped by Until, a Lifted entry that comes with a recount refutes its overdue record. A run
+		// that was still going on is judged by its new due date below.
 		lifted := e.Deadline.Lifts
 		isInHistory := 0 < lifted && lifted <= int64(len(h.Entries))
 		isFinished := !isRunning(h.Case, &e.Deadline)
@@ -148,7 +152,8 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 	}
 }
 
-// noteRecomputed adds to Recounts the timers that were running at Until, and to which a later entry gives more time.
+// noteRecomputed adds to Recounts the timers that were running and expired at Until, and to which a later entry gives
+// more time.
 func (h *History) noteRecomputed(e *casefile.Entry) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]

@@ -25,8 +25,8 @@ const minNameLength = 2
 // collectByText collects the cases of a district that Query.Text or Query.Values finds. External cases are found by
 // their code and by the applicant in their lists.
 //
-// Personal values are searched where they are stored, outside the journal. So an erased
-// value finds nothing, and a caller who may not read a value cannot learn it by trying.
+// Personal values are searched where they are stored, outside the journal, so an erased value finds nothing. The
+// caller's right to read a value is checked later, by matchesText.
 func (b *builder) collectByText(ctx context.Context, district string) error {
 	isFound := func(external *presenter.ExternalCase) bool {
 		return b.matchesCode(external.Code()) || matchesExternal(&b.search, external)
@@ -36,6 +36,7 @@ func (b *builder) collectByText(ctx context.Context, district string) error {
 	}
 
 	// A common name finds too many cases to load up front. They are paged through the summaries instead.
+	// All districts of the query share directBudget. Asking for one more case shows whether it is exceeded.
 	ids, err := b.searchIDs(ctx, district, b.directBudget+1)
 	if err != nil {
 		return err
@@ -135,6 +136,7 @@ func (b *builder) searchIDs(ctx context.Context, district string, limit int) (id
 	}
 
 	for _, prefix := range b.search.Prefixes {
+		// A prefix is empty if the text is too short for a name, or has no second word to put first.
 		if prefix == "" || len(ids) == limit {
 			continue
 		}
@@ -174,6 +176,7 @@ func (b *builder) matchesCode(code string) bool {
 // matchesText reports whether the text, if there is one, finds a collected case for this caller. A match on a personal
 // value counts only if the caller may read that value.
 func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
+	// Nothing is left to compare without a text, or if the text is neither a name nor the end of a number.
 	hasTerms := b.query.Text != "" && b.search != store.SearchTerms{}
 	if !hasTerms || b.matchesNumber(item.View) {
 		return true, nil
@@ -197,8 +200,9 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 		return false, nil
 	}
 
-	// The index may have found the case by a value that a field no longer has, or by a field that
-	// only a former version made searchable. If neither is possible, it found a personal value.
+	// The index may have found the case by a value that a field no longer has, or by a field that only a former
+	// version made searchable. If neither is possible, it found a personal value. A case with needsTextCheck did not
+	// come from the index at all: it was loaded because its summary is out of date.
 	hasSearchableField := slices.ContainsFunc(m.Fields, func(field procedure.Field) bool { return field.Search })
 	mayBeStale := hasSearchableField || len(file.Former) > 0
 	if !item.needsTextCheck && !mayBeStale {

@@ -97,6 +97,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	if query.Overdue {
 		filter.Late = b.At
 	}
+	// Settling changes a case, so one that was last changed before the period cannot have been settled in it.
 	if query.Settled != "" && filter.Changed.From.Before(b.settledFrom) {
 		filter.Changed.From = b.settledFrom
 	}
@@ -137,6 +138,7 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 	if err := b.collectByID(ctx, stream.District, ids); err != nil {
 		return err
 	}
+	// In a work list, these cases must still pass the test of the workload, as they would have in the stream.
 	for i := firstNew; i < len(b.loaded); i++ {
 		b.loaded[i].workload = stream.workload
 	}

@@ -210,6 +210,7 @@ const noOwner = -1
 func (w *workload) ownerOf(item *Item) int {
 	holder := deref(item.View.Holder)
 	isOpen := item.View.Outcome == nil
+	// An officer who asked for an opinion cannot give it, even as a substitute for somebody else.
 	if !isOpen || !slices.Contains(w.units, holder.Unit) || item.isOpinionAskedBy(w.people[0]) {
 		return noOwner
 	}
@@ -234,6 +235,8 @@ func (w *workload) whyWithoutOwner(item *Item) view.Why {
 	officer := deref(holder.Officer)
 	isOpen := c.Outcome == nil
 	awaitsClaim := isOpen && officer == "" && c.WaitsFor == nil && !c.Suspended
+	// A case that has returned to a colleague is open to the others in the role. While it waits there is nothing to
+	// take over, so it then counts only if the colleague is away without a substitute.
 	mayNeedTakeOver := holder.Returned && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
 
 	switch {
@@ -318,6 +321,7 @@ func (b *builder) collectExternalWork(ctx context.Context, district string) erro
 		return err
 	}
 
+	// Every case that was collected is theirs. One whose latest list names no officer is in the pool of their unit.
 	for _, item := range b.loaded[firstNew:] {
 		why := view.WhyListed
 		if item.External.Last().Officer == "" {

@@ -194,6 +194,7 @@ func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, distr
 			continue
 		}
 
+		// A case of ours can be hidden even from somebody who sees its district. An external case cannot.
 		if found.External == nil {
 			isHidden, err := f.rights.Hides(ctx, found.Key)
 			if err != nil {
@@ -371,6 +372,8 @@ func (f *Finder) unknownCase(ctx context.Context, ref string) error {
 // casesTakenIn returns the cases with an id or a whole number that the caller's desk took in for other districts, if
 // a desk may perform op on them.
 func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation) ([]Found, error) {
+	// AdmitsDesks is set only in the methods that a desk may call. The operator sees every district, and so has
+	// already searched them all.
 	if !f.AdmitsDesks || f.IsOperator {
 		return nil, nil
 	}
@@ -382,6 +385,7 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 	if len(logs) == 0 {
 		return nil, nil
 	}
+	// A confined request must not find a case outside the lineage that it names.
 	if f.IsConfined {
 		within, err := f.ForLookup().Districts.Logs(ctx, f.Within)
 		if err != nil {

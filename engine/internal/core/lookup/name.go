@@ -38,7 +38,8 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		return "", err
 	}
 
-	// First try what the registers have.
+	// First try what the registers have. Procedures and states are looked up there only for a named district. For all
+	// districts, the published versions below are used.
 	var candidates match.Candidates
 	isStaff := noun == errs.NounUnit || noun == errs.NounOfficer
 	for _, log := range logs {

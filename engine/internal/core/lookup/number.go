@@ -25,6 +25,7 @@ import (
 func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	lowerRef := strings.ToLower(ref)
 	beginsRef := func(officeCode string) bool { return strings.HasPrefix(lowerRef, strings.ToLower(officeCode)+"-") }
+	// The logs are listed at most once, and only if a spelling is a number.
 	logsOfOffice := sync.OnceValues(f.ForLookup().Districts.LogsWithCode(ctx, logs, beginsRef))
 
 	spellings := slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)})

@@ -53,7 +53,7 @@ func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, err
 	if err != nil {
 		return nil, err
 	}
-	if len(byKey) == 1 { // a key has no office code
+	if len(byKey) == 1 { // a key has no office code, so it must name only one case
 		return byKey, nil
 	}
 

@@ -49,6 +49,7 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 
 	district.Names, err = s.Districts.DisplayNames(ctx, name)
 	if err != nil {
+		// The response to a committed command sets NamesAreOptional, because the command must not seem to have failed.
 		if !s.NamesAreOptional {
 			return district, err
 		}

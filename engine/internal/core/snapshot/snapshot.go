@@ -56,6 +56,7 @@ func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
 		return err
 	}
 	s.At = now
+	// A time that is not in the past means now. A query cannot look ahead.
 	isPast := !s.RewoundTo.IsZero() && s.RewoundTo.Before(now)
 	if isPast {
 		s.At = s.RewoundTo

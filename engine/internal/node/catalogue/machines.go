@@ -211,6 +211,7 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 	if found := m.cached(rulesHash); found.Machine != nil {
 		return found, nil
 	}
+	// The procedure of an opinion is derived from its parent, which an earlier search may have found.
 	if key, isKnown := m.knownOpinion(rulesHash); isKnown {
 		parent, err := m.get(ctx, key.parent)
 		if err != nil {
