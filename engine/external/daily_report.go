@@ -39,6 +39,8 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	if err != nil {
 		return doc, err
 	}
+	// A query about the past drops the lists of later days here, because the latest list decides which systems are
+	// reported, and as of when.
 	if call.IsRewound() {
 		isLater := func(list districts.List) bool { return list.Day > district.Calendar().DateOf(call.At) }
 		stored = slices.DeleteFunc(slices.Clone(stored), isLater)

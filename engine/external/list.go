@@ -231,6 +231,7 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []dist
 				hasReplaced = hasReplaced || oldDigest != ""
 			}
 		}
+		// The lists are written before their records are appended, so that the register names no list that is missing.
 		return records, kv.Write(ctx, c.Store, district, items...)
 	})
 	if err != nil {

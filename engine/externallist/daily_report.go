@@ -305,15 +305,17 @@ func (m *DailyReport) classify() {
 			m.Closed = append(m.Closed, last.Code)
 		}
 
+		// A doubted case may be listed as overdue, but the index does not count it as overdue.
 		m.Index.add(snapshots, m.latestDay(), isLate && !isDoubted)
 	}
 }
 
-// classifyDue files a case of today's list by its due date, and reports whether it is late.
+// classifyDue files a case of today's list as waiting or by its due date, and reports whether it is late.
 func (m *DailyReport) classifyDue(row *Case, doubts []Doubt) bool {
 	if row.Condition.IsWaiting() {
 		m.Waiting = append(m.Waiting, row.Code)
 	}
+	// A due date runs only while the case is in progress. If it is missing or doubted, the case is neither late nor due.
 	if row.Condition != InProgress || row.Due.IsZero() || slices.ContainsFunc(doubts, isAboutDue) {
 		return false
 	}
@@ -356,7 +358,7 @@ func (m *DailyReport) isPast(due Moment) bool {
 	return due.Date < m.Today() || m.AsOf.After(due.Deadline(m.Calendar))
 }
 
-// lastDayFor returns the last day with working time before a due date, but no day before today.
+// lastDayFor returns the last day with working time before a due date. It stops looking once it reaches today.
 func (m *DailyReport) lastDayFor(due Moment) calendar.Date {
 	day := due.Date
 	opensAt, _ := m.opening(day)
@@ -391,8 +393,8 @@ type Inherited struct {
 	After calendar.Date
 }
 
-// Inherited returns where an overdue case was when its due date passed. The result is false if it was
-// in progress with its present holder, or if the lists show no other.
+// Inherited returns where an overdue case was when its due date passed. The result is false if it was in progress with
+// its present holder, if the lists show no other, or if the case is doubted, because a doubt lets nobody be named.
 func (m *DailyReport) Inherited(owed Owed) (Inherited, bool) {
 	snapshots := m.Snapshots(owed.Code)
 	if owed.Doubted || len(snapshots) == 0 {
@@ -402,6 +404,7 @@ func (m *DailyReport) Inherited(owed Owed) (Inherited, bool) {
 	deadline := owed.Due.Deadline(m.Calendar)
 	latest := snapshots[len(snapshots)-1]
 	isWithPresentHolder := func(s Snapshot) bool {
+		// If the latest list names no officer, the whole unit is the holder.
 		isSameOfficer := s.Officer == latest.Officer || latest.Officer == ""
 		return s.Condition == InProgress && s.Unit == latest.Unit && isSameOfficer
 	}
@@ -449,6 +452,7 @@ func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 		return
 	}
 
+	// A move is a change since the previous list, so a case that this list lacks has none.
 	if !isNew && m.isPreviousDay(before[len(before)-1].Day) {
 		m.classifyMove(now, before[len(before)-1], before[:len(before)-1])
 	}
@@ -456,6 +460,7 @@ func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 		m.classifyStalled(now, before)
 	}
 
+	// The index counts a case as late from its second request for documents, so warn of it one request ahead too.
 	switch requests := supplementRequests(snapshots); {
 	case now.Condition == AwaitingDocuments && requests > 1:
 		m.SecondSupplement = append(m.SecondSupplement, now.Code)

@@ -122,6 +122,7 @@ func (m *DailyReport) checkFiles(first, second *List) {
 	disputed := map[DoubtKind][]string{}
 	for i := range second.Cases {
 		row := &second.Cases[i]
+		// The row that counts is that of the last file which has the case.
 		if other := firstRows[row.Code]; other != nil && m.Latest(row.Code) == row && row.Condition.IsOpen() {
 			kind := row.Disagreement(other)
 			disputed[kind] = append(disputed[kind], row.Code)
@@ -179,6 +180,7 @@ func (l *List) checkDay() []Doubt {
 		lastActive = max(lastActive, row.earliestDue(), row.Ended.Date)
 	}
 
+	// lastActive is 0 if no row has a date. A list of one or two cases is too short to be judged by their age.
 	switch {
 	case lastFiled > l.Day:
 		message := i18n.T("The list is dated %s but has a case filed on %s. Correct the date in the file's name.",
@@ -266,6 +268,8 @@ func (m *DailyReport) checkRepeated() {
 	}
 	for _, day := range slices.Sorted(maps.Keys(sameAsToday)) {
 		isIdentical := sameAsToday[day] == rows[day] && sameAsToday[day] == rows[today]
+		// Lists are made in the morning, so the earlier day counts as passed and today does not. That also keeps today's
+		// list from matching itself.
 		if isIdentical && m.workingDays(day-1, today-1) > 0 {
 			message := i18n.T("The list is the same as that of %s, row for row. Export a new one.", written(day))
 			m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: message})
@@ -299,7 +303,8 @@ func (m *DailyReport) checkLost() {
 	}
 }
 
-// checkChanges doubts the cases in progress that have an end date, or that contradict their row on the previous list.
+// checkChanges doubts the due dates of cases in progress: a past one if the case seems to have ended, and any that has
+// jumped since the case was last listed.
 func (m *DailyReport) checkChanges() {
 	var jumped, reopened []string
 	for _, snapshots := range m.cases {

@@ -23,6 +23,7 @@ func (s *search) actor(e *history.Entry) Party {
 		at = s.requestOf(e).At
 	}
 
+	// An officer who acts for a colleague does so in that colleague's unit. Nobody holds a case before its opening.
 	holdingUnit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
 	unit := cmp.Or(
 		unitOfOfficer(s.Register, onBehalfOf, at, holdingUnit),

@@ -148,9 +148,11 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 	for i := e.Seq - 2; i > 0; i-- {
 		earlier := &s.Entries[i]
 		isInGap := earlier.Gap.From.Before(deadline) && deadline.Before(earlier.Gap.To)
+		// The applicant had come to the desk of another district, and no unit here is charged with the time until the entry.
 		if isInGap && earlier.HasGapAtOtherDesk() {
 			return Party{}, false
 		}
+		// A gap with a Wait is time in which the holder would have owed no work, and so no apology.
 		if isInGap && !earlier.Gap.Holder.IsZero() {
 			return gapHolder(earlier), earlier.Gap.Wait == ""
 		}

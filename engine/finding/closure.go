@@ -60,6 +60,7 @@ func (s *Survey) closureFinding(district string, e *history.Entry) *OfficeFindin
 		Unit:       unitOfOfficer(s.Register, author, recorded, ""),
 		OtherActor: outsider(author),
 	}
+	// OtherActor is set for the operator or an officer of another district, who is then named only in the message.
 	if f.OtherActor.IsZero() {
 		f.Officer = author
 	}

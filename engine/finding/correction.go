@@ -36,6 +36,7 @@ func (s *Sum) countCorrections(h *history.History) {
 // countCorrection counts an entry for a unit, if it carries out its correction in the period. A correction
 // that a parent or child passed on is counted in that case.
 func (s *Sum) countCorrection(e *casefile.Entry, unit unitKey) {
+	// A request for a correction, and its refusal, are annotations. Child.ID is set if a relative passed it on.
 	if e.Kind.IsAnnotation() || e.Child.ID != "" || e.At.Before(s.From) {
 		return
 	}

@@ -69,6 +69,7 @@ func (d *closingBatch) observe(s *officeScan) {
 	}
 
 	e := s.entry
+	// No unit of this district answers for the habits of another district's desk.
 	isClosing := e.Settles && e.ByOfficer() && !isByOtherDesk(e.Entry)
 	if !isClosing || !d.isLastMinute(s) {
 		return
@@ -355,6 +356,7 @@ func (d *afterCutOff) fresh() officeDetector {
 }
 
 func (d *afterCutOff) observe(s *officeScan) {
+	// No unit of this district answers for the habits of another district's desk.
 	if s.entry.Opening == nil || !s.entry.ByOfficer() || isByOtherDesk(s.entry.Entry) {
 		return
 	}

@@ -75,7 +75,7 @@ func (d dueMoved) findPostponement(
 		Parties: []Party{search.actor(entry)},
 	}
 	switch {
-	case change.Later:
+	case change.Later: // set by a correction or a migration, and postpones has ruled out migrations
 		found.Condition = postponedByCorrection
 		found.Steps = decidingFields(entry)
 	case entry.Before.Clock(change.Timer).Expired:
@@ -215,8 +215,8 @@ func (d refiled) find(s *search) {
 	}
 }
 
-// findReopening finds an ending that was undone, other than a hand-over. It names the officer who made the ending or,
-// if none did, whoever asked for the reopening.
+// findReopening finds an ending that was undone, unless that ending only handed a finished result to the applicant. It
+// names the officer who made the ending or, if none did, whoever asked for the reopening.
 func (refiled) findReopening(s *search, e *history.Entry) {
 	// The mistake of a parent or child is reported in that case.
 	isCausedByRelative := e.Child.ID != ""

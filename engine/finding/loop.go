@@ -66,6 +66,7 @@ var backAndForth = i18n.T("{returner} and {sender} passed the case back and fort
 // comebacks finds a party to which the case is deflected repeatedly, by anybody. A unit that only gets back what it
 // pushed up is left to passedOn, which does not name the higher unit.
 func (d pingPong) comebacks(s *search, level history.Level) []evidence {
+	// Returns count only since the last progress, which the log or the lists of another system do not show.
 	if d.returns == 0 || !s.showsProgress() {
 		return nil
 	}

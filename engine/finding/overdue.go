@@ -87,8 +87,11 @@ func gapContains(gap *casefile.Gap, at time.Time) bool {
 	return !at.Before(gap.From) && at.Before(gap.To)
 }
 
-// report adds the finding about a due date that an entry proves to have been missed.
+// report adds the finding about a due date that an entry proves to have been missed, unless nobody must explain the
+// delay in this case or a loop explains it. If the unit has a finding for the same run of a clock, that one grows.
 func (d overdue) report(search *search, proof *history.Entry, timer string, due time.Time, cause delay) {
+	// An excused unit and an outside body owe no explanation, and an asked office gives its own in the request. A voided
+	// case that was late already has the finding itself.
 	if !cause.isAnswerable() || search.ranOutInVoidedCase(due) {
 		return
 	}
@@ -139,6 +142,8 @@ func (overdue) condition(s *search, timer string, due time.Time, cause delay) i1
 	switch {
 	case cause.debt == owedInGap:
 		return s.gapCondition(cause.stints)
+		// A request is a case that another case opened, and the limit of its step is the time to answer. A clock that runs
+		// out together with that limit marks the same deadline.
 	case s.isRequest() && (timer == procedure.VisitClock || ranOutTogether):
 		return overdueRequest
 	case ranOutTogether:

@@ -66,7 +66,7 @@ func (s *search) delayingUnit() string {
 // settled. Among equals, as when all work was done on a day off, it is the one that owed work for the longest
 // elapsed time, and then the first to have had the case.
 func (s *search) workingUnit() string {
-	units := []string{s.Entries[0].Holder.Unit}
+	units := []string{s.Entries[0].Holder.Unit} // the result if no unit is found to have worked
 	worked := map[string]time.Duration{}
 	elapsed := map[string]time.Duration{}
 

@@ -51,6 +51,7 @@ func (s *search) longSpan(
 ) (Finding, bool) {
 	from := period.from.EffectiveAt()
 	allowedUntil = calendar.Later(allowedUntil, period.from.At) // a finding cannot precede its proof
+	// A vacancy can only postpone the expiry, so a span that is too short without vacancies needs no lookup of them.
 	if !s.hasCome(allowedUntil, &period) || s.expiry(limit, from, &period, pauses).IsZero() {
 		return Finding{}, false
 	}

@@ -74,6 +74,7 @@ func (d clockStopped) findPause(search *search, entry *history.Entry, pauses []i
 		found.Since = entry.At
 	}
 
+	// Only a suspension is judged by its length. The other pauses are waits in a state of the procedure.
 	if entry.Kind == casefile.Suspended {
 		if long, isLong := d.longPause(search, entry, found); isLong {
 			search.add(long.At, long)
@@ -212,8 +213,8 @@ func (s *search) unansweredAttempt(earlier []int64, sent, ended *history.Entry) 
 }
 
 // findWithdrawal finds a withdrawal that an officer recorded with a clock nearly out. Lost is the time that was left.
-// A withdrawal by the applicant does not count, nor does one at the desk of another district, or one after the case
-// became late.
+// A withdrawal by the applicant does not count. Nor does one at the desk of another district, because no unit of this
+// district answers for that desk. A clock that has already run out is ignored, because it is late in any case.
 func (d clockStopped) findWithdrawal(s *search) {
 	e := s.FinalEntry()
 	if e == nil || e.Outcome != procedure.Withdrawn || !e.ByOfficer() || isByOtherDesk(e.Entry) {

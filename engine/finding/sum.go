@@ -429,6 +429,7 @@ func (s *Sum) enqueue(count *caseCount) {
 		queue.Since = c.Visit.Started
 	}
 
+	// judge also sees a clock that ran out and has stopped since, as when the result is ready.
 	isOverdue := c.IsResultOverdue() || judge(count.History, dueInForce, s.To) == endedLate
 	if isOverdue {
 		queue.Overdue++

@@ -138,7 +138,7 @@ func (d improperSupplement) findRepeated(s *search, requests []*history.Entry) {
 
 // findLate finds a first request that came too late. Entering a case late does not stop the time, nor does voiding it
 // and entering it again: if most of the time passed before the opening, whoever had the application then is answerable.
-// It cannot know of a special law with another limit.
+// It ignores a request that is made with the opening, and cannot know of a special law with another limit.
 func (d improperSupplement) findLate(search *search, request *history.Entry) {
 	if request.Opening != nil {
 		return
@@ -171,6 +171,8 @@ func (d improperSupplement) findLate(search *search, request *history.Entry) {
 	case isMostlyBeforeOpening:
 		f.Condition = askedAfterLateEntry
 		f.Parties = []Party{holderBeforeOpening}
+		// The message says so if the case reached the asking unit only after the limit. Holding periods can show that only
+		// for a unit that held the case when it asked.
 	case isHoldingUnit && !slices.ContainsFunc(search.HoldingPeriods[history.Units], hadItInTime):
 		f.Condition = askedAfterLateArrival
 	}

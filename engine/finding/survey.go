@@ -496,6 +496,7 @@ func (s *Survey) addAccount(hist *history.History) {
 		Open:      !hist.Case.Ended(),
 		Overdue:   isLate,
 	}
+	// A delay is excused if the unit could not have done the work, as when its post was vacant.
 	if isLate && !cause.isExcused {
 		account.Responsible = s.Owner.owns(casefile.Share{Unit: cause.unit, Officer: cause.party().Officer})
 	}

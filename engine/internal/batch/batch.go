@@ -203,6 +203,7 @@ func (b *batcher[Q, A]) setAside(batch *batch[Q, A]) {
 	defer b.mu.Unlock()
 
 	batch.isSlow = true
+	// The timer may fire just as the call returns, or after all callers have given up. The batch has then finished.
 	if batch.finished || batch.lanes[0] != &b.shared {
 		return
 	}

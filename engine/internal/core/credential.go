@@ -24,8 +24,9 @@ type Credential struct {
 	Until time.Time
 }
 
-// RecordCredential records a credential in the register of its officer's district. Call it before the credential is
-// issued. It is for a package that signs officers in, and checks no right.
+// RecordCredential records a credential in the register of its officer's district, and then calls the Reset hooks if it
+// resets a password. Call it before the credential is issued. It is for a package that signs officers in, and checks no
+// right.
 func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 	request := e.As(cred.By)
 	if cred.By.Officer == "" {

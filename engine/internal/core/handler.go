@@ -77,6 +77,7 @@ func (e *Engine) CallHandler(
 func (e *Engine) reportDelivery(
 	ctx context.Context, name string, delivery subscription.Delivery, start time.Time, err error, isInterrupted bool,
 ) {
+	// A handler may postpone a delivery without trying it. That is no attempt, so there is nothing to report.
 	if !subscription.WasTried(err) {
 		return
 	}

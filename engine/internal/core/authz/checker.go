@@ -134,6 +134,7 @@ func (c *Checker) districtsConcerned(
 		return []string{home}, nil
 	}
 
+	// An operation on the whole store needs the right in every district.
 	if district == "" || right.Administrator == auth.ReachAllDistricts {
 		// A caller who lacks the right at home is refused there, so that no other district is read.
 		post, err := c.post(ctx, home)

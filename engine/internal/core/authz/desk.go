@@ -77,8 +77,8 @@ func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*regi
 	return ours, nil
 }
 
-// IsAtDeskOf reports whether an officer of home is at the desk that took a case in or, if the case is not opened yet,
-// at a desk that may take it in.
+// IsAtDeskOf reports whether an officer of home is at the desk that took a case in for another district or, if the case
+// is not opened yet, at a desk that may take it in. It is false for every confidential case.
 func (c *Checker) IsAtDeskOf(
 	ctx context.Context, home, officer string, machine *procedure.Machine, file *casefile.Case,
 ) (bool, error) {

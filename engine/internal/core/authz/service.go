@@ -37,6 +37,7 @@ func (c *Checker) checkService(ctx context.Context) error {
 	case who.Applicant == "" && len(service.Tasks) == 0:
 		return errs.New(errs.ErrDenied, "this service has no task of its own").
 			WithHint("specify whom it acts for")
+		// Only some methods admit a service without an officer, and none does so for a query about the past.
 	case !c.AdmitsOutsiders || c.IsRewound():
 		return errs.New(errs.ErrDenied, "a service may do this only for an officer")
 	}
@@ -87,6 +88,7 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 		return post{}, nil
 	}
 
+	// A service without an officer gets an officer's reach. isOpen limits its operations, and isServed its cases.
 	if who.IsApplicant() {
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToApplicants}, nil
 	}

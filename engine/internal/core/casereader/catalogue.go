@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Catalogue returns every published version, with the districts that run it. A request that is confined to a district
-// shows only what that district runs.
+// Catalogue returns every published version, with the districts that run it. For a request that is confined to a
+// district, it lists no other district.
 func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 	titled, err := r.catalogueDistricts(ctx)
 	if err != nil {

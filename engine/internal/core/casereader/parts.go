@@ -35,6 +35,7 @@ func (r *Reader) addPartsFrom(
 	if !child.Open() || !parent.IsCurrent(child) {
 		return nil
 	}
+	// A district that cannot be read now does not fail the call. The case is marked as incomplete instead.
 	if child.District != root.File.District && !r.Answers(ctx, child.District) {
 		root.HasUnreadParts = true
 		return nil

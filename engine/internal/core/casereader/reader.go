@@ -66,8 +66,8 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 	return c, r.AddProcedure(ctx, c)
 }
 
-// AddEntries adds the entries of a case, and its procedure. The case becomes the fold of these
-// entries, which unlike its row knows whether the last move can be taken back.
+// AddEntries adds the entries of a case, redacted for a receiving desk, and its procedure. The case becomes the fold of
+// the journal, which unlike its row knows whether the last move can be taken back.
 func (r *Reader) AddEntries(ctx context.Context, c *presenter.Case) (err error) {
 	migrationsInRow := len(c.File.Former)
 	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))

@@ -75,6 +75,7 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 		return err
 	}
 
+	// The store sorts by due date. Urgency differs from that for the cases past a deadline, so load and sort those here.
 	if b.query.Order == view.ByUrgency {
 		for _, stream := range b.streams {
 			if err := b.collectPastDeadline(ctx, stream); err != nil {

@@ -29,7 +29,7 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 // If the query can match only open cases, or those opened in a period, it leaves out most of the others.
 func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) ([]uuid.UUID, error) {
 	filter := store.SummaryQuery{District: log, Opened: store.TimeRange(b.query.Opened)}
-	if b.query.Open || b.query.Mine != "" {
+	if b.query.Open || b.query.Mine != "" { // a worklist has only open cases from other districts
 		filter.Status = store.Open
 	}
 	isFiltered := filter.Status == store.Open || b.query.Opened != view.TimeRange{}
@@ -96,7 +96,7 @@ func (b *builder) asksForTakenIn(logs []string) bool {
 // loading drops whatever is hidden from the caller.
 func (b *builder) collectElsewhere(ctx context.Context, district string, listed []string) error {
 	home := cmp.Or(district, b.Who.District)
-	if home == "" {
+	if home == "" { // the operator lists all districts, and has no desk
 		return nil
 	}
 	receivers, err := b.ForLookup().Districts.Logs(ctx, home)
@@ -191,7 +191,7 @@ func (b *builder) narrow(ctx context.Context, log string, ids []uuid.UUID) ([]uu
 }
 
 // keepDesksWork filters b.loaded[from:], which are cases of another district, if the query is for a worklist. It keeps
-// only those that wait for the applicant at the desk of Query.Mine.
+// only those that wait for the applicant at the desk of Query.Mine and are not suspended, and sets their Why.
 func (b *builder) keepDesksWork(ctx context.Context, home string, from int) error {
 	if b.query.Mine == "" {
 		return nil

@@ -20,6 +20,7 @@ func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 	if item.View == nil { // the case is missing or hidden
 		return false, nil
 	}
+	// A candidate for an officer's worklist carries that workload. includes checks the loaded case, and sets its Why.
 	if item.workload != nil && !item.workload.includes(item) {
 		return false, nil
 	}

@@ -84,6 +84,7 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 		if err != nil {
 			return errmap.Wrap(err)
 		}
+		// A candidate only mentions the names in its text, so it may be a version of another procedure.
 		if procedure != "" && m.Name != procedure {
 			continue
 		}
