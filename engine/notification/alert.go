@@ -112,6 +112,7 @@ func (nf *notifier) alertsOfNames(
 		// An officer without a login signs in with their id.
 		oldLogin := cmp.Or(old.Login, officer)
 		isUnchanged := old.Email == next.Email && oldLogin == cmp.Or(next.Login, officer)
+		// If no person was stored before, there is no former login or address to protect.
 		if old == (organisation.Person{}) || isUnchanged {
 			continue
 		}
@@ -135,6 +136,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil {
 		return err
 	}
+	// A district that has merged into another leaves the alerts to its successor.
 	if org := sending.district.Organisation(); !org.IsServing(officer) || org.ContinuedBy() != "" {
 		return nil
 	}
@@ -160,6 +162,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		return err
 	}
 
+	// Nothing may leave a district whose outbound messages are paused, as after a restore. That counts as a failure.
 	for _, item := range append(waiting[officer], ofErasure...) {
 		isDone := false
 		if !isPaused {
@@ -179,6 +182,8 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 // alertOfPowers stores the alerts about the substitutes and powers in the records that by has added to a register. It
 // refuses nothing, because an administrator may give any post. Changes by the operator cause no alert.
 func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
+	// If both views are the same, the records have not touched the organisation. A new district has no earlier staff
+	// to warn, and one that has merged into another leaves the alerts to its successor.
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
 	isNewDistrict := before.Position == 0
 	if by == register.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
@@ -188,6 +193,7 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 	var alerts []alert
 	known := was.Leave()
 	for _, leave := range is.Leave() {
+		// Officers who name their own substitute know of it, and a leave that is over gives no powers.
 		if leave.Substitute == "" || leave.Officer == by || isWithinKnownLeave(leave, known) {
 			continue
 		}
@@ -237,6 +243,7 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 		hasNewRole := slices.ContainsFunc(unit.Officers, func(o organisation.Officer) bool {
 			return o.ID == officer && slices.ContainsFunc(o.Roles, isNewRole)
 		})
+		// Nobody oversaw a new unit before. Without the first test, a head who adds a unit would cause an alert.
 		hasNewPowers := was.Unit(unit.ID) != nil && !was.Oversees(officer, unit.ID) && is.Oversees(officer, unit.ID)
 		if !hasNewRole && !hasNewPowers {
 			continue

@@ -101,6 +101,7 @@ func (nf *notifier) addPrivate(ctx context.Context, d *presenter.Case) (err erro
 
 // handleApplicant is the handler of the applicants' subscription. Any entry may change what an applicant must know.
 func (nf *notifier) handleApplicant(ctx context.Context, delivery subscription.Delivery) error {
+	// A delivery with an epoch carries no entry. It announces an event such as a restore.
 	if delivery.Epoch != nil {
 		return nf.CallHandler(ctx, applicantSubscription, delivery, func(ctx context.Context) error {
 			return nf.requeueOpenCases(ctx, delivery)
@@ -174,6 +175,7 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Deliv
 	if err != nil {
 		return err
 	}
+	// A root that has ended needs nothing more from its applicant, whatever its children wait for.
 	if !mayBeTold(loaded) || loaded.Case.Ended() {
 		return nil
 	}
@@ -195,6 +197,7 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Deliv
 	if err != nil {
 		return err
 	}
+	// A root in doubt is queued too, because inform postpones it until all its parts can be read.
 	if !a.isOwedNotification(now) && !a.isInDoubt() {
 		return nil
 	}
@@ -271,6 +274,7 @@ func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) 
 		return err
 	}
 	to := presenter.ParseContact(addressee.Values()[procedure.Phone])
+	// The value may be erased or hold no address, or there may be no sender for that kind of address.
 	if to == (view.Recipient{}) || !nf.plugin.reaches(to) {
 		return nil
 	}
@@ -340,6 +344,7 @@ func (r *round) tellApplicant(
 		told := addressee.told
 		told.RejectedAt = now
 		told.RejectedContact = contactOf(addressee.File)
+		// Without a RejectedID, the rejection holds for every message to this address.
 		if !isAddressRejected(err) {
 			told.RejectedID = message.ID
 		}
@@ -375,6 +380,7 @@ func (nf *notifier) requeueOpenCases(ctx context.Context, delivery subscription.
 	if err != nil {
 		return err
 	}
+	// Only an epoch that needs approval is treated as having lost the record of what was sent.
 	if !delivery.Epoch.NeedsApproval {
 		return nil
 	}
@@ -493,8 +499,8 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 	return cases, nil
 }
 
-// applicantNotification says whether an applicant has been told what is true of a case. It returns nil if there is
-// nothing to tell, or if neither this engine nor any other has had a sender for the district.
+// applicantNotification says whether an applicant has been told what is true of a case. It returns nil for a child, if
+// there is nothing to report, or if no engine is known to send for the district and no attempt is recorded.
 func (nf *notifier) applicantNotification(ctx context.Context, d *presenter.Case) (*view.ApplicantNotification, error) {
 	isSending := nf.plugin.hasSender()
 	if !isSending { // the command line leaves the sending to the server
@@ -538,7 +544,7 @@ func (a *applicant) describe(isSending bool) *view.ApplicantNotification {
 		}
 		return &view.ApplicantNotification{Topic: told.Topic, Sent: &told.At}
 	}
-	if !isSending && !wasTold && !wasRejected {
+	if !isSending && !wasTold && !wasRejected { // no engine will send the message, so it is not shown as owed
 		return nil
 	}
 

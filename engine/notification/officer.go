@@ -60,8 +60,9 @@ type keyedItem struct {
 	key string
 }
 
-// tellOfficers sends the district's alerts and, with tellsOfWork, at most one notification about work to each officer.
-// It then deletes the pending notifications that are no longer owed to anybody.
+// tellOfficers sends the district's alerts. With tellsOfWork, it also sends at most one notification about work to each
+// officer, and then deletes the pending notifications that are no longer owed to anybody. tellsOfWork is false outside
+// working hours, and in a district that has merged into another.
 //
 // Officers whose last notification failed come last. Otherwise one message that always pauses its sender would hold up
 // all that follow it.
@@ -93,6 +94,7 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 			_, err := r.sendAlert(ctx, item, now)
 			failures = append(failures, err)
 		}
+		// An alert is stored with its addressee, who may have left the staff since. Such a person gets only the alert.
 		if tellsOfWork && slices.Contains(staff, officer) {
 			untold, err := r.tellOfficer(ctx, officer)
 			failures = append(failures, err)
@@ -114,8 +116,8 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 	return errors.Join(r.dropPending(ctx, done), r.dropOldDeadLetters(ctx, now))
 }
 
-// tellOfficer sends an officer the items that they have not been told yet, unless they are away. It returns the items
-// that have to wait for a later round.
+// tellOfficer sends an officer the items that they have not been told yet. It returns the items that have to wait for a
+// later round. An officer who is away, has chosen no topic or has no usable address is sent nothing, and no items wait.
 func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyedItem, err error) {
 	settings, err := settingsOf(ctx, r.Source, r.districtID, officer)
 	if err != nil {
@@ -147,7 +149,8 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 		soFar.Items = map[string]calendar.Date{}
 	}
 
-	// The day's first round sends the morning notification, unless the district was found quiet earlier today.
+	// The day's first round sends the morning notification, unless the district was found quiet earlier today: its
+	// round was skipped then, because it could have nothing to tell.
 	cal := r.district.Calendar()
 	today := cal.DateOf(now)
 	isNewDay := soFar.Day != today
@@ -226,7 +229,8 @@ func (t *told) add(items []keyedItem, now time.Time) {
 	}
 }
 
-// workNotification composes an officer's notification. A repeated attempt has the same id, unless its items differ.
+// workNotification composes an officer's notification. A repeated attempt on the same day has the same id, unless its
+// items differ.
 func (r *round) workNotification(
 	to view.Recipient, lang i18n.Lang, now time.Time, soFar *told, items []keyedItem,
 ) view.Notification {
@@ -443,6 +447,7 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 			continue
 		}
 
+		// A prompt concerns the officer whom it names. A reminder also concerns whoever has to work on the case.
 		isReminderOfTheirWork := prompt.Kind == casefile.Reminded && !isOthers(c)
 		if prompt.Officer == officer || isReminderOfTheirWork {
 			item := workItem{Topic: view.TopicReminder, Case: &c.Case, Remark: prompt.Message}
@@ -475,11 +480,14 @@ func (r *round) pendingIn(ctx context.Context, listed *view.ListedCase, officer 
 		item := keyedItem{workItem{Topic: pending.Topic, Case: &listed.Case}, pending.name()}
 		var isTrue bool
 		if pending.Topic == view.TopicReturned {
+			// A pending notification is recorded for every possible return. Only the history shows whether it was one.
 			isTrue = entry.Route.IsDetour() && entry.Actor != officer.id
 			if entry.ByOfficer() {
 				item.Remark = i18n.T("sent back by %s", d.OfficerAt(entry.Actor, entry.At)).In(officer.lang)
 			}
 		} else {
+			// The topic is TopicDue. The warning is obsolete if a later entry has lifted it, if the case is late by now,
+			// or if the due date has moved.
 			isValidWarning := entry.Kind == casefile.Warned && !entry.Refuted
 			isTrue = isValidWarning && !listed.IsLateAt(d.Now) && isDueInForce(d.File, entry.Deadline.Due)
 		}

@@ -84,7 +84,7 @@ func (nf *notifier) recordPending(ctx context.Context, delivery subscription.Del
 	if err != nil {
 		return err
 	}
-	if loaded.Machine.Confidential {
+	if loaded.Machine.Confidential { // no notification may mention such a case
 		return nil
 	}
 

@@ -53,7 +53,8 @@ func (r *round) begin(ctx context.Context) (context.Context, error) {
 }
 
 // run performs the round, unless another engine is running one for the district. A district that is closed at this
-// hour, or that has merged into another, sends only alerts.
+// hour, or that has merged into another, sends only alerts. A district sends nothing while it awaits approval after a
+// restore, or once it has left for another database.
 func (r *round) run(ctx context.Context) error {
 	ctx, err := r.begin(ctx)
 	if errors.Is(err, errs.ErrNotFound) { // the directory may list a district that does not exist
@@ -89,7 +90,7 @@ func (r *round) run(ctx context.Context) error {
 	isDone, err := r.Node.Leases.Exclusively(ctx, r.districtID, "notifications", func(ctx context.Context) error {
 		return r.tellOfficers(ctx, now, tellsOfWork)
 	})
-	if !isDone {
+	if !isDone { // another engine has the lease, or the lease could not be taken
 		r.comeBack(now.Add(r.Config.Lease))
 	}
 	return errmap.Wrap(err)
@@ -234,8 +235,8 @@ func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error)
 	return false, r.saveItems(ctx, r.districtID, kv.DeadLetter.Deletion(letter.Name()))
 }
 
-// dropOldDeadLetters deletes the dead letters of notifications that are no longer listed, unless they hold the address
-// of an officer who still has a post.
+// dropOldDeadLetters deletes the dead letters of former officers, and those of notifications that are too old to be
+// listed. The letter of a serving officer's rejected address does not expire, because isRejected reads it.
 func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
 	letters, err := r.Districts.DeadLetters(ctx, r.districtID)
 	if err != nil {

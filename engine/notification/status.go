@@ -156,6 +156,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	if current.isInProgress() && progress.PromisedBefore != nil && isDateReliable(progress) {
 		owed.topic = view.TopicNewDate
 	}
+	// After a restore, what the applicant was last told is unknown, so the message replaces any earlier one.
 	if i.mayBeLostInRestore(presented) {
 		owed.replaces = view.TopicStatus
 		return owed
@@ -191,7 +192,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		// What they were told was true, so it is not replaced. The result was just not collected.
 	case told.Topic == view.TopicResult:
 		owed.replaces = view.TopicResult
-	case told.Ending != "":
+	case told.Ending != "": // they were told that the case was voided
 		owed.replaces = view.TopicStatus
 	case told.isInProgress() && current.isInProgress():
 		owed.topic = view.TopicNewDate

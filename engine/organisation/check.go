@@ -20,10 +20,10 @@ type Fault struct {
 	Text    i18n.Text
 }
 
-// Check returns the errors and warnings that are detectable in the file alone, in file order:
-// undeclared or duplicate names, cycles in the tree, leave that ends before it begins. It does not
-// check what depends on the procedures, such as unbound roles or tightened limits. If it returns
-// only warnings, the file's Facts have unique keys.
+// Check returns the errors and warnings that are detectable in the file alone, such as undeclared or duplicate names,
+// cycles in the tree, and leave that ends before it begins. It does not check what depends on the procedures, such as
+// unbound roles or tightened limits. If it returns only warnings, and Continues has no repeats, the file's Facts have
+// unique keys.
 func (f *File) Check() []Fault {
 	check := checker{units: map[string]*Unit{}, officers: map[string]bool{}}
 	for i := range f.Units {

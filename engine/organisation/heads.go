@@ -47,7 +47,7 @@ func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 }
 
 // firstImpartial returns who acts for the first head, from a unit upwards, who is not named. If nobody does, it falls
-// back on the highest head.
+// back on the highest head, or on that head's substitutes if they are present and not named.
 func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []string {
 	isNamed := func(officer string) bool { return slices.Contains(named, officer) }
 
@@ -59,7 +59,7 @@ func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []strin
 
 		present := slices.DeleteFunc(v.presentFor(unit.Head, now), isNamed)
 		switch {
-		case len(present) == 0:
+		case len(present) == 0: // the head and any substitutes are away or named
 			fallback = []string{unit.Head}
 		case isNamed(unit.Head): // the substitutes of a named head act only if there is no head above
 			fallback = present

@@ -49,7 +49,7 @@ func (c *compiler) checkHeader() {
 	}
 
 	switch {
-	case c.isDerived: // the name was generated, from names that were checked in the parent
+	case c.isDerived: // an opinion, whose name was generated from names that were checked in the parent
 	case strings.Contains(def.Name, opinionSeparator):
 		c.fault("C10 derived", "procedure")
 	default:
@@ -136,6 +136,7 @@ func (c *compiler) checkLoopPolicy() {
 		return
 	}
 
+	// A value that could not be read is zero too, but has a fault of its own.
 	isReadable := !c.isUnreadable("loop_policy.at_most") && !c.isUnreadable("loop_policy.refuse")
 	isIncomplete := policy.AtMost < 1 || policy.Refuse.IsZero()
 	if isReadable && isIncomplete {
@@ -298,6 +299,7 @@ func (c *compiler) checkEventTitles() {
 		if hasTitle && titled[move.Event] {
 			c.fault("C05 titles", path+".title")
 		}
+		// A title that could not be read has a fault of its own, and is not also reported as missing.
 		if hasTitle || c.isUnreadable(path+".title") {
 			titled[move.Event] = true
 		}

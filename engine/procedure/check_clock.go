@@ -375,6 +375,7 @@ func (c *compiler) checkAllowance(path string, allowance AllowanceDef) {
 		return // the shared limits are checked where they are written
 	}
 
+	// A Reason marks a stated wait, which has no limit, so an allowance cannot have both.
 	count := len(allowance.Limits)
 	if count > 0 && !allowance.Reason.IsZero() {
 		c.fault("C04", path, allowance.Reason.String(), wantLimit)
@@ -436,6 +437,7 @@ func isAmount(l Limit) bool {
 
 // checkWarnings checks that warn_at suits its allowance (C04).
 func (c *compiler) checkWarnings(path string, warnings []Warning, allowance AllowanceDef) {
+	// A Reason marks a stated wait, which has no due time to warn about.
 	if len(warnings) > 0 && !allowance.Reason.IsZero() {
 		c.fault("C04", path, "warn_at", wantWarnable)
 		return

@@ -117,6 +117,7 @@ func (c *compiler) checkCycles(g *graph) {
 func (c *compiler) checkReturns(g *graph) {
 	for s := range g.states {
 		for _, e := range g.out[s] {
+			// An unreachable state is reported as C08.
 			if !e.branch.SendsBack || !g.reached[s] {
 				continue
 			}
@@ -171,6 +172,7 @@ func (g *graph) canPrecede(target int, event string) bool {
 
 	for s, state := range g.states {
 		move := state.Move(event)
+		// not_by excludes the person who made a move, and no person makes an automatic one.
 		if move == nil || move.Automatic() || !g.reached[s] {
 			continue
 		}
@@ -222,7 +224,7 @@ func (c *compiler) checkJoins(flow *graph) {
 
 	for s, state := range flow.states {
 		for _, move := range state.Moves {
-			if waitsForChildren(move) && !mayHaveChildren[s] && flow.reached[s] {
+			if waitsForChildren(move) && !mayHaveChildren[s] && flow.reached[s] { // an unreachable state is C08
 				c.fault("C16 children", move.path)
 			}
 		}

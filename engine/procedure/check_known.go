@@ -14,12 +14,12 @@ func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 // checkKnown checks that every field or document has a value wherever it is read (C21).
 //
 // This is a forward must-analysis. A name is known in a state if every path from the opening
-// passes a move that requires it or a guard that tests it with has(). Values that a child
-// returns never count as known.
+// passes a move that requires it or a guard that tests it with has(). That a child returns a value
+// does not make it known.
 func (c *compiler) checkKnown(flow *graph) {
 	knownByState := flow.knownNames()
 	for s, state := range flow.states {
-		if !flow.reached[s] {
+		if !flow.reached[s] { // reported as C08; nothing is known there, so every read would be a fault
 			continue
 		}
 		check := knownCheck{c: c, g: flow, state: s}
@@ -143,6 +143,7 @@ func (g *graph) mayKnowBefore(field string, starts func(s int) bool) bool {
 		}
 		seen[e.to] = true
 
+		// A move that stays in its state has no edge, so the state's moves are searched as well as its edges.
 		state := g.states[e.to]
 		if slices.ContainsFunc(state.Opens, returnsField) || slices.ContainsFunc(state.Moves, acceptsField) {
 			return true

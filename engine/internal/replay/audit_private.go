@@ -30,6 +30,7 @@ func (ca *caseAudit) auditPrivate() error {
 			continue
 		}
 
+		// An erased value keeps its row, but not its content. It is not marked as present, so collectAbsent lists it.
 		commitment, isRecorded := ca.commitments[value.Seq][value.Name]
 		isErased := len(value.Salt) == 0 || len(value.Value) == 0
 		if isRecorded && isErased {
@@ -189,6 +190,7 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 // deriveSearchValues returns the search values that follow from the entries and from the other private values. They
 // include the handle, a keyed hash of the applicant.
 func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.PrivateValue {
+	// An audit copy has no private values at all, not even the search values of public fields.
 	var derived []store.PrivateValue
 	if !ca.isAuditCopy {
 		derived = ca.fieldValues
@@ -199,7 +201,7 @@ func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.Pri
 	machine := ca.m
 	for i := range ca.entries {
 		entry := &ca.entries[i]
-		if entry.Pins() != "" {
+		if entry.Pins() != "" { // the opening or a migration, which sets the version of the procedure
 			machine = ca.machines[entry.Pins()]
 		}
 
@@ -211,6 +213,7 @@ func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.Pri
 		rest = rest[n:]
 	}
 
+	// A child's applicant is stored with its parent, so a child has no handle.
 	isChild := ca.c.Parent.Case != ""
 	for _, value := range values {
 		if value.Name == record.ApplicantName && len(value.Value) > 0 && !isChild {

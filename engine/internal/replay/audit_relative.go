@@ -16,8 +16,8 @@ import (
 
 // This file checks what a journal says of other cases, its predecessor and its children, against their own journals.
 
-// auditPredecessor checks an opening's description of the case it follows against that case's
-// journal.
+// auditPredecessor checks an opening's description of an earlier case against that case's journal. The earlier case is
+// either the one that it follows, or a namesake. For one that it follows, it also sets ca.predecessor and ca.earlier.
 func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 	opening := entry.Opening
 
@@ -36,7 +36,8 @@ func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 		return err
 	}
 
-	// A case is never recounted by the due date of a namesake, which may be another person's case.
+	// refilingActs reads these fields to recount this case by the earlier due date, and bypassingActs to find earlier
+	// objections. They stay unset for a namesake, which may be another person's case.
 	if opening.Follows != "" {
 		ca.predecessor = past.Predecessor(opening.Procedure)
 		ca.earlier = past.Case()
@@ -107,6 +108,7 @@ func (ca *caseAudit) auditChildNumbers() error {
 			return err
 		}
 
+		// A child that is not stored has no number to check. It may not be open yet, or be in another database.
 		want := ca.row.Number.Part(i + 1)
 		isStored := row.Seq > 0
 		if !isStored || row.Number == want {

@@ -54,6 +54,7 @@ func (a *audit) newHeldSeal(kept seal.Kept) heldSeal {
 
 	// Going backward leaves the earliest restore that lost something in lostLog and lostRegister.
 	for _, epoch := range slices.Backward(epochs[own+1:]) {
+		// On a virtual clock, the date of an epoch cannot be compared with the time at which the witness got the seal.
 		isBeforeSeal := !a.state.Virtual && kept.Received.Sub(epoch.At) > ClockTolerance
 		if !epoch.Cause.IsLoss() || isBeforeSeal {
 			continue
@@ -63,6 +64,7 @@ func (a *audit) newHeldSeal(kept seal.Kept) heldSeal {
 			held.lostLog = epoch.Record
 			held.survived = min(held.survived, epoch.Position)
 		}
+		// The epoch's own record has taken a position that the seal covers, so the sealed record there is lost.
 		if kept.Register.N >= epoch.Record {
 			held.lostRegister = epoch.Record
 		}
@@ -224,6 +226,7 @@ func (a *audit) auditTree(tree *sealedTree) error {
 	if a.hasOtherKey() {
 		d.Message = i18n.T("%v; or these are the seals of another database, since their key differs", d.Message)
 	}
+	// A copy lacks what was sealed after it was made. On a virtual clock, its date cannot rule that out.
 	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.now.Before(firstBad.Received))
 	if hasShrunk && mayBeOlderCopy {
 		d.Message = i18n.T("%v, unless this copy was made before then; in that case leave out the seals that are newer", d.Message)
@@ -257,6 +260,7 @@ func (a *audit) addCover() {
 	var sealedEntries int64
 	for i := range a.seals {
 		held := &a.seals[i]
+		// A restore has lost a part of what such a seal covers, so the seal does not count as proof.
 		if held.lostLog > 0 || held.lostRegister > 0 {
 			continue
 		}

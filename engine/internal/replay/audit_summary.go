@@ -71,6 +71,7 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Repl
 	folded := ca.c
 	machine := ca.m
 	former := ca.former
+	// A stored summary may lag behind the journal, so the case is folded again as far as that summary goes.
 	if seq < ca.c.Seq {
 		folded = &casefile.Case{ID: ca.c.ID, District: ca.c.District}
 		for i := range seq {
@@ -154,6 +155,7 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	if got.Edition > record.SummaryEdition(ca.state) {
 		got.RefreshAt = time.Time{}
 	}
+	// A summary that is due for renewal had to be right only until its RefreshAt.
 	hasRefresh := !got.RefreshAt.IsZero()
 	validUntil := now
 	if hasRefresh && !got.RefreshAt.After(now) {
@@ -161,6 +163,7 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	}
 
 	// The case that replaces a voided one may have been opened, dropped or reopened since the summary was written.
+	// That excuses a difference only if the summary is due for renewal within maxSummaryLag.
 	replacements := []finding.Replacement{ca.replacement}
 	isRenewedSoon := hasRefresh && got.RefreshAt.Sub(now) <= maxSummaryLag
 	if ca.replacement != finding.NotReplaced && isRenewedSoon {
@@ -335,6 +338,7 @@ func (a *audit) auditTotals() error {
 		return nil
 	}
 
+	// A cursor beyond the end of the log claims that entries which are not written yet have been summarised.
 	if a.summarised.Log > a.district.Log {
 		why := journal.Differs("position", a.summarised.Log, a.district.Log)
 		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(why)))

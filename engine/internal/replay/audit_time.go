@@ -90,6 +90,7 @@ func (a *audit) noteTime(leaf *record.Leaf) {
 }
 
 // auditCommandTime compares the date of a command with the seals, the restores and the entries before it in the log.
+// failed and backdated return nil only if a test has omitted their check, and the remaining checks then still run.
 func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	times := &a.times
 	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > ClockTolerance }
@@ -121,7 +122,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	if !isDatedBefore(times.latest) {
 		return nil
 	}
-	if a.state.Virtual {
+	if a.state.Virtual { // the caller chooses the dates there, so this is only counted
 		times.outOfOrder++
 		return nil
 	}
@@ -156,17 +157,18 @@ func (a *audit) backdated(d *view.Discrepancy, dated time.Time, lacking *heldSea
 	return failed(view.CheckSealTime, a.sealDiscrepancy(d, lacking, lacking, covering))
 }
 
-// auditTimes reports the first back-dated command, or else the first back-dated register record.
+// auditTimes reports the first back-dated command, or else a back-dated register record.
 func (a *audit) auditTimes() error {
 	if a.times.first != nil {
 		return a.times.first
 	}
-	if a.state.Virtual {
+	if a.state.Virtual { // its dates cannot be compared with those of the seals
 		return nil
 	}
 
 	for i := range slices.Backward(a.seals) {
 		held := &a.seals[i]
+		// If a restore has replaced records that a seal covers, the seal's size says nothing about the present ones.
 		coversAll := held.Register.N >= int64(len(a.records))
 		if held.lostRegister > 0 || coversAll {
 			continue

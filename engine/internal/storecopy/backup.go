@@ -39,6 +39,8 @@ const copyPage = 512
 //
 // A value that is erased during the backup is missing from the copy, although its Erased entry
 // may be past the end. In that case the backup continues to the current end of the logs.
+//
+// With opts.Leave, it first closes the districts in the original. They stay closed if the copy then fails.
 func Backup(
 	ctx context.Context, from *node.Node, to store.Store, districts []string, opts store.BackupOptions,
 ) (store.BackupResult, error) {
@@ -321,7 +323,7 @@ func (c *copier) finish(ctx context.Context) error {
 		return nil
 	}
 	err := c.to.Store.Advance(ctx, c.result.At)
-	if errors.Is(err, store.ErrNotVirtual) {
+	if errors.Is(err, store.ErrNotVirtual) { // the receiving store has the real clock
 		return nil
 	}
 	return err
@@ -423,7 +425,7 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	if err != nil {
 		return err
 	}
-	if log.Log == 0 {
+	if log.Log == 0 { // a district without entries has nothing to summarise
 		return nil
 	}
 
@@ -432,6 +434,7 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 		return err
 	}
 
+	// The audit reads from this cursor how much of the register the summaries claim to reflect.
 	if c.options.ForAudit {
 		if err := c.moveCursor(ctx, log.Name, cursor.RenewalEdition, log.cursors[cursor.RenewalEdition]); err != nil {
 			return err
@@ -471,6 +474,7 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 		slices.SortFunc(page, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
 		var kept []store.Summary
 		for _, summary := range page {
+			// copiedSeq is 0 for a case that was opened after the end of the copy, which needs no summary there.
 			copiedSeq := log.caseOf(summary.Case).seq
 			fits, err := c.summaryFits(ctx, log.Name, &summary, copiedSeq)
 			if err != nil {
@@ -484,6 +488,7 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 			}
 		}
 
+		// From 0 to 0 moves no cursor. copySummaries moves it once all summaries are stored.
 		if err := c.to.Store.Summarise(ctx, log.Name, cursor.Summary, 0, 0, kept); err != nil {
 			return nil, err
 		}

@@ -220,6 +220,7 @@ func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChang
 func (c *copier) prepareChange(
 	ctx context.Context, log *copiedLog, copied *copiedChange, row store.Row,
 ) (store.Change, error) {
+	// A child's number derives from its parent's, and is not counted by the store.
 	if _, _, isChild := row.Number.Parent(); !isChild {
 		row.Number.Count = 0 // the store counts it again
 	}
@@ -235,7 +236,7 @@ func (c *copier) prepareChange(
 	}
 	progress.seq = copied.seq()
 	progress.at = copied.at
-	if !copied.hasPrivate || c.options.ForAudit {
+	if !copied.hasPrivate || c.options.ForAudit { // an audit copy gets no private values
 		return change, nil
 	}
 

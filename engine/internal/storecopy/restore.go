@@ -51,7 +51,7 @@ var ErrDiffers = fmt.Errorf("%w: the copy differs from the original", store.ErrC
 // each district. It copies the named districts, or all into an empty store. A district that has left the store of owner
 // goes on from where it was closed. A repeat copies only the attachments that are missing.
 //
-// It returns the registers in which an epoch began.
+// It returns the registers of the restored districts that are open, or none for a repeat.
 func Restore(
 	ctx context.Context, owner, from *node.Node, districts []string, opts store.BackupOptions,
 ) (result store.BackupResult, begun []*register.State, err error) {
@@ -82,7 +82,7 @@ func Restore(
 	err = c.copyMissingAttachments(ctx)
 	result.Attachments = c.result.Attachments
 	result.Missing = int64(len(c.missing))
-	result.IsRepeat = c.result.Attachments == 0
+	result.IsRepeat = c.result.Attachments == 0 // a run that has added attachments is not reported as a repeat
 	return result, nil, err
 }
 
@@ -99,6 +99,7 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 	if err := c.run(ctx); err != nil {
 		return nil, err
 	}
+	// Entries from the future would stop the real clock for the other districts too.
 	isAhead := !owner.Virtual && c.result.At.Sub(now) >= clock.MaxJump
 	if isAhead && hasOthers {
 		return nil, ErrAhead
@@ -118,6 +119,7 @@ func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*re
 		return nil, err
 	}
 
+	// A district moves between databases if the caller has named it, or if it was closed for the backup.
 	isMove := c.districts != nil || next.Cause == register.Left
 	switch {
 	case isMove && c.isCalledOff:
@@ -195,6 +197,8 @@ func (c *copier) compareStores(ctx context.Context) (hasOthers bool, err error) 
 
 // compareDistrict is compareStores for one district that the receiving store has. It reports whether that district
 // looks as this restore would have left it. wanted are the districts to copy.
+//
+// For a district that returns, it calls resume, which deletes items in the receiving store. It may set c.isCalledOff.
 func (c *copier) compareDistrict(
 	ctx context.Context, existing store.District, wanted []store.District,
 ) (isRestored bool, err error) {
@@ -323,7 +327,7 @@ func (c *copier) restoredAttachments(
 				switch {
 				case entry.Kind == casefile.Erased:
 					isKept[file] = false
-				case isInBackup && !isSeen:
+				case isInBackup && !isSeen: // a later mention must not undo an erasure
 					isKept[file] = true
 				}
 			}
@@ -424,6 +428,7 @@ func checkUntied(row *store.Row, leaving []string) error {
 	}
 
 	for _, district := range tiedTo {
+		// The district is "" for the parent of a case that has none.
 		if district != "" && !slices.Contains(leaving, district) {
 			return &TiedError{Number: row.Number.String(), Other: district}
 		}

@@ -69,6 +69,7 @@ func StaffedCity(t *testing.T) *City {
 // CityRunning is like [StaffedCity], but also has [Police], and the ward runs the given text of the permit.
 func CityRunning(t *testing.T, permit string) *City {
 	texts := map[string]string{"permit": permit, "opinion": ProcedureTexts["opinion"]}
+	// A procedure and its child must both be confidential, or neither.
 	if strings.Contains(permit, "confidential") {
 		texts["opinion"] += "confidential: true\n"
 	}
