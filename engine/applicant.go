@@ -69,6 +69,7 @@ func (m applicantMatcher) earlierCases(
 		}
 		key := store.Key{District: row.District, Case: row.Case}
 		similarity := who.compare(theirs)
+		// A handle is a hash of Opening.Applicant, so a case that it found was opened with the same id.
 		if slices.Contains(byHandle, key) {
 			similarity = samePerson
 		}
@@ -93,6 +94,8 @@ func (m applicantMatcher) earlierCases(
 			continue
 		}
 
+		// A namesake's case is only recorded, and not followed. A voided case that has passed the test above is
+		// followed even on the name alone.
 		candidate := earlierCase{StoredCase: earlier, isNamesake: isOnlyByName && !earlier.Voided}
 		if candidate.isNamesake {
 			namesakes = append(namesakes, candidate)
@@ -255,8 +258,8 @@ func (m applicantMatcher) searchRecent(ctx context.Context, req *request, log, t
 	return ids, nil
 }
 
-// latestResubmissions returns the cases that the last entries of a log withdraw, refuse or resubmit, whoever their
-// applicant is. It reads only entries that no summary covers yet, and at most maxLatestEntries.
+// latestResubmissions returns the cases that the last entries of a log withdraw, refuse, or open after a namesake's
+// case, whoever their applicant is. It reads only entries that no summary covers yet, and at most maxLatestEntries.
 func (m applicantMatcher) latestResubmissions(ctx context.Context, log string) ([]uuid.UUID, error) {
 	progress, err := m.Node.Scheduler.Progress(ctx, log)
 	if err != nil {
@@ -277,6 +280,7 @@ func (m applicantMatcher) latestResubmissions(ctx context.Context, log string) (
 			continue // another case's damage must not keep an applicant from filing
 		}
 
+		// isResubmitted needs such an opening, to see that the namesake's case is linked to another already.
 		resubmitsNamesake := entry.Opening != nil && entry.Opening.Predecessor.Namesake != ""
 		if mayResubmit(entry.Outcome) || resubmitsNamesake {
 			ids = append(ids, rec.Case)
@@ -491,6 +495,7 @@ func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase
 		}
 	}
 
+	// A follower need not be among the similar cases, because an opening can name the case that it follows.
 	return m.IsFollowed(ctx, key)
 }
 

@@ -399,8 +399,8 @@ func (c call) documents(ctx context.Context, described *presenter.Case) ([]view.
 		return nil, errmap.Wrap(err)
 	}
 
-	// The list of a document's files is a private value. It is needed for the sizes, even if the caller may not
-	// read personal values.
+	// The list of a document's files is a private value. It is needed for the sizes, even if the caller may not read
+	// personal values, in which case described lacks it. The read is skipped if there is no list to find.
 	private := described.Private
 	if !described.IsReadable && !backup.ForAudit && len(described.File.Documents) > 0 {
 		key := record.CaseKey(described.File.District, described.File.ID)
@@ -468,7 +468,7 @@ func (c call) describeFile(ctx context.Context, file record.File, ref string, ma
 func (c call) openAttachmentFile(
 	ctx context.Context, commitment casefile.Commitment, name string,
 ) (*AttachmentFile, error) {
-	if c.Config.Attachments == nil {
+	if c.Config.Attachments == nil { // this engine keeps only the commitments to files
 		return nil, nil
 	}
 

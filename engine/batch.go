@@ -103,6 +103,8 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, e
 	if _, err := exec.draftRequest(batch.Command); err != nil {
 		return nil, err
 	}
+
+	// A time that the clock does not allow fails the batch here, and not each of its commands.
 	if _, err := exec.commandTime(ctx, batch.Command.At); err != nil {
 		return nil, err
 	}

@@ -146,6 +146,8 @@ func (c call) addOfficeDetail(
 	if err := c.addChildren(ctx, doc, described); err != nil {
 		return err
 	}
+
+	// hideStaffing removes what a receiving desk may not see. It also edits the children, so they are added first.
 	if err := c.hideStaffing(ctx, doc); err != nil {
 		return err
 	}
@@ -160,7 +162,7 @@ func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (na
 
 	ref := described.File.Parent
 	hasBoth := name != "" && contact != ""
-	hasLocalParent := ref.District == described.File.District
+	hasLocalParent := ref.District == described.File.District // false if there is no parent
 	if hasBoth || !hasLocalParent || !described.IsReadable {
 		return name, contact, nil
 	}
@@ -173,7 +175,8 @@ func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (na
 		return "", "", err
 	}
 
-	// A child that has a field of its own for the name may be about somebody else than its parent.
+	// A child that has a field of its own for the name may be about somebody else than its parent. So it keeps its own
+	// name, and gets the parent's contact only if the names are equal.
 	if described.ApplicantField() == "" {
 		name = parent.Applicant()
 	}
@@ -214,7 +217,7 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 
 // earlierObjection returns [view.CaseDetail.EarlierObjection]: a notice for an open request for an opinion, if the same
 // office has objected to the parent case before. It reveals nothing of the parent but the office's own answer, and
-// is "" if either cannot be read.
+// is "" if the parent's district does not answer, or if either case is missing or corrupt.
 func (c call) earlierObjection(ctx context.Context, described *presenter.Case) (string, error) {
 	ref := described.File.Parent
 	if ref.Case == "" || described.File.Ended() || !c.Answers(ctx, ref.District) {
@@ -258,6 +261,7 @@ func (c call) addChildren(ctx context.Context, doc *view.CaseDetail, described *
 		return err
 	}
 
+	// A parent whose district's database does not answer is shown as not visible.
 	if parent := described.File.Parent; parent.Case != "" && c.Answers(ctx, parent.District) {
 		doc.IsParentVisible, err = c.isVisible(ctx, described, record.CaseKey(parent.District, parent.Case))
 		if err != nil {
@@ -341,7 +345,7 @@ func (c call) addStoredNumber(ctx context.Context, doc *view.Child, key store.Ke
 // addVacancy says whether nobody can take a child case: it has not been opened, or nobody in its unit may work on it.
 func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) error {
 	child, err := c.LoadCase(ctx, key)
-	if errors.Is(err, ErrNotFound) {
+	if errors.Is(err, ErrNotFound) { // the parent has requested it, but its district has not opened it yet
 		doc.Vacant = true
 		doc.IsDeferred = true
 		return nil
@@ -349,7 +353,7 @@ func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) er
 	if err != nil {
 		return err
 	}
-	if child.Ended() {
+	if child.Ended() { // the parent has not recorded the end yet
 		return nil
 	}
 

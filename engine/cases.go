@@ -106,7 +106,7 @@ func (c call) completeExternal(
 func (c call) completeOwn(ctx context.Context, query *Query, doc *view.ListedCase, own *presenter.Case) (err error) {
 	doc.Calendar = own.Calendar()
 	doc.Queue = own.Queue()
-	if doc.Overdue {
+	if doc.Overdue { // it may have become late before its present holder got it, which only the journal shows
 		doc.Inherited, err = c.Read.Inherited(ctx, own)
 		if err != nil {
 			return err

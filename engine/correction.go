@@ -41,6 +41,8 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 	if err != nil {
 		return err
 	}
+
+	// Two cases that both name no applicant cannot be compared, and pass as having the same one.
 	bothUnknown := later.isUnknown() && earlier.isUnknown()
 
 	// The time of settlement counts and not the end, because a case has not ended while its result awaits collection.
@@ -51,6 +53,7 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 	settled := described.History.Settled
 	wasSettledBefore := !settled.IsZero() && settled.Before(duplicate.Opened)
 
+	// Versions of one procedure can differ in confidentiality, and their cases then do not count as duplicates.
 	isSameProcedure := original.Procedure == duplicate.Procedure &&
 		original.Machine.Confidential == duplicate.Machine.Confidential
 
@@ -78,11 +81,14 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 // loadCorrectionInputs adds to a request what other cases and versions mean for a correction of a case, or for a
 // head's answer to a pending one. The decision is pure (law 1), so it cannot read them itself.
 func (x executor) loadCorrectionInputs(ctx context.Context, req *request, current *casefile.Case) (err error) {
+	// An ended case cannot be reopened once another case follows it.
 	if current.Ended() {
 		req.isFollowed, err = x.IsFollowed(ctx, req.key)
 		return err
 	}
 
+	// Unless the case waits to be voided as a duplicate, only an earlier time of receipt needs a lookup: it may move
+	// the case to another version.
 	awaitsVoidAsDuplicate := current.Pending != nil && current.Pending.DuplicateOf != ""
 	if !awaitsVoidAsDuplicate {
 		return x.findReceiptVersions(ctx, req, current)

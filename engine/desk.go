@@ -27,7 +27,8 @@ func (c *Client) admitDesks() *Client {
 }
 
 // qualifyActor names the actor of a request "district:id" if they belong to another lineage than the case. Their
-// plain id may be somebody else's there.
+// plain id may be somebody else's there. It does nothing unless the call admits desks, nor for the operator, who
+// writes that form in Command.Actor.
 func (x executor) qualifyActor(ctx context.Context, req *request, district string) (err error) {
 	if x.AdmitsDesks && !x.IsOperator {
 		req.cmd.Actor, err = x.Rights.AuthorIn(ctx, district)
@@ -84,6 +85,8 @@ func (x executor) checkOtherDesk(ctx context.Context, req *request, m *procedure
 		return err
 	}
 
+	// A request for the list of options names no event. Built-in events, such as Assign, are not moves. A desk may act
+	// for the applicant, but not for an officer.
 	cmd := &req.cmd
 	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
 	standsInForOfficer := cmd.For != "" && cmd.For != Applicant
@@ -155,7 +158,7 @@ func (x executor) otherDesksOptions(
 	var offered []casefile.Option
 	for _, option := range options {
 		isForOthers := option.Refusal != nil && option.Refusal.Code == casefile.CodeNotYours
-		if option.Move == nil || isForOthers {
+		if option.Move == nil || isForOthers { // a built-in event has no Move
 			if asksForOne {
 				return nil, x.refuseOtherDesk(req, onlyDesksMoves)
 			}

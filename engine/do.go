@@ -36,9 +36,9 @@ func (c *Client) beginCommand(ctx context.Context, mode core.Mode) (context.Cont
 
 func (x executor) applicants() applicantMatcher { return applicantMatcher(x) }
 
-// Do executes a command on a case. Timers that are due fire first, and their entries stay
-// committed even if the command is refused. When Do returns without an error, the command's
-// entry is durable. If the procedure refuses, the error is a [*RefusedError].
+// Do executes a command on a case. Timers that are due fire first. If the command is refused, their entries are
+// usually committed all the same, and are otherwise left to the next command or the background work. When Do returns
+// without an error, the command's entry is durable. If the procedure refuses, the error is a [*RefusedError].
 func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error) {
 	return c.engine.observeCommand(ctx, cmd.Event, func() (Result, error) {
 		result, err := c.do(ctx, ref, cmd, executor.findCaseToChange)
@@ -57,11 +57,16 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error
 // findCaseFunc resolves a caller's reference to a case, such as its number.
 type findCaseFunc func(x executor, ctx context.Context, ref string) (store.Key, error)
 
-// do finds the case that ref names, and executes a command on it.
+// do finds the case that ref names, and executes a command on it. find resolves ref and checks the caller's right to
+// move cases. After an error that arises before doOwn or doExternal, the command has not been executed.
 func (c *Client) do(ctx context.Context, ref string, cmd Command, find findCaseFunc) (Result, error) {
-	// Services and the desks of other districts may send commands too. Admit is the exception:
-	// an officer of another district sends it as an auditor, and not as a desk.
+	// Two kinds of caller are denied unless a method lets them in. Outsiders are services that act for no officer, and
+	// are let in for every event. Desks are officers of another district, who may act on the cases that they took in.
 	sender := c.admitOutsiders()
+
+	// The event Admit, which has nothing to do with these two methods, adds a reader to a confidential case. Whoever
+	// sends it from another district is taken for an auditor, and skips the checks that restrict a desk. So desks are
+	// not let in for that event, and having taken a case in does not help the sender to find it below.
 	if cmd.Event != Admit {
 		sender = sender.admitDesks()
 	}
@@ -75,13 +80,17 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find findCaseF
 		return Result{}, err
 	}
 
-	// An auditor may send Admit without the right to move cases, which find would require.
+	// An auditor may send Admit without the right to move cases, which find would require. findCaseToAdmitTo only
+	// requires the right to see the case, and also sets the actor. The operator and services use find even for Admit:
+	// the operator has every right and names the actor itself, and a service is never an auditor.
 	isOfficer := !exec.IsOperator && exec.Who.Service == nil
 	if cmd.Event == Admit && isOfficer {
 		req.key, req.cmd.Actor, err = exec.findCaseToAdmitTo(ctx, ref)
 	} else {
 		req.key, err = find(exec, ctx, ref)
 	}
+
+	// Both lookups refuse a case that is kept in another system, although such a case accepts two commands.
 	if isExternalRefusal(err) {
 		return exec.doExternal(ctx, ref, req, err)
 	}
@@ -89,11 +98,15 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find findCaseF
 		return Result{}, err
 	}
 
+	// Only now is the case's district known. If the sender is a desk of another district, this renames the actor to
+	// "district:id", because the plain id may be somebody else's there. Later checks recognise a desk by that form.
+	// It does nothing unless admitDesks took effect above, so not for Admit, nor for a service or the operator.
 	if err := exec.qualifyActor(ctx, req, req.key.District); err != nil {
 		return Result{}, err
 	}
 
-	// From here on, any error could reveal that a confidential case exists.
+	// From here on, an error could reveal a case that the caller must not know of, such as a confidential one. For
+	// such a case, UnlessHidden replaces any error but ErrUnavailable with "no such case". A success passes unchanged.
 	result, err := exec.doOwn(ctx, req)
 	return result, exec.Rights.UnlessHidden(ctx, req.key, err)
 }
@@ -157,7 +170,8 @@ func (x executor) doOwn(ctx context.Context, req *request) (Result, error) {
 	// The entry is durable now. Two kinds of entry also have an effect outside their own journal.
 	switch result.Entry.Kind {
 	case casefile.Voided:
-		// If this fails, a retry of the command completes it.
+		// rememberVoided writes a note by which the applicant's next case finds this one. If that fails, the command
+		// has still been accepted, and its retry writes the note.
 		return result, x.applicants().rememberVoided(ctx, req.key, result.Entry.At)
 	case casefile.Excluded:
 		x.closeChildren(ctx, req.key, &result.Entry)
@@ -276,6 +290,8 @@ func (x executor) execute(ctx context.Context, req *request) (Result, error) {
 	)
 	for done := false; !done; {
 		loaded := tx.Loaded
+
+		// The prepared command is reused unless the reload has brought a new entry or another machine.
 		isPrepared := preparedFor != nil &&
 			loaded.Case.Seq == preparedFor.Case.Seq && loaded.Machine == preparedFor.Machine
 		if !isPrepared {
@@ -315,6 +331,7 @@ func (x executor) execute(ctx context.Context, req *request) (Result, error) {
 		refused := x.refusalError(ctx, req, tx.Loaded.Machine, outcome.Refusal)
 		return Result{}, x.withUnseen(ctx, req, cmd.Expect, refused)
 	default:
+		// This marks the entry's uploads as used, so that they are not removed after a day.
 		x.Node.Cases.KeepAttachments(ctx, outcome.Entry)
 		return x.acceptedResult(ctx, req, cmd, tx), nil
 	}
@@ -367,6 +384,8 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 			return nil, errmap.NoCase(req.key.Case.String())
 		}
 	}
+
+	// The desk of another district may only make a desk's moves, in the cases that it takes in.
 	if err := x.checkOtherDesk(ctx, req, machine, loaded.Case); err != nil {
 		return nil, err
 	}
@@ -397,9 +416,9 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 }
 
 // checkAttachments rejects a command with an attachment that the caller has not uploaded, that was handed in before,
-// or that is about to be removed. The retry of an accepted command passes.
+// or that is about to be removed. The retry of an accepted command passes the last two checks.
 func (x executor) checkAttachments(ctx context.Context, req *request) error {
-	if x.Node.Attachments == nil {
+	if x.Node.Attachments == nil { // Config.Attachments is not set, so no upload was stored
 		return nil
 	}
 
@@ -512,6 +531,7 @@ func (x executor) extensionEvent(ctx context.Context, req *request) (string, err
 		}
 	}
 
+	// No move extends the clock. The refusal quotes the name as given if the procedure declares no such clock.
 	title := i18n.Verbatim(clock)
 	if declared := current.Machine.Clock(clock); declared != nil {
 		title = declared.Title

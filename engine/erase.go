@@ -116,7 +116,7 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 	nameField := described.ApplicantField()
 	erasable := erasableValues(described.Machine, private, nameField)
 
-	// The command may give a title instead of a name.
+	// The command may give a title instead of a name. An unknown name selects nothing, which the decision refuses.
 	field := req.cmd.Field
 	if name, err := erasable.Find("", field); err == nil {
 		field = name
@@ -128,7 +128,7 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 		isItsDescription := isExtraDocument && value.Name == record.ExtraDocumentWords(field)
 		isPartOfApplicant := field == Applicant && identifiesApplicant(value.Name, nameField)
 		isSelected := value.Name == field || isItsDescription || isPartOfApplicant
-		if isSelected && len(value.Value) > 0 {
+		if isSelected && len(value.Value) > 0 { // an empty value is erased already
 			req.erase = append(req.erase, erasedValue(described.Machine, value))
 		}
 	}

@@ -43,6 +43,8 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	if err != nil {
 		return nil, err
 	}
+
+	// The end of the log is not read here, so this rejects only a position that a later epoch has lost.
 	if err := checkFeedID(state, math.MaxInt64, after); err != nil {
 		return nil, err
 	}
@@ -84,7 +86,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	return events, nil
 }
 
-// describeUnlessHidden reads a case with its journal. It returns nil if the case is hidden from the caller.
+// describeUnlessHidden reads a case with its procedure. It returns nil if the case is hidden from the caller.
 func (c call) describeUnlessHidden(ctx context.Context, key store.Key) (*presenter.Case, error) {
 	stored, err := c.LoadCase(ctx, key)
 	if err != nil {

@@ -435,6 +435,7 @@ func (e *Engine) ownOptions(ctx context.Context, own ownDistrict, isNew bool) (d
 		setVersions(file.File, follow)
 		file.Revision = max(file.Revision, 1)
 		if !hasStaff {
+			// SetStaff may not have named any officer yet, so a role that nobody has must not fail the load.
 			file.AllowsVacancies = true
 			keepStaff(file.File, current)
 		}
@@ -455,7 +456,7 @@ func keepStaff(file, current *organisation.File) {
 		if listed := file.Unit(unit.ID); listed != nil {
 			listed.Officers = unit.Officers
 			listed.Head = unit.Head
-		} else if !hasSuccessor(unit.ID) {
+		} else if !hasSuccessor(unit.ID) { // a unit that the file replaces with another is not brought back
 			file.Units = append(file.Units, unit)
 		}
 	}

@@ -246,7 +246,8 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 		}
 	}
 
-	// A confidential case migrates like any other, but even counting it would reveal that it exists.
+	// A confidential case migrates like any other, but even counting it would reveal that it exists. ActAs limits the
+	// operator to what the named administrator may see.
 	x.Rights.ActAs(by)
 	isHidden, err := x.Rights.IsHidden(ctx, stored.Machine, before)
 	if err != nil {
@@ -289,7 +290,7 @@ func (x *migrator) newRequest(ctx context.Context, by string, key store.Key) (*r
 	return req, err
 }
 
-// try decides a request without storing anything. before is the case after the timers that are due have fired. A
+// try decides a request without storing anything. before is the case brought up to date, as the migration finds it. A
 // refusal is part of the result, and no error.
 func (x *migrator) try(
 	ctx context.Context, stored txn.StoredCase, req request,
@@ -306,7 +307,8 @@ func (x *migrator) try(
 		}
 	}
 
-	// A decision without a command only fires the timers.
+	// A decision without a command brings the case up to date: it fires the timers that are due, and applies the
+	// register's new records. The second decision then begins with the entry of the migration itself.
 	var timers casefile.Decision
 	now := directory.AfterLastRecord(state, req.now)
 	if err := casefile.DecideIn(stored.Machine, state, state.Timeline, stored.Case, nil, now, &timers); err != nil {

@@ -103,14 +103,15 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 	if err != nil {
 		return result, err
 	}
-	result.opening = req
+	result.opening = req // for Describe, which looks for likely duplicates
 	return result, nil
 }
 
 // beginOpening checks the right to open a case in the client's district, turns the request into an opening there,
 // and returns the district.
 func (x executor) beginOpening(ctx context.Context, req *request, opening *Opening) (district string, err error) {
-	// An officer without that right may still receive the application at their own district's desk.
+	// An officer without that right may still receive the application at their own district's desk. DistrictFor returns
+	// the district even with a denial. AdmitsDesks is false for a service, which never receives for another district.
 	district, err = x.Rights.DistrictFor(ctx, auth.OpCaseOpen)
 	if errors.Is(err, ErrDenied) && x.AdmitsDesks {
 		err = x.actAsOtherDesk(ctx, req, district, err)
@@ -198,7 +199,7 @@ func (x executor) openByKey(ctx context.Context, req *request) error {
 		switch {
 		case err != nil:
 			return err
-		case len(found) > 1:
+		case len(found) > 1: // several districts used the key before they were merged
 			return errKeyInUse(key)
 		case len(found) == 1:
 			district = found[0].District
@@ -262,6 +263,8 @@ func (x executor) openAsReplacement(ctx context.Context, req *request, voided *c
 // hasOpenedReplacement reports whether an opening is the retry of one that replaced a voided case. found is the case
 // that Opening.Follows leads to. For a retry that gives a key, that is the replacement and not the voided case.
 func (x executor) hasOpenedReplacement(ctx context.Context, req *request, found *casefile.Case) (bool, error) {
+	// A voided case is itself the one to replace. And a ref that is not the key, such as a number, leads to the same
+	// case on every attempt.
 	if found.Voided || found.Key != norm.NFC.String(req.opening.Follows) {
 		return false, nil
 	}

@@ -75,6 +75,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		doc.Case = subject.File.ID
 		doc.Base = subject.Base()
 		doc.IsEnded = subject.File.Ended()
+		// The text names heads and child cases, so a service that acts for no officer does not get it.
 		if !exec.Who.IsOutsider() {
 			doc.Doubt = subject.Doubt()
 		}
@@ -151,6 +152,9 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 			return nil, err
 		}
 	}
+
+	// TookIn is false for an opening and for the operator, whose requests name such a desk as "district:id" already.
+	// No desk takes in a confidential case, so there an actor of that form gets the ordinary checks, as an auditor.
 	if tookIn || (req.isFromOtherDesk() && !subject.Machine.Confidential) {
 		return x.otherDesksOptions(ctx, req, subject)
 	}
@@ -225,7 +229,8 @@ func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject 
 func (x executor) loadForms(ctx context.Context, req *request, subject *presenter.Case) ([]casefile.Option, error) {
 	event := req.cmd.Event
 
-	// The errors of these lookups would tell an outsider about the case.
+	// The errors of these lookups would tell an outsider about the case. The empty case of an opening has nothing to
+	// look up.
 	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
 	if mayLookUp && event == Erase && req.cmd.Field != "" {
 		if _, err := x.selectErased(ctx, req, subject); err != nil {

@@ -24,7 +24,8 @@ import (
 // tells the applicant itself. It needs the right to read the case's personal values. For a child case they are
 // those of the applicant's own case.
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
-	// A service that acts for nobody is not admitted.
+	// Of the services that act for no officer, only one that acts for an applicant is admitted. With the code, a worker
+	// could act as the applicant.
 	if c.request().Who.IsApplicant() {
 		c = c.admitOutsiders()
 	}

@@ -184,6 +184,7 @@ func (x executor) registerIfVersionChanged(ctx context.Context, district, name s
 // of the voided case which it replaces. An earlier receipt never takes a case out of a confidential version.
 func (x executor) chooseVersion(ctx context.Context, req *request) error {
 	predecessor := &req.newCase.Predecessor
+	// Receipt is zero unless the predecessor has one to hand on. If req.version stays 0, the version in force applies.
 	if req.opening.Received == "" && predecessor.Receipt.IsZero() {
 		return nil
 	}
@@ -209,11 +210,12 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 	if err != nil {
 		return err
 	}
-	if atReceipt == nil {
+	if atReceipt == nil { // the district has run no usable version since the receipt
 		return nil
 	}
 
-	// If only the version in force is confidential, the case gets that one.
+	// If only the version in force is confidential, the case gets that one. inForce is 0 if the district has dropped
+	// the procedure since the receipt.
 	inForce := state.Timeline.At(req.now).Version(atReceipt.Name)
 	if inForce > 0 && !atReceipt.Confidential {
 		current, err := x.Districts.Procedure(ctx, atReceipt.Name, inForce)

@@ -119,6 +119,7 @@ func (x executor) useDisplayNames(ctx context.Context, req *request, refusal *ca
 		refusal.UseDisplayNames(names.Officer)
 	}
 
+	// This refusal says that the district was merged into another. Its reason is written again with their titles.
 	if refusal.Code == casefile.CodeContinued {
 		former := x.Districts.DistrictTitle(ctx, district)
 		successor := x.Districts.DistrictTitle(ctx, refusal.Names[0])

@@ -146,6 +146,8 @@ func (x executor) draftRequest(cmd Command) (*request, error) {
 
 	cmd.Actor = cmp.Or(cmd.Actor, who.Actor())
 	cmd.Values = normalise(cmd.Values)
+
+	// From here on, the operator sees only the confidential cases that the named officer may see.
 	x.Rights.ActAs(cmd.Actor)
 
 	// The form of Erase asks for the value in Lacks, while a program names it in Field. Both mean the same command.
@@ -312,6 +314,8 @@ func (r *request) prepare(
 	}
 	if service := r.service; service != nil {
 		cmd.Service = service.Name
+		// A service can name its actor, so moves that need a second person are refused unless it is trusted to act
+		// for heads.
 		cmd.IsUnwitnessed = !service.ForHeads
 		cmd.Tasks = service.Tasks
 	}

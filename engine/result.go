@@ -25,6 +25,7 @@ func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, 
 		return call.describeExternal(ctx, &result)
 	}
 
+	// The operator sees confidential cases as the command's actor does.
 	call.Rights.ActAs(result.Entry.Actor)
 	after, err := call.caseAfter(ctx, &result)
 	if err != nil {

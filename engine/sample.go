@@ -93,7 +93,7 @@ func (c call) draw(ctx context.Context, district string, query *Query) ([]listin
 	query.Own = true
 	query.Limit = 0
 	var lots []lot
-	if len(query.Sample.UpTo) == 0 {
+	if len(query.Sample.UpTo) == 0 { // the caller has given neither a seal nor bounds
 		lots, err = c.listedLots(ctx, district, query, bounds)
 	} else {
 		lots, err = c.sealedLots(ctx, *query, bounds)

@@ -156,6 +156,8 @@ func (e *Engine) findSupplied(
 	case len(root.Parts) > 0:
 		return nil, nil, changedRequestError()
 	}
+
+	// No descendant waits, so the files can only be for the case itself. Supply and its command check the rest.
 	return root, root, nil
 }
 

@@ -65,7 +65,7 @@ func (x *act) findSubjects(ctx context.Context) (err error) {
 	}
 
 	x.rollouts = []*rollout{{act: x, Procedure: x.req.Procedure, Version: x.req.Version}}
-	if x.req.Calendar != nil {
+	if x.req.Calendar != nil { // the rollout of a calendar has no procedure to find
 		return nil
 	}
 	return x.rollouts[0].findSubject(ctx)
@@ -112,6 +112,7 @@ func resolveDecision(published []catalogue.Listed, typed string) (string, error)
 		}
 	}
 
+	// A decision whose whole text was typed wins over those that only have it as their number.
 	if exact := matches[asked]; exact != "" {
 		return exact, nil
 	}
@@ -195,6 +196,7 @@ func (x *act) check(ctx context.Context) error {
 		}
 	}
 
+	// A lineage may have been read without getting a target, and the act then does nothing there.
 	for _, district := range slices.Sorted(maps.Keys(x.lineages)) {
 		if l := x.lineages[district]; l.targets != nil {
 			x.concerned = append(x.concerned, l)
@@ -211,6 +213,7 @@ func (x *act) check(ctx context.Context) error {
 // errNoTarget returns the error for a call that concerns no district.
 func (x *act) errNoTarget() error {
 	what := x.subjectText()
+	// A rollout is amended if it has left some district alone, because that district has a higher version.
 	areAllAmended := !slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return !r.isAmended })
 
 	err := &errs.Error{Kind: errs.ErrNotFound}
@@ -317,8 +320,8 @@ func appendNew[T comparable](list []T, value T) []T {
 // old register.
 const parallelDistricts = 8
 
-// write publishes the files, and records or schedules the act in all districts. Its error names the districts in which
-// that failed. In a dry run it does nothing.
+// write publishes the files, records the withdrawals, and then records or schedules the act in the districts that it
+// concerns. If that last step fails, the error names the districts that are left. In a dry run write does nothing.
 func (x *act) write(ctx context.Context) error {
 	if x.req.DryRun {
 		return nil
@@ -454,6 +457,8 @@ var statusOrder = []RolloutStatus{
 // returned with the error.
 func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (RolloutDistrict, error) {
 	doc := RolloutDistrict{District: l.district, Title: x.Districts.DistrictTitle(ctx, l.district).In(x.Lang)}
+
+	// The act may have moved due dates of open cases. Those of cases that are hidden from the caller are not counted.
 	adjusted, failure := x.Rights.WithoutHiddenMoves(ctx, l.adjusted)
 	for _, adjustment := range adjusted {
 		doc.MovedDues += len(adjustment.Dues)
@@ -463,7 +468,7 @@ func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (
 		x.addOutcome(&doc, t)
 		x.addObstacles(&doc, t)
 
-		replacesVersion := t.From != 0 && t.From != t.To
+		replacesVersion := t.From != 0 && t.From != t.To // From is 0 if the district ran no version
 		if succeeded && replacesVersion {
 			open, err := x.Districts.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})
 			doc.OpenCases += open[t.From]
