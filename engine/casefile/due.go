@@ -34,6 +34,7 @@ func (d *decider) recount(t *Timer, state string) (dates dueDates, err error) {
 		return dates, nil
 	}
 	firstLimit := declaredLimit(d.allowanceIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex)
+	// There is no first limit to count if the procedure states the allowance only in words.
 	if firstLimit != (procedure.Limit{}) {
 		dates.first, err = d.limitDue(firstLimit, t.FirstStarted, nil)
 		if err != nil {

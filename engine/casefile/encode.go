@@ -25,8 +25,9 @@ import (
 //	12 calendar         24 child request {} *    36 correction {}
 //	                                             37 gap {}
 //	38 officer          39 answer (seq)          40 extra document {} *
-//	41 no take-back     45 service               50 migration {}
-//	                                             51 issued file {} *
+//	41 no take-back     45 service               46 reader {} *
+//	50 migration {}     51 issued file {} *      52 held by
+//	53 taken from       54 silence
 //
 // {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
 // signed. Enumerations are written by name, never by number. The codec's methods list the

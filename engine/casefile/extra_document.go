@@ -91,7 +91,7 @@ func (d *decider) isSpared(name string) bool {
 
 // isOfficesOwn reports whether a document is one that only the office adds to a case, such as a
 // draft decision: some move takes it, but not the opening, a move that issues the receipt, a move
-// of the applicant, or one that ends a wait for the applicant.
+// of the applicant, or one that stays in or ends a wait for the applicant.
 func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 	if acceptsInput(m.Open, name) {
 		return false

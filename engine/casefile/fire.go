@@ -109,6 +109,7 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 
 	// chooseBranch does not count the move that a parent's end calls for as automatic, but no person makes it.
 	d.plan.isAutomatic = true
+	// A move without a destination stays in its visit, so it has no new holder and no deadlines to lift.
 	if d.plan.to != nil {
 		d.planDeparture(Engine, "", nil)
 		if err := d.assignHolder(""); err != nil {

@@ -212,6 +212,7 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 		if f.m.Document(doc.Name) != nil && !acceptsInput(mv, doc.Name) {
 			return true
 		}
+		// A built-in event keeps the extra documents, because a reopening takes those that the case was waiting for.
 		return f.c.hasExtraDocument(doc.Name) && option.Move != nil && !takesExtraDocuments(f.m, f.c, mv)
 	}
 	isOtherAmount := func(amount Amount) bool { return findExtension(mv, amount.Clock) == nil }
@@ -259,6 +260,7 @@ func trimToForm(option *Option, cmd *Command) *Command {
 	if !isFilled(unitName, UnitField) {
 		out.Unit = ""
 	}
+	// A correction checks the stated time against its own fields; see checkOwnFields.
 	if option.Move != nil && !isFilled(StatedName, ValueField) {
 		out.Stated = time.Time{}
 	}
@@ -290,6 +292,7 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 		option.Fields = append(option.Fields, d.needField(mv, need, now))
 	}
 	for _, name := range d.c.Lacks {
+		// Extra documents are requested in free words, so they are not among the declared needs of any move.
 		if d.c.hasExtraDocument(name) && takesExtraDocuments(d.m, d.c, mv) {
 			option.Fields = append(option.Fields, d.needField(mv, procedure.Need{Name: name, Optional: true}, now))
 		}

@@ -103,6 +103,7 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 		return err
 	}
 	for _, name := range d.inputNames(e) {
+		// WaiveNeeds, which imported logs and forms use, also lets through input that the move does not list.
 		if d.waive&WaiveNeeds == 0 && !acceptsInputOrExtra(d.m, d.c, mv, name) {
 			return d.refuseNotNeeded(name)
 		}
@@ -157,6 +158,7 @@ func (d *decider) copyValue(draft *Entry, in *Input) error {
 		return d.refuseUnwanted(textNoField(d.m, in.Name), in.Name)
 	case findDatum(draft.Data, in.Name) != nil:
 		return d.refuse(CodeNeeds, textGivenTwice(field.Title), in.Name)
+		// Only a parent case may give this field. The check is waived for an imported log, and while a form is built.
 	case d.waive&WaiveNeeds == 0 && d.isForParent(in.Name):
 		return d.refuseNotNeeded(in.Name)
 	}

@@ -70,7 +70,8 @@ func (d *decider) migrate(now time.Time) error {
 		return err
 	}
 
-	// Every check and count runs on copies of the case and the old version that have the new names of the states.
+	// The obstacles and the timers are worked out on copies of the case and the old version that have the new names of
+	// the states.
 	renamed := d.fork()
 	renamed.m = d.m.WithStatesRenamed(req.States.Rename)
 	renamed.c.renameStates(req.States)
@@ -206,7 +207,8 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 		Target:     timer.Target,
 	}
 
-	// A migration neither hides nor creates lateness, so a timer that has stopped or run out keeps its limit.
+	// A migration neither hides nor creates lateness, so a timer that has stopped or run out keeps its limit. So does
+	// one whose allowance is the same in both versions, without its guards being evaluated again.
 	if !timer.Active || timer.Expired || allowance.Equal(*was.allowance(timer.Name)) {
 		return kept, nil
 	}
@@ -353,7 +355,7 @@ func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
 		return d.refuseMigration("due_passed", textNewDuePassed(trial.timerTitle(next.name)))
 	case next.move != nil:
 		return d.refuseMigration("moves_at_once", textMovesAtOnce(next.move.Title))
-	default:
+	default: // the alarm that ends a wait once the last requested document has arrived
 		return d.refuseMigration("moves_at_once", textWaitIsOver)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 // obstacle returns the code and the text of why the case must stay on its version, whatever its timers, or "".
 func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
+	// The first readers of a confidential case come from the roles that may open it, so those roles must not change.
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
 	isAwaited := func(child Child) bool { return child.Open() && !child.IsDropped }
 	switch {
@@ -20,7 +21,7 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 		return "open_child", textOpenChild
 	case d.c.Pending != nil:
 		return "pending", textAwaitsHead
-	case d.c.Supplied:
+	case d.c.Supplied: // the wait for the applicant is over, and the move that follows it has yet to be made
 		return "moves_at_once", textWaitIsOver
 	}
 

@@ -69,6 +69,7 @@ func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([
 		if err != nil {
 			return nil, err
 		}
+		// A run that keeps its own due date is still late if it needed the time that it gained over the predecessor.
 		if run == continued && !run.WouldBeLate {
 			run.WouldBeLate = counter.missesEarlierDue(run, due, end)
 		}
@@ -189,6 +190,8 @@ func (r *recounter) step(e *Entry) error {
 		r.noteChange(e, &e.TimerChanges[i])
 	}
 
+	// Only an expiry that stands makes a run late. A lift cancels one expiry. A take-back or a reopening cancels the
+	// runs, expiries and extensions of every entry from TakesBack on.
 	switch {
 	case e.Kind == Expired && e.Deadline.Class == Overdue:
 		if run := r.run(r.c.Timer(e.Deadline.Timer)); run != nil {
@@ -341,7 +344,7 @@ func (r *recounter) noteRecount(e *Entry, change *TimerChange) {
 // It marks the run as unknown if that limit cannot be determined.
 func (r *recounter) choose(run *recordedRun, e *Entry, recorded procedure.Limit) {
 	run.recorded = recorded
-	if r.m == nil {
+	if r.m == nil { // the premises name no other version, so the recorded limit applies
 		return
 	}
 

@@ -35,8 +35,9 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 		return timer.Due, nil
 	}
 
-	// The journal's verdict stands if the premises change nothing for this run. It also stands for a limit that lasts
-	// until a date and was paused, because the date alone does not give its due date; see untilDue.
+	// The journal's verdict stands if the premises change nothing for this run. A recorded wait that gets here is work
+	// in the tried version, which is a change. The verdict also stands for a limit that lasts until a date and was
+	// paused, because the date alone does not give its due date; see untilDue.
 	changesCounting := r.Calendar != nil || len(r.Without) > 0
 	isUnchanged := limit == run.recorded && !run.isWait && !changesCounting
 	isPausedUntilDate := limit.Until != "" && len(timer.Pauses) > 0
@@ -50,6 +51,7 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 		if err != nil {
 			return time.Time{}, err
 		}
+		// The run has only the latest date of the field. That it missed an earlier date shows only in WasLate.
 		endsAfterDate := !due.IsZero() && end.After(calendar.Later(due, timer.Started))
 		run.WouldBeLate = run.WasLate || endsAfterDate
 		return due, nil
@@ -155,6 +157,7 @@ func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool 
 	if !end.After(earlier) {
 		return false
 	}
+	// The gain is measured by the first due date of a clock. Without one, ending after the earlier due date decides.
 	if run.timer.Name == procedure.VisitClock || run.timer.FirstDue.IsZero() {
 		return true
 	}

@@ -215,7 +215,7 @@ func (d *decider) listAllowed(r *Refusal, now time.Time) {
 	options = slices.DeleteFunc(options, func(o Option) bool { return o.Move != nil && d.mustWait(o.Move, now) })
 	options = slices.DeleteFunc(options, d.cmd.disables)
 
-	// After most refusals, the same event may still succeed with other input. These two refuse it to everybody.
+	// After most refusals, the same event may still succeed with other input. After these two it is not offered again.
 	isRefusedToEverybody := r.Code == CodeLoopPolicy || r.Code == CodeContinued
 	for _, option := range options {
 		if option.Event == r.Event && isRefusedToEverybody {

@@ -212,7 +212,7 @@ func (d *decider) returnToWait(e *Entry) error {
 	switch until := reopenUntil(d.cal, d.c.Pending.At); {
 	case now.After(until):
 		return withUntil(d.refuse(CodeFinal, textReturnTooLate(d.minute(until))), until)
-	case d.c.fold.ending.actor == Parent:
+	case d.c.fold.ending.actor == Parent: // the case's own parent closed it, and must be reopened instead
 		return d.refuse(CodeFinal, textReopenParent)
 	case d.cmd.IsFollowed:
 		return d.refuse(CodeFinal, textFollowed)
@@ -360,7 +360,8 @@ func (d *decider) parentReopened(now time.Time) error {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventParentReopened)
 	}
 
-	// An ending that the parent did not cause stands.
+	// There is nothing to undo unless the child was notified of its parent's end. A repeated or outdated delivery
+	// changes nothing, and an ending that the parent did not cause stands.
 	isOutdated := d.cmd.Sender.Seq <= d.c.fold.parentHeard
 	hasEndedByItself := d.c.Ended() && d.c.fold.ending.actor != Parent
 	if !d.c.Notified || isOutdated || hasEndedByItself {

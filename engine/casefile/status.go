@@ -85,6 +85,7 @@ func (s *Status) addTimer(t *Timer) {
 		return
 	}
 
+	// isLater treats a zero time as the latest, so the first date is always taken and a missing date never is.
 	if isLater(s.Limit, t.Due) {
 		s.Limit = t.Due
 		s.LimitTimer = t.Name

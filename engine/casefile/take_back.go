@@ -44,6 +44,7 @@ func (c *Case) recordLastMove(e *Entry) {
 	c.fold.lastMove = lastMove{}
 	before = before.snapshot(nil)
 
+	// A move leaves the visit, to which the case may have to return if a child that ended in it is reopened.
 	if e.Kind == Moved {
 		c.rememberWait()
 	}

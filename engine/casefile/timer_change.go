@@ -109,6 +109,8 @@ func (d *decider) startTimer(draft *Entry, name string, run int, rule *procedure
 	}
 	change.Due = dates.due
 	change.Target = dates.target
+	// A later run of a clock keeps the first due date of run 1. recount gives none for a new "until" limit, whose
+	// due date is therefore its first.
 	if run == 1 || isVisit {
 		change.FirstDue = cmp.Or(dates.first, dates.due)
 	}

@@ -89,7 +89,8 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 	}
 	client := r.client.Within(c.district)
 
-	// The base of a command says which state of the case its actor has seen.
+	// The base of a command says which state of the case its actor has seen. The engine refuses a program's command
+	// without one, so a program has seen the case at the line's time unless the line names an entry.
 	if req.seen != 0 || req.command.Actor == engine.Program {
 		reader := client.At(l.at)
 		if req.seen != 0 {

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// printNewEntries prints the entries of all cases that were not printed yet, in commit order. It
-// reads the store, so it shows only what is written.
+// printNewEntries prints the entries of all cases that were not printed yet, district by district, and within each in
+// commit order. It reads the store, so it shows only what is written.
 func (r *runner) printNewEntries(ctx context.Context) error {
 	for i := range r.logs {
 		if err := r.printNewEntriesOf(ctx, &r.logs[i]); err != nil {
@@ -23,7 +23,8 @@ func (r *runner) printNewEntries(ctx context.Context) error {
 	return nil
 }
 
-// printNewEntriesOf prints the entries of one log after a cursor, and advances the cursor.
+// printNewEntriesOf prints the entries of one log after a cursor, and advances the cursor. It also makes the requested
+// children known by name, and marks each case that has an entry as opened.
 func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) error {
 	for rec, err := range r.store.Log(ctx, cursor.district, cursor.seen) {
 		if err != nil {
@@ -39,6 +40,7 @@ func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) error
 		c := r.caseByID(rec.Case.String())
 		c.isOpened = true
 
+		// The first case is the one that a line means by default, so only the others are named.
 		prefix := ""
 		if c != r.cases[0] {
 			prefix = "@" + c.name + " "
@@ -128,6 +130,7 @@ func (r *runner) formatDue(c *view.Case) string {
 		parts = append(parts, *c.Holder.Officer+" is back "+r.formatTime(*c.Holder.Back))
 	}
 
+	// Due is the earliest date of all running limits. If the step sets it, it has been printed above.
 	if c.Due != nil && *c.DueOf != procedure.VisitClock {
 		parts = append(parts, "first "+*c.DueOf+" "+r.formatTime(*c.Due))
 	}
@@ -219,6 +222,7 @@ func (r *runner) describe(entry *casefile.Entry) string {
 
 // describeEvent writes what happened in an entry, and when it took effect.
 func (r *runner) describeEvent(word func(string, ...any), entry *casefile.Entry) {
+	// An event that has the same name as its kind is left out, because describe has printed the kind.
 	if entry.Event != "" && entry.Event != string(entry.Kind) {
 		word("%s", entry.Event)
 	}
@@ -233,6 +237,8 @@ func (r *runner) describeEvent(word func(string, ...any), entry *casefile.Entry)
 	}
 	r.describeDeadline(word, entry)
 
+	// Notified is written in a child whose parent has ended or no longer needs it, and in the parent for the child's
+	// reply. In both, Child.Event is the move that the child takes. The notice of a reopening has no such move.
 	isAboutParentsEnd := entry.Kind == casefile.Notified && entry.Event != casefile.EventParentReopened
 	if entry.Kind == casefile.ChildEnded || isAboutParentsEnd {
 		word("child %s", r.formatChildEvent(&entry.Child))
@@ -327,6 +333,7 @@ func (r *runner) formatTimerChange(change *casefile.TimerChange) string {
 	isOfVisit := change.Timer == procedure.VisitClock
 
 	words := []string{change.Timer, string(change.Kind)}
+	// The run of a visit only counts the visits, whereas a later run of a clock means that the clock has restarted.
 	if isStart && !isOfVisit && change.Run > 1 {
 		words = append(words, fmt.Sprintf("run %d", change.Run))
 	}

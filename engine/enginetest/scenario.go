@@ -32,8 +32,9 @@ type Config struct {
 	Indicators func() (*finding.Framework, error)
 }
 
-// Run runs the scenario in a folder and returns its text with the results regenerated. An
-// error names the line that could not be run. A refusal is a result, not an error.
+// Run runs the scenario in a folder and returns its text with the results regenerated. A refusal is a result, not an
+// error. If a line cannot be run, the error names it. At the end Run checks that each journal agrees with the listed
+// case, and returns a mismatch as an error together with the text.
 func Run(ctx context.Context, dir string, config Config) (text []byte, err error) {
 	script, err := os.ReadFile(filepath.Join(dir, "scenario.txt"))
 	if err != nil {
@@ -147,6 +148,7 @@ func (r *runner) loadDistrict(ctx context.Context, name string, text []byte) err
 	}
 
 	loaded := &result.Districts[0]
+	// Warnings are the result of a load line. The first file is loaded before the script starts, and has no such line.
 	if isFirstFile := r.district == ""; !isFirstFile {
 		for _, warning := range loaded.Warnings {
 			fmt.Fprintf(&r.out, "  warning: %s\n", warning)
@@ -279,6 +281,7 @@ func parseLine(text string, zone calendar.Zone) (line, error) {
 			words = words[2:]
 		}
 	}
+	// A dated line names its actor next, except for the two dated verbs of the scenario itself.
 	hasActor := !parsed.at.IsZero() && words[0] != "sweep" && words[0] != "load"
 	if hasActor {
 		parsed.actor = words[0]

@@ -108,6 +108,7 @@ func compareList(list *districts.List, stored []externallist.List) (effect ListE
 		effect = ListEarlier
 	}
 
+	// A list is unchanged if any stored file of its day has the same rows, whatever that file's name.
 	for _, old := range stored {
 		if old.Day != list.Day {
 			continue
