@@ -141,6 +141,7 @@ func (c *Case) issued(name string) *casefile.Document {
 			issued = brought
 			isCurrent = true
 		case !e.Kind.IsCorrection() && e.Kind != casefile.Erased:
+			// Later work has filed another attachment under this name, so a correction of that one is not issued.
 			isCurrent = false
 		}
 	}

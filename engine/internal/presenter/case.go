@@ -154,6 +154,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 	doc.BeyondCalendar = file.BeyondCalendar()
 
 	// An open case has either a due time or a stated wait (law 3).
+	// Once the requested documents have arrived, the holder must act next, and the visit's due date no longer applies.
 	if file.Supplied {
 		doc.StepDue = timeOrNull(status.Due)
 	} else if !file.Suspended() {
@@ -199,8 +200,8 @@ func taskID(f *casefile.Case, task string) string {
 	return fmt.Sprintf("%s_%d_%x", f.ID, f.Visits, h.Sum(nil)[:8])
 }
 
-// Inherited describes where the case of a history became late, or returns nil if that was with
-// its present holder.
+// Inherited describes where the case of a history became late. It returns nil if the case is not late, or if the
+// delay is not that of an earlier holder.
 func (d *District) Inherited(h *history.History) *view.Inherited {
 	late := finding.InheritedLateness(h)
 	if late == nil {
@@ -257,6 +258,7 @@ func (c *Case) currentHolder() *view.Holder {
 	if role := c.Machine.Role(holder.Role); role != nil {
 		doc.RoleTitle = role.Title.In(c.Lang)
 	}
+	// An opinion that another district asked for is held in AnyRole, which has no title of its own.
 	if holder.Role == organisation.AnyRole {
 		doc.RoleTitle = c.Machine.Roles[0].Title.In(c.Lang)
 	}
@@ -290,6 +292,7 @@ func (c *Case) hasReaderAtWork(officers []string) bool {
 			if officer == reader {
 				return true
 			}
+			// A substitute can take the case only for an officer who may read it too.
 			return org.IsSubstitute(reader, officer, c.Now) && slices.Contains(readers, officer)
 		}
 		canAssign := !org.IsCovered(holder.Officer, c.Now) && org.IsInCharge(reader, holder.Unit, c.Now)
@@ -466,6 +469,7 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 
 	for i := range c.Entries {
 		e := &c.Entries[i]
+		// The holder of a gap is charged with time before the entry, such as the time since a receipt on paper.
 		add(e.Gap.Holder, e.Gap.From)
 		add(e.Holder, e.At)
 	}

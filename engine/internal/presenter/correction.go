@@ -183,6 +183,7 @@ func (c *Case) Doubt() string {
 		}
 	}
 	if len(children) > 0 {
+		// The heads of a pending request are named only if that request is about a reopened child.
 		decider := cmp.Or(textIf(pending.Child != "", heads), anyHead)
 		add("The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether it returns to its wait",
 			strings.Join(children, ", "), decider)

@@ -18,6 +18,7 @@ func (c *Case) Queue() view.Queue {
 	machine := c.Machine
 	state := machine.State(c.File.State)
 	if state.WaitsFor != procedure.WaitsForApplicant {
+		// A new application is in the queue while it is in a first step that can issue its receipt.
 		isFirst := slices.ContainsFunc(machine.Open.Branches, func(b procedure.Branch) bool { return b.To == state.Name })
 		if isFirst && slices.ContainsFunc(state.Moves, (*procedure.Move).IssuesReceipt) {
 			return view.QueueApplications
@@ -41,6 +42,7 @@ func (c *Case) Queue() view.Queue {
 // PreviewDue returns the due date that the receipt would show if the case were opened and accepted now. The opening may
 // be incomplete. The result is nil if there is no such date, or if it depends on a value that the opening lacks.
 func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
+	// The form may be half filled in, and one actor tries both moves, so missing inputs and roles are not checked.
 	const waived = casefile.WaiveNeeds | casefile.WaiveBy
 	try := func(before *casefile.Case, cmd *casefile.Command) (*casefile.Case, error) {
 		var decision casefile.Decision

@@ -84,8 +84,10 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 		doc.Title = c.say("Time limit of step «") + state.Title.In(c.Lang) + "»"
 	}
 
+	// Only a step whose limit is a share of the case's total has a published time.
 	published, _ := casefile.PublishedTime(c.Machine, c.File)
 	if timer.Name == procedure.VisitClock && published.N > 0 {
+		// BaseLimit is set after a migration or an extension with the case, and is the limit without extensions.
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
 		doc.Published = new(publishedTime(within.Limits[0].Limit, published, allowed).In(c.Lang))
 	}

@@ -30,6 +30,8 @@ func (c *Case) dueChanges(t *casefile.Timer) []view.DueChange {
 		}
 	}
 
+	// A stated receipt that awaits a head has changed no timer yet. Once confirmed, it moves the start of the timers
+	// that reception started.
 	pending := c.File.Pending
 	if pending != nil && pending.Event == casefile.EventReceivedEarlier && t.FromReception {
 		stated := view.FormatTime(pending.Stated, c.Calendar().Zone())
@@ -74,6 +76,7 @@ func (c *Case) causes(e *casefile.Entry, change *casefile.TimerChange, t *casefi
 	case change.Kind == casefile.TimerRecount && (change.Past > 0 || change.Run != t.Run):
 		return nil // it concerns a limit that no longer applies
 	case !change.OldDue.Equal(change.Due), change.Kind == casefile.TimerExtend:
+		// An extension is explained even if the due date is the same, as it is for a paused timer, which has none.
 		why = c.moveCause(e, change)
 	}
 
@@ -144,6 +147,7 @@ func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) strin
 	}
 
 	when := view.FormatTime(start, c.Calendar().Zone())
+	// Predecessor.Receipt is set if this case replaces a voided one. A start at Arrived is the case's own receipt.
 	isFromVoidedCase := !c.File.Predecessor.Receipt.IsZero() && !start.Equal(c.File.Arrived)
 
 	switch {
@@ -175,6 +179,7 @@ func (c *Case) moveCause(e *casefile.Entry, change *casefile.TimerChange) string
 	case casefile.TimerRecount:
 		return c.say("the calendar was corrected after the work had ended")
 	case casefile.TimerBackdate:
+		// The earlier time is charged to nobody if the case is part of a backlog.
 		if e.Gap.Holder.IsZero() {
 			return c.say("the case was received earlier, before the district began to use this procedure here")
 		}

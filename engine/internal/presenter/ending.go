@@ -28,6 +28,7 @@ func (c *Case) Ending() view.Ending {
 		}
 	}
 
+	// Once the case is decided, its draft is no longer shown.
 	if isDecided := !c.History.Decided().IsZero(); isDecided {
 		return view.Ending{IsRefusal: isRefusal}
 	}

@@ -97,6 +97,7 @@ func (c *Case) Entry(entry *casefile.Entry) view.Entry {
 	if entry.To != "" {
 		doc.ToTitle = c.titleOfTarget(entry.Seq, entry.To)
 	}
+	// Labels has the titles of built-in commands too, but EventTitle is only for the moves of the procedure.
 	if title := c.Labels.Events[entry.Event]; title != casefile.BuiltinTitle(entry.Event) {
 		doc.EventTitle = title.In(c.Lang)
 	}
@@ -159,6 +160,7 @@ func (c *Case) Entry(entry *casefile.Entry) view.Entry {
 	if entry.Migration != nil {
 		doc.Migration = versionChange(entry.Migration)
 	}
+	// An entry with questions answers findings, so it cites their evidence.
 	if len(entry.Questions) > 0 {
 		doc.Finding = entry.Questions[0].Indicator
 		doc.Cites = questionCites(entry)
@@ -299,6 +301,7 @@ func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
 
 // briefAction says what an entry did, and where it sent the case.
 func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to string) {
+	// Nobody is late when a wait runs out, so such an entry is not worded as a missed limit.
 	if deadline := &entry.Deadline; deadline.Class != casefile.WaitOver && !deadline.Due.IsZero() {
 		limit := view.Uncapitalise(c.limitTitle(deadline.Timer))
 		switch entry.Kind {

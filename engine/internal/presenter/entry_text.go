@@ -67,6 +67,7 @@ func (c *Case) handoverClauses(e *casefile.Entry) []string {
 	if e.Assigns() && e.Kind != casefile.Assigned { // the action of an assignment names the officer already
 		clauses = append(clauses, c.say("assigned to %s", c.OfficerAt(e.Holder.Officer, e.At)))
 	}
+	// Returned stays set on the later entries of the same holder, so only the entry that brought the case mentions it.
 	if e.Holder.Returned && (e.Kind.ChangesState() || e.Kind == casefile.Forwarded) {
 		clauses = append(clauses, c.say("returns to %s", c.OfficerAt(e.Holder.Officer, e.At)))
 	}

@@ -100,6 +100,7 @@ func (d *ExternalCase) Summary() view.Case {
 		doc.Prompts = []view.Prompt{d.prompt(&prompt)}
 	}
 
+	// An open case gets either a due date or the reason why it has none. Without a due date it is never overdue.
 	switch {
 	case last.Condition != externallist.InProgress:
 		doc.Wait = orNull(last.Status)

@@ -32,6 +32,7 @@ func NewLabels(machine *procedure.Machine) *Labels {
 		Choices:   map[string]map[string]i18n.Text{},
 	}
 
+	// An opinion that another district asks for is held in AnyRole, which no file names.
 	if machine.IsOpinion() {
 		labels.Roles[organisation.AnyRole] = machine.Roles[0].Title
 	}

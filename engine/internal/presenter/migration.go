@@ -53,6 +53,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result M
 		c.countStayed(doc, row.Code, *row.Reason)
 	}
 
+	// If no limit moves, the row shows the due date that the case keeps.
 	if row.Dues == nil {
 		row.Dues = []string{cmp.Or(summary.DueText, c.say("no due date"))}
 	}

@@ -39,6 +39,7 @@ func (c *Case) Options(options []casefile.Option) []view.Option {
 		}
 
 		doc := c.option(&option, needs)
+		// The step's first move issues a refusal, so its form gets the reason with which that refusal was proposed.
 		if option.Move != nil && i == 0 && issuesRefusal(option.Move) {
 			doc.Reason = c.proposedReason(c.Entries)
 		}
@@ -145,7 +146,8 @@ func (c *Case) formField(field casefile.Field) view.FormField {
 	return doc
 }
 
-// classify sets Onward, Ends, AskedBefore and IsApology.
+// classify says in doc what kind of move an option is: whether it leads onward, apologises or asks for documents
+// again, and in which states it would end the case without a result.
 func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 	needs := func(name string) bool {
 		return slices.ContainsFunc(move.Needs, func(need procedure.Need) bool { return need.Name == name })
@@ -162,6 +164,7 @@ func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 	canSucceed := false // a branch leaves the case open or gives it a result
 	for i := range move.Branches {
 		branch := &move.Branches[i]
+		// This branch refuses the command, so it leads nowhere.
 		if !branch.Refuse.IsZero() {
 			continue
 		}
@@ -175,6 +178,8 @@ func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 		doc.Onward = doc.Onward || c.Machine.IsOnward(c.Machine.State(c.File.State), move, branch)
 	}
 
+	// Ends makes the pages warn before the move. That is only for a move that is certain to end the case without a
+	// result, and not for one that records who collected the decision.
 	handsOver := needs(procedure.CollectedBy)
 	if canSucceed || handsOver {
 		doc.Ends = nil

@@ -28,6 +28,7 @@ func (c *Case) Overdue() view.OverdueCase {
 		}
 	}
 
+	// If no step was missed, first has a zero Due, which CompareTimes orders after that of any clock.
 	first := missedStep
 	title := i18n.T("this step")
 	for _, missed := range missedClocks {

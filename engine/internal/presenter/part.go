@@ -70,6 +70,7 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 	slip.Procedure = root.Machine.Title.In(c.Lang)
 	slip.Desk = root.desk()
 
+	// The descendant's own values are never shown, even if those of the root cannot be read.
 	slip.Values = nil
 	if root.IsReadable {
 		address, phone, resultBy := root.contact()

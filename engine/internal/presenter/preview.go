@@ -40,6 +40,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 		c.previewReach(doc, after)
 	}
 
+	// Whoever confirms or declines a request is the head for whom it waited, so no further confirmation is described.
 	answersRequest := option.Event == casefile.EventConfirm || option.Event == casefile.EventDecline
 	if !answersRequest {
 		hasVersionAlready := !version.IsZero() && after.Version == c.File.Version
@@ -52,7 +53,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 func (c *Case) previewDues(doc *view.Preview, after *casefile.Case) {
 	for _, timer := range append(slices.Clip(after.Clocks), after.Visit) {
 		old := c.File.Timer(timer.Name)
-		if old == nil {
+		if old == nil { // the correction would start this clock, so there is no date to compare with
 			continue
 		}
 
@@ -186,6 +187,7 @@ func (c *Case) previewReach(doc *view.Preview, after *casefile.Case) {
 	})
 
 	isReadByRules := func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }
+	// The rules may have chosen the path so far by the old value. In its first visit, the case has no past steps.
 	if c.File.Visits > 1 && slices.ContainsFunc(changed.Data, isReadByRules) {
 		aside := c.say("no step is repeated, and no child case is opened or closed")
 		addEffect(doc, c.say("Past steps"), c.say("They remain valid"), aside)
@@ -194,6 +196,7 @@ func (c *Case) previewReach(doc *view.Preview, after *casefile.Case) {
 	isChanged := func(need procedure.Need) bool {
 		return slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return d.Name == need.Name })
 	}
+	// A child gets the values of its opening from its parent, and a correction in the child does not change them there.
 	if c.File.Parent.Case != "" && slices.ContainsFunc(c.Machine.Open.Needs, isChanged) {
 		aside := c.say("ask its desk to correct the value there, which also corrects all its child cases")
 		addEffect(doc, c.say("Parent case"), c.say("It keeps the old value"), aside)
@@ -231,6 +234,7 @@ func (c *Case) reopening(preview *casefile.Preview) (outcome, aside string) {
 		}
 	}
 
+	// A pending request that names a child is the engine's: that child was reopened after this case had moved on.
 	returnsToWait := c.File.Pending != nil && c.File.Pending.Child != ""
 	if !returnsToWait {
 		return outcome, c.say("the time since its ending counts")

@@ -58,6 +58,7 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 	for i := range doc.Uploads {
 		doc.Uploads[i].Title = doc.Lacks[i]
 	}
+	// What the applicant sends goes to the descendant, so the base must be that of the descendant.
 	doc.Base = waiting.Base()
 	return doc
 }
@@ -102,6 +103,7 @@ func (c *Case) addWait(doc *view.Progress) {
 	for _, name := range c.File.Lacks {
 		doc.Lacks = append(doc.Lacks, c.withoutNames(c.DocumentTitle(name)))
 	}
+	// Uploads are offered only if the procedure has a move by which the applicant can send just the missing documents.
 	if casefile.SupplyMove(c.Machine, c.File) != nil {
 		for i, name := range c.File.Lacks {
 			doc.Uploads = append(doc.Uploads, view.Choice{Value: name, Title: doc.Lacks[i]})
@@ -214,6 +216,7 @@ func (c *Case) unitOfReceiver() string {
 		return ""
 	}
 	org := c.Receiver.Organisation()
+	// Desks receive for each other only within one province.
 	if org.Province() == "" || org.Province() != c.Organisation().Province() {
 		return ""
 	}

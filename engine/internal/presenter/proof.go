@@ -108,6 +108,7 @@ func (c *Case) provedSummary() view.Case {
 		doc.DueText = c.FormatDue(file.Visit.Due) + c.say(" (this step)")
 	}
 
+	// A wait that has run out makes nobody late.
 	doc.Overdue = file.Visit.Expired && file.Wait == ""
 	if file.IsResultOverdue() {
 		doc.Overdue = true

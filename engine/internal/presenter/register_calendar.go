@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// calendar describes changes of edition, hours and closures.
+// calendar describes changes of edition, hours and closures. old is nil for the district's first calendar. For a later
+// one, it also keeps the parts of the message in r.calendarParts, from which the lines of the change are made.
 func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Say(", edition ") + d.Edition }
 	what := r.Say("calendar")
@@ -61,6 +62,7 @@ func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 		}
 	}
 	for _, year := range now.Provisional {
+		// A year that the old calendar did not cover is new, and so not provisional "again".
 		wasFinal := !slices.Contains(old.Provisional, year) && year <= old.To.Year()
 		if wasFinal {
 			parts = append(parts, r.Say("the days off of %d are provisional again", year))

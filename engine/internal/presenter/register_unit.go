@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// unit describes each change to a unit. old is nil for a new unit, and now for one that was dissolved.
+// unit describes each change to a unit. old is nil for a new unit, and now for one that was dissolved. It updates the
+// unit's title in r.units, so that later changes use the title of their time.
 func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	if now == nil {
 		return r.Say("existing::unit ") + titleOf(r.units, id) + r.Say(" dissolved")
@@ -72,7 +73,7 @@ func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string 
 
 	if staff := r.officers(old.Officers, now.Officers); len(staff) > 0 {
 		parts = append(parts, staff...)
-		r.addition = ""
+		r.addition = "" // the message no longer ends with the "before: none" of an earlier part
 	}
 	return parts
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Slip fills in a slip, on the form in force when the case was received. seq is the entry that
+// Slip fills in a slip, on the form in force when the case was opened. seq is the entry that
 // issued the slip, or 0 for the latest one; it is ignored for the control sheet, which every
 // case has. ok is false if there is no such slip. In Viet Nam the forms are prescribed, so Lang
 // must be Vietnamese there.
@@ -66,6 +66,9 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	c.addIssuer(&slip, entry)
 	switch kind {
 	case view.SlipReceipt:
+		// The receipt of the opening or of the first step shows a confirmed, earlier time of receipt, and the due date
+		// that follows from it. Any other receipt after the opening is dated when the applicant came, or else when the
+		// voided case that this one replaces was received, or else by its own entry.
 		if isReception := entry.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
 			due = cmp.Or(c.backdatedDue(), due)
 		} else if entry.Kind != casefile.Opened {
@@ -92,6 +95,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	slip.Address, slip.Phone, slip.ResultBy = c.contact()
 	slip.Values = c.entered()
 	slip.Desk = c.desk()
+	// Root is set if this case is a descendant. The applicant knows only the root's number and due date.
 	if c.Root != nil {
 		c.addressToRoot(&slip, entry.At)
 	}
@@ -261,6 +265,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 
 	if c.File.Ended() {
 		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
+		// The row has no date of a decision, so the note says when the case ended.
 		if row.Decided == "" {
 			ending += ", " + day(c.File.Visit.Stopped)
 		}

@@ -111,7 +111,7 @@ func (b *timelineBuilder) addPath() {
 		end := hist.Until
 		if i+1 < len(hist.Entries) {
 			next := &hist.Entries[i+1]
-			machine = next.Machine
+			machine = next.Machine // the version before next, which is the one after entry
 			end = next.EffectiveAt()
 		}
 
@@ -170,6 +170,7 @@ func (b *timelineBuilder) addGap(entry *history.Entry) {
 		b.addGapAtOtherDesk(entry)
 		return
 	}
+	// Either the entry has no gap, or its gap is charged to nobody, as for a backlog, and so has no lane.
 	if entry.Gap.Holder.IsZero() {
 		return
 	}
@@ -281,6 +282,7 @@ func (b *timelineBuilder) addRequests() {
 	for _, e := range b.c.History.Entries {
 		for _, request := range e.ChildRequests {
 			key := laneKey{unit: request.Unit, isAsked: true}
+			// The units of other districts are not known here, so a lane without a known unit goes by the child's title.
 			if request.InOtherDistrict || request.Unit == "" {
 				title := cmp.Or(b.c.childTitle(request.Name, request.Procedure), request.Name)
 				key = laneKey{title: title, isAsked: true}

@@ -49,6 +49,7 @@ func (c *Case) fields(values map[string]string) []view.Value {
 			Title:      c.title(c.Labels.Data, datum.Name),
 			IsPersonal: !datum.Commitment.IsZero(),
 		}
+		// The datum of a personal value has only a commitment, so its text comes from values.
 		if field.IsPersonal {
 			field.Value = c.written(datum.Name, value)
 		} else {

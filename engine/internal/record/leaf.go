@@ -79,6 +79,7 @@ func yieldLeaves(
 
 	for _, rec := range page {
 		row := &found[indexOfCase[rec.Case]]
+		// For a case without a row, rows returns a zero Row.
 		if !yield(Leaf{Record: rec, Number: row.Number, HasRow: row.Seq > 0}, nil) {
 			return false
 		}

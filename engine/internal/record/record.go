@@ -87,6 +87,7 @@ func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 		summary.Late = lateAfter(m, c)
 	}
 
+	// The marks keep the counts of confidential cases and of children apart from those of other cases.
 	switch {
 	case m.Confidential:
 		summary.Found = store.ConfidentialMark
@@ -386,7 +387,7 @@ func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.Priv
 // searchValuesOfOne returns the search values for one private value of an entry. Only the applicant, documents, and
 // fields that hold a string or a personal number have any.
 func searchValuesOfOne(m *procedure.Machine, e *casefile.Entry, private store.PrivateValue) []store.PrivateValue {
-	if len(private.Value) == 0 {
+	if len(private.Value) == 0 { // an erasure leaves an empty value
 		return nil
 	}
 	if private.Name == ApplicantName {

@@ -46,6 +46,7 @@ func FullSummary(
 	}
 
 	counted := finding.RowOf(h, replacement, time.Time{}, h.Until)
+	// Some voided cases are listed, but count in no figure.
 	if !counted.IsCounted() {
 		summary.Outcome = store.Uncounted
 	}

@@ -223,8 +223,8 @@ func boundDistricts(facts []organisation.Fact) (districts []string) {
 	return slices.Compact(districts)
 }
 
-// SetLogins records how those who serve in a register sign in, unless names are not the ones to which it commits.
-// It keeps two bytes of each login. That rules out nearly all districts, and names nobody.
+// SetLogins records the logins of the officers who serve in the district. It does nothing unless names are those to
+// which the register commits. It keeps two bytes of each login, which rule out nearly all districts and name nobody.
 func (m *Metadata) SetLogins(s *State, names map[string]Name) {
 	hasCommitment := func(name Name, commitment string) bool { return name.Commitment() == commitment }
 	if !maps.EqualFunc(names, s.names, hasCommitment) {

@@ -267,6 +267,7 @@ func (a *audit) run() error {
 		return err
 	}
 
+	// An empty store must not pass as audited. If a restore has lost sealed history, the verdict reports that instead.
 	if a.verdict.Entries+a.verdict.Lists == 0 && len(a.verdict.Losses) == 0 {
 		return a.discrepancy("", 0, i18n.T("there are no cases, so nothing was audited"))
 	}

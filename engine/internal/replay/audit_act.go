@@ -131,6 +131,7 @@ func (ca *caseAudit) liftingActs() []act {
 
 		rec := ca.calendarRecordOf(run.Entry)
 		what := i18n.T("corrected the calendar")
+		// changes has only the calendars that changed the hours of an open day. Any other keeps the general text.
 		if i := slices.IndexFunc(changes, func(change calendarChange) bool { return change.record == rec }); i >= 0 {
 			what = changes[i].text
 		}
@@ -173,6 +174,7 @@ func (ca *caseAudit) calendarActs() []act {
 	var changes []*calendarChange
 	for i := range ca.limitChanges.calendars {
 		change := &ca.limitChanges.calendars[i]
+		// A calendar that was recorded after the case ended has reached it only if it moved a due date of finished work.
 		hasReachedCase := change.record.At.Before(to) || ca.isRecountedBy(change.record)
 		if hasReachedCase && change.touches(from, to) {
 			changes = append(changes, change)
@@ -199,6 +201,7 @@ func (ca *caseAudit) versionActs() []act {
 	opening := &ca.entries[0]
 	choice := ca.versionByReceipt()
 
+	// Only the adoptions that were in force before the opening can have given the case its version.
 	adoptions := ca.limitChanges.adoptions[ca.c.Procedure]
 	for len(adoptions) > 0 && !adoptions[len(adoptions)-1].record.At.Before(opening.At) {
 		adoptions = adoptions[:len(adoptions)-1]
@@ -361,6 +364,7 @@ func (ca *caseAudit) correctionActs() []act {
 			}
 
 		case casefile.Reopened:
+			// The reopening has cancelled the entry that made the case late, and the case has not become late again.
 			takenBack := ca.entries[entry.TakesBack-1 : i]
 			if hasOverdueClock(takenBack) && !hasOverdueClock(ca.entries[i:]) {
 				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Actor, textReopened, nil))
@@ -397,6 +401,8 @@ func hasOverdueClock(entries []casefile.Entry) bool {
 func (ca *caseAudit) refilingActs() []act {
 	earlier := &ca.predecessor
 	opening := &ca.entries[0]
+	// auditPredecessor sets ca.predecessor only for a case that follows another. Without an earlier due date there is
+	// nothing to recount by.
 	if earlier.Due.IsZero() || !earlier.IsRefiled(ca.state.Calendar(opening.Calendar), opening.At) {
 		return nil
 	}

@@ -38,6 +38,7 @@ func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 		for _, name := range namesByCode[code] {
 			adopted := firstAdoption[[2]string{name, code}]
 			for _, other := range namesByCode[code] {
+				// This also skips the procedure itself, whose earlier versions did not have the code.
 				original := adoptedBefore(adoptions[other], adopted)
 				if original == nil || !slices.Contains(strings.Split(original.Code, ", "), code) {
 					continue

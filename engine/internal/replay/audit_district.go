@@ -97,7 +97,8 @@ func (a *audit) auditSecret() error {
 	return nil
 }
 
-// auditRegister checks the district's register and folds it into a.state.
+// auditRegister checks the district's register and folds it into a.state. It also keeps the records, the zone and the
+// changes of limits for the later steps, and adds the adopted definitions to the fingerprint.
 func (a *audit) auditRegister() error {
 	records, err := a.readRegister()
 	if err != nil {
@@ -397,6 +398,7 @@ func (a *audit) auditLog() error {
 		}
 		return nil
 	})
+	// What auditCases has put aside comes last, because a discrepancy in the log may name its real cause.
 	if err := cmp.Or(err, firstDiscrepancy, a.misplaced, a.orphan); err != nil {
 		return err
 	}
@@ -452,8 +454,8 @@ func (a *audit) auditLastInstant() error {
 	return nil
 }
 
-// auditNames checks that the stored names of officers are exactly those to which the register
-// commits. An audit copy has none.
+// auditNames checks that the stored names of officers are exactly those to which the register commits. An audit copy
+// has none. If all names match, it keeps them in a.names, with which auditMetadata checks the logins.
 func (a *audit) auditNames() error {
 	items, err := a.Names(a.district.Name)
 	if err != nil {

@@ -206,6 +206,7 @@ func (a *audit) reportRestore(rec *register.Record, epoch register.Epoch) {
 
 	gone := a.sealedAndLost(epoch)
 	a.cover.Gone += gone
+	// Without seals the count is always 0, which would read as if nothing had been lost.
 	if len(a.seals) > 0 {
 		what = i18n.T("%v; sealed entries gone: %d", what, gone)
 	}
