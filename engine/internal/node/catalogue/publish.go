@@ -42,6 +42,7 @@ func (e *LockedError) Text() i18n.Text {
 func (m *Machines) Prepare(
 	ctx context.Context, files []source.File, local, shipped source.Lookup, knownFaults ...source.Fault,
 ) (compiled []Published, put func(context.Context) error, err error) {
+	// The shortcut returns no error, so it must not be taken if the caller has faults to report.
 	if known := m.alreadyPublished(files); known != nil && len(knownFaults) == 0 {
 		putNothing := func(context.Context) error { return nil }
 		return known, putNothing, nil

@@ -38,6 +38,7 @@ func (m *Machines) ToTransfer(
 	if err := checkLocked(existing, wanted); err != nil {
 		return wanted, err
 	}
+	// An empty store has no other version of a child against which a definition could compile.
 	if len(existing) == 0 {
 		return wanted, nil
 	}

@@ -153,6 +153,8 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 		}
 	}
 
+	// Every command comes here while the clock is untrusted, so the store is asked for a confirmation only at
+	// intervals. In between, the state stays as it is.
 	checkedLately := trust.state != unjudged && time.Since(trust.checkedAt) < confirmationInterval
 	if checkedLately {
 		return nil
@@ -239,8 +241,8 @@ func (c *Clock) readTrustBytes(ctx context.Context, someAreMissing bool) ([]byte
 	return value, err
 }
 
-// mayStart reports whether a process that has measured no time yet may trust the clock. Downtime
-// is counted in the calendar of the district last.
+// mayStart reports whether a process that has no trusted reading of its own may trust the clock. Downtime is counted
+// in the calendar of last, which is the district that was written to last.
 func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, last store.District) (bool, error) {
 	if item.At.IsZero() {
 		return true, nil // an empty store has nothing to compare with
@@ -308,6 +310,8 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 		case isUntrusted && time.Since(loggedAt) >= health.LogRepeatInterval:
 			c.log.ErrorContext(ctx, "the system clock has jumped, so timers are paused and commands are rejected; correct the clock, or confirm it if it is right",
 				"clock", untrusted.Seen, "trusted", untrusted.Trusted)
+			// The jump is recorded once, when it is first logged. Clearing recordedAt makes the first trusted reading
+			// replace that record at once.
 			if loggedAt.IsZero() {
 				c.recordJump(ctx, untrusted)
 			}

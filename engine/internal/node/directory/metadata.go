@@ -128,6 +128,7 @@ func decodeMetadata(value []byte, district store.District) *register.Metadata {
 func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 	old, _ := kv.Metadata.Bytes(ctx, ds.store, state.District, "")
 	stored := decodeMetadata(old, store.District{Name: state.District, Register: state.Position})
+	// Metadata without logins is made again, because the officers' names may have been stored since.
 	if stored != nil && stored.Logins != nil {
 		return
 	}

@@ -245,8 +245,8 @@ func AfterLastRecord(s *register.State, now time.Time) time.Time {
 	return now
 }
 
-// HasLeft reports whether a district is closed here. It reads the store only if that was so before. It reports false if
-// the register cannot be read.
+// HasLeft reports whether a district is closed here. It reads the store only if the register is not cached, or is
+// cached as closed. It reports false if the register cannot be read.
 func (rs *Registers) HasLeft(ctx context.Context, district string) bool {
 	cached, err := rs.Get(ctx, district)
 	if err != nil {

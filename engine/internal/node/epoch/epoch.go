@@ -60,6 +60,7 @@ func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register
 		return err
 	}
 
+	// A district that is created later may have to inherit the epoch; see [Keeper.Inherited].
 	if len(districts) > 0 {
 		if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
 			return err
@@ -72,6 +73,7 @@ func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register
 			return err
 		}
 	}
+	// If the clock was untrusted, the node still owes the epochs that a trusted clock dates.
 	k.isOwed.Store(isUntrusted)
 	return nil
 }
@@ -116,6 +118,7 @@ func (k *Keeper) Begin(ctx context.Context, district string, cause register.Caus
 		return nil, err
 	}
 
+	// A district that is created later may have to inherit the epoch, but [Keeper.Inherited] ignores one that has left.
 	if cause != register.Left {
 		if err := kv.Restore.Put(ctx, k.store, kv.WholeStore, inheritableItem, true); err != nil {
 			return nil, err
@@ -173,6 +176,7 @@ func (k *Keeper) beginEpoch(
 		epoch.ID = record.RandomID()
 		epoch.Position = end.Log
 		epoch.Since = calendar.Later(epoch.Since, end.Last)
+		// Nothing is known to be missing after a promotion, and a district that leaves loses nothing.
 		epoch.NeedsApproval = epoch.Cause != register.Promoted && epoch.Cause != register.Left
 		epoch.LastNumber = lastNumber(ctx, db, machines, end)
 		reconcileWithLast(&epoch, state)

@@ -113,8 +113,8 @@ func (k *Keeper) IsTrial() bool { return k.isTrial }
 
 // IsOutboundPaused reports whether nothing of a district may leave the process: no notification, no webhook, and no
 // call of a handler or worker. That is so while the district or one that it continues awaits approval, after it has
-// left, and always in a trial. Whatever sends must ask first. It reads the store only if the district was paused
-// before. With an error it reports true.
+// left, and always in a trial. Whatever sends must ask first. It reads the store only for a register that is not
+// cached, or whose cached state is paused. With an error it reports true.
 func (k *Keeper) IsOutboundPaused(ctx context.Context, district string) (bool, error) {
 	if k.isTrial {
 		return true, nil
@@ -139,6 +139,7 @@ func (k *Keeper) IsOutboundPaused(ctx context.Context, district string) (bool, e
 			}
 		}
 
+		// Only the district's own list of the districts that it continues is followed, and not their lists in turn.
 		if name == district {
 			queue = append(queue, state.Timeline.Latest().Continues()...)
 		}

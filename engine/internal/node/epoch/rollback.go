@@ -137,7 +137,7 @@ func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (l
 	// After the first error, here or in isLost, only lengths are compared, which needs no more reads.
 	districts, err := db.Districts(ctx)
 	isLost := func(mark highWaterMark, stored store.District) bool {
-		if mark.register == nil {
+		if mark.register == nil { // the node has no such mark or cached register for this district
 			return false
 		}
 		if stored.Register < mark.register.Position || stored.Log < mark.log {
@@ -157,6 +157,7 @@ func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (l
 	for _, stored := range districts {
 		state := cached[stored.Name]
 		mark := marks[stored.Name]
+		// The cached register and the high-water mark are recorded at different times, so either may show a loss.
 		switch {
 		case isLost(highWaterMark{register: state}, stored):
 			lost = append(lost, state)
@@ -253,6 +254,7 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 		district: known.District,
 		epoch:    register.Epoch{Cause: register.Shrunk},
 		now:      now,
+		// A district that has moved to another database stays closed, and one with a new epoch needs no second.
 		isNeeded: func(state *register.State) bool { return !state.HasLeft() && !isNew(state.Epoch()) },
 	})
 	if err != nil {

@@ -16,7 +16,8 @@ import (
 // CasesUpTo reads the first size entries of a district's log. It returns how many of them each case has, and the
 // tree over them, for comparison with a seal. It hashes the entries themselves, and relies on no stored hash.
 //
-// The tree ends before the first entry that does not continue the journal of its case, so it may be smaller than size.
+// The tree ends before the first entry that cannot be decoded, whose case has no row, or that does not continue the
+// journal of its case. So it may be smaller than size.
 func CasesUpTo(
 	ctx context.Context, s store.Store, district string, size int64,
 ) (map[store.Key]int64, tlog.Tree, error) {

@@ -159,6 +159,7 @@ func (s *Overlay) commit(change *store.Change, current *store.Row) store.Outcome
 	if changed == nil {
 		changed = &overlayCase{row: *current}
 	}
+	// The instant is compared too, as in every store; see [store.Change].
 	if changed.row.Seq != change.Expect || !changed.row.At.Equal(change.Since) {
 		return store.Outcome{Kind: store.Conflict, Seq: changed.row.Seq, Register: change.Register}
 	}
@@ -315,6 +316,7 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 				continue
 			}
 
+			// For the present, the pinned end is the only limit, so no entry has to be decoded.
 			isLater := false
 			if s.past {
 				isLater, err = s.isLater(rec)
@@ -347,7 +349,7 @@ func (s *Overlay) Command(ctx context.Context, district string, command uuid.UUI
 	return s.Store.Command(ctx, district, command)
 }
 
-// Due implements [store.Timers]. It leaves out cases that were changed in memory. For a past
+// Due implements [store.Timers]. For the present, it leaves out cases that were changed in memory. For a past
 // instant it returns every case that was open, because the timers of that time are unknown.
 func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (
 	due []store.Row, next store.PageKey, more bool, err error,
@@ -368,7 +370,7 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 	return due, store.PageKey{At: now, Case: due[limit-1].Case}, true, nil
 }
 
-// Register implements [store.Registers]. It yields the records made before the instant,
+// Register implements [store.Registers]. For a past instant, it yields only the records made before that instant,
 // which are those in force at it.
 func (s *Overlay) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	return func(yield func(store.RegisterRecord, error) bool) {

@@ -54,6 +54,7 @@ func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (a
 		if len(decision.Entries) > 0 {
 			file = decision.After()
 		}
+		// An ended case waits for nobody, so neither leave nor a vacancy concerns it.
 		if file.Ended() {
 			continue
 		}

@@ -107,7 +107,7 @@ func (co *Courier) createChild(
 	// so the number gets a mark if the parent is older than that loss.
 	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
 	number := parent.Number.Part(nth)
-	if number.Count > 0 {
+	if number.Count > 0 { // the child of a parent without a number gets none from it
 		number.Series += state.LossBefore(register.EndOfLog).ChildMark(parent.Case.Opened)
 	}
 
@@ -165,7 +165,7 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 }
 
 // notifyParent tells the parent of msg's case how the case ended, that it was reopened, or how it reacted to the
-// parent's end. It reports whether there is such a parent to tell.
+// parent's end. It reports false if the case has no parent, or if the ending has been undone since.
 func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
@@ -186,11 +186,13 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 	switch {
 	case entry.Kind == casefile.Reopened:
 		cmd.Event = casefile.EventChildReopened
-	case entry.Kind == casefile.Moved && entry.Seq != child.EndingSeq(): // that ending has been undone already
+	case entry.Kind == casefile.Moved && entry.Seq != child.EndingSeq():
+		// A move comes here only if it ended the case, and a reopening has undone that ending already.
 		return false, nil
 	case entry.Outcome != "":
 		cmd.Event = casefile.EventChildEnded
 		cmd.End = childEndOf(child, entry)
+		// The parent stores its own copies of the private values that it takes over from the child.
 		private, err = co.store.Private(ctx, msg.From.District, msg.From.Case)
 		if err != nil {
 			return false, err

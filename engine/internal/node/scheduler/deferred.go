@@ -48,7 +48,7 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 	if err != nil {
 		return time.Time{}, err
 	}
-	if state.HasLeft() {
+	if state.HasLeft() { // the district has moved to another database, and takes no cases here
 		return time.Time{}, nil
 	}
 	return co.firstAcceptance(ctx, state, req, directory.AfterLastRecord(state, requestedAt))
@@ -66,7 +66,7 @@ func (co *Courier) isAcceptedByCachedRegister(
 	if err != nil {
 		return false, err
 	}
-	if state.HasLeft() {
+	if state.HasLeft() { // the district has moved to another database, unless it has been reopened since
 		return false, nil
 	}
 
@@ -149,7 +149,7 @@ type deferredChild struct {
 func (co *Courier) deferChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
 	deferred := deferredChild{District: msg.From.District, Case: msg.From.Case, Seq: msg.Entry.Seq}
 	err := kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
-	if errors.Is(err, store.ErrReadOnly) { // a projection keeps no items
+	if errors.Is(err, store.ErrReadOnly) { // a projection cannot store items
 		return nil
 	}
 	if err != nil {

@@ -89,6 +89,7 @@ func (s *Scheduler) deliverPage(
 		}
 
 		worker.delivery.Fail(attempt.Position, attempt.Case)
+		// Without the pause, every pass would wait for that district's timeout again.
 		if errors.Is(attempt.err, context.DeadlineExceeded) && ctx.Err() == nil { // another district is slow
 			worker.delivery.DelayRetries(otherDistrictPause)
 		}

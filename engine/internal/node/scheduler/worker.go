@@ -226,6 +226,7 @@ func (s *Scheduler) lease(ctx context.Context, w *districtWorker) error {
 		w.fence = 0
 		return err
 	}
+	// A new fencing token means that the lease was not held without a break.
 	if fence != w.fence {
 		w.reset()
 	}

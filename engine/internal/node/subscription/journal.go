@@ -84,6 +84,7 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 	}
 	journal.Entries = slices.Clip(journal.Entries) // an append by the caller must not write into the cache
 
+	// An opening or a migration pins the case to a procedure version. Other entries pin none.
 	for i := range journal.Entries {
 		entry := &journal.Entries[i]
 		if entry.Pins() == "" {

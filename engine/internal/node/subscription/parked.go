@@ -284,7 +284,7 @@ func (s *session) selectDue(now time.Time) {
 // retry handles the entries of a parked case to the end of its journal, and then erases its item. It must
 // not stop where this session has read the log, because an earlier one may have passed more under that item.
 func (s *session) retry(ctx context.Context, row Parked) error {
-	if row.Case == uuid.Nil {
+	if row.Case == uuid.Nil { // epochs are parked as the entries of a case with this id
 		return s.retryEpochs(ctx, row)
 	}
 
@@ -377,6 +377,7 @@ func (s *session) park(ctx context.Context, row Parked, failure error) error {
 		return err
 	}
 
+	// Since keeps the time of the entry's first failure across later attempts.
 	if !row.HasFailed() {
 		row.Since = now
 	}
@@ -391,6 +392,7 @@ func (s *session) park(ctx context.Context, row Parked, failure error) error {
 	}
 	row.Reason = cmp.Or(reason, row.Reason) // a postponement without a reason keeps the last failure
 
+	// A postponement without a failed attempt neither counts as one nor lengthens the backoff.
 	if WasTried(failure) {
 		row.Attempts++
 		delay := backoff.Delay(firstBackOff, maxBackOff, row.Attempts)

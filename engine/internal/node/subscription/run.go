@@ -66,6 +66,7 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 		all = append(all, district.subscribers...)
 	}
 
+	// A subscriber whose cursor has not been read yet would seem to have the whole log before it.
 	for _, s := range all {
 		if s.reader.Progress.IsStarted() && s.hasWork(now) {
 			busy = append(busy, s)

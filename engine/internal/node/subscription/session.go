@@ -133,6 +133,7 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 	work := func(ctx context.Context, stop context.CancelCauseFunc) {
 		s.stop = stop
 		err := s.dispatch(ctx, caughtUp, stayOpen)
+		// A request to retry is no failure. The queued work is finished, and the next session takes up the request.
 		if err != nil && !errors.Is(err, errRetryRequested) {
 			stop(err)
 		}
@@ -144,8 +145,8 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 	}
 	_, err := s.lease.Run(outer, cursor.Steps{Load: s.load, Work: work, Renew: s.renew, Save: save})
 
-	// A retry may have been interrupted, so schedule the parked cases again. While an epoch is parked, the
-	// cases wait for it.
+	// A retry may have been interrupted, so schedule the parked cases again. While an epoch is parked, which it is
+	// under uuid.Nil, the cases wait for it.
 	for id, row := range s.parked {
 		isEpoch := id == uuid.Nil
 		if isEpoch || !s.awaitsEpoch.Load() {
@@ -160,6 +161,7 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 // If the cursor is not stored, the subscriber's progress in memory is dropped too. What this session has passed
 // rests on items about parked cases, which the next holder of the lease may change.
 func (s *session) save(ctx context.Context, isRolledBack bool) error {
+	// The reader is unloaded if reading or moving the cursor has failed, or if somebody else has moved it.
 	if !s.reader.IsLoaded() || isRolledBack {
 		s.reader.Progress.Rewind()
 		return nil
@@ -190,7 +192,8 @@ func (s *session) load(ctx context.Context) error {
 		return err
 	}
 
-	// A district that has joined from another database brings its old entries, which are not new events.
+	// A district that has joined from another database brings its old entries, which are not new events. So a
+	// subscription without a cursor starts after them, unless it acts on the present state of every case.
 	start := s.reader.Value()
 	if start == 0 && !s.sub.ReadsPresent {
 		for _, e := range state.Epochs() {
@@ -247,12 +250,17 @@ func (s *session) noteReached() int64 {
 // Those of one batch are handed over in any order, so most gaps close by themselves.
 const gapDelay = time.Millisecond
 
-// dispatch is the main loop of a session. Each round queues the new records of the log, and then some of the
-// retries that are due. It calls caughtUp after each round, when no backlog is left to read.
+// dispatch is the main loop of a session. Each round announces new epochs, queues the new records of the log, and then
+// queues some of the retries that are due. An epoch is a record in the district's register which says that work may
+// have been lost, as in a restore. dispatch calls caughtUp whenever it has queued the backlog of the log, so that the
+// caller can let another session start.
 //
-// Without stayOpen, dispatch returns as soon as everything is queued. With stayOpen it waits for more, until the
-// session has been idle for a whole tick or somebody else wants the subscriber. A busy log therefore needs no new
-// lease for each record. It also returns when ctx ends, and does not wait for the handlers of what it has queued.
+// Without stayOpen, as in [Dispatcher.RunOnce], dispatch returns as soon as everything is queued. With stayOpen, as in
+// [Dispatcher.Run], it waits for more, until the session has been idle for a whole tick or another call of follow waits
+// for the subscriber. A busy log therefore needs no new lease for each record.
+//
+// It also returns nil when it finds that ctx has ended or that an epoch stays parked. An error ends the session, and a
+// later session goes on from the cursor. dispatch does not wait for the handlers of what it has queued; run does.
 func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) error {
 	idle := time.NewTicker(s.dispatcher.leases.RenewalInterval())
 	defer idle.Stop()
@@ -261,10 +269,13 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 	readAtLastTick := int64(-1) // there has been no tick yet
 
 	for ctx.Err() == nil {
+		// The end is read before the epochs are announced. If it were read afterwards, it could lie in an epoch that
+		// began in between, whose entries would then be read before that epoch is announced.
 		logEnd := s.knownLogEnd()
 
-		// After a restore, the handler must learn what was lost before it gets the entries that
-		// took its place. If that fails, a later session tries again.
+		// After a restore, the handler must learn what was lost before it gets the entries that took its place. If the
+		// handler fails on an epoch, the epoch stays parked and the log must not be read. The session then ends, and
+		// a later one tries the epoch again when its retry is due.
 		announced, err := s.announceEpochs(ctx)
 		if err != nil {
 			return err
@@ -273,8 +284,9 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 			return nil
 		}
 
-		// This node's own commits arrive in memory, but not always in order. Waiting for a gap between
-		// them to close is cheaper than reading the missing records from the store.
+		// This node's own commits arrive in memory, but not always in order. Waiting for a gap between them to close is
+		// cheaper than reading the missing records from the store. The wait is only an optimisation, for a session that
+		// follows commits as they arrive. Without stayOpen, or if the gap remains, enqueueUnread reads the store.
 		if stayOpen && s.reader.Progress.HasGap(s.reader.Position(), logEnd) {
 			concurrent.Sleep(ctx, gapDelay)
 		}
@@ -283,36 +295,45 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 		if err != nil {
 			return err
 		}
-		if !complete {
+		if !complete { // ctx has ended
 			return nil
 		}
 
-		// The node keeps its own commits in memory until the session reports that it has passed them.
+		// The node keeps its own commits in memory until noteReached reports that the session has passed them. Doing so
+		// after each page frees that memory between the renewals of the lease, which report it too.
 		if s.reader.Position()-readAtLastCleanup >= cursor.PageSize {
 			readAtLastCleanup = s.reader.Position()
 			s.noteReached()
 		}
 
-		// Retries are queued a few at a time, so that they cannot delay new records for long.
+		// Retries are queued a few at a time, so that they cannot delay new records for long. The backlog of the log is
+		// queued by now, so caughtUp is called whether or not the retries fail.
 		moreRetries, err := s.enqueueRetries(ctx)
 		caughtUp()
 		if err != nil {
 			return err
 		}
+		// The remaining retries are due already, and no wakeup would announce them, so the next round starts at once.
+		// A call of follow that waits for the subscriber therefore waits until all of them are queued.
 		if moreRetries {
 			continue
 		}
 
+		// Another call of follow, such as that of RunOnce, cannot start until this session has ended.
 		isWantedElsewhere := s.waiting.Load() > 0
 		if !stayOpen || isWantedElsewhere {
 			return nil
 		}
 
+		// The wakeup is raised by a commit with wanted entries, by a scheduler round that finds work for the
+		// subscriber, and by a call of follow that begins to wait.
 		select {
 		case <-ctx.Done():
 		case <-s.wakeup:
 			s.awaitBurst(ctx)
 		case <-idle.C:
+			// The session ends if it has read nothing since the last tick and no handler is at work. If it ended during
+			// a slow handler, nobody would read the log for the other cases until that handler returned.
 			if s.reader.Position() == readAtLastTick && s.isIdle() {
 				return nil
 			}
@@ -438,6 +459,7 @@ func (s *session) handleItem(ctx context.Context, item queueItem) error {
 	if err != nil {
 		return err
 	}
+	// ErrFenced ends the session like a lost lease, which follow does not report as a failure.
 	if isPaused {
 		return store.ErrFenced
 	}
@@ -448,6 +470,8 @@ func (s *session) handleItem(ctx context.Context, item queueItem) error {
 	s.mu.Unlock()
 
 	if isParked {
+		// A handler that acts on the present state of the case may succeed now that the case has changed, so a new
+		// entry retries it at once.
 		if item.isRetry || s.sub.ReadsPresent {
 			return s.retry(ctx, row)
 		}

@@ -29,6 +29,7 @@ func (s *Summariser) Build(
 	rows = make([]store.Summary, 0, len(ids))
 	handleFailure := func(id uuid.UUID, failure error) {
 		errs.Add(fmt.Errorf("summary of case %s: %w", id, failure))
+		// A corrupt journal stays corrupt, so its case gets a provisional summary instead of holding back the cursor.
 		if !errors.Is(failure, store.ErrCorrupt) {
 			failed = append(failed, id)
 			return
@@ -67,6 +68,7 @@ func (s *Summariser) Build(
 			}
 
 			rows = append(rows, row)
+			// c counts from the receipt of the voided case that it follows, so that case's summary depends on c.
 			if finding.ReplacementBy(c) != finding.NotReplaced {
 				replaced = append(replaced, record.CaseKey(c.District, c.Follows).Case)
 			}
@@ -163,6 +165,8 @@ func (s *Summariser) summaryOf(
 	case dependsOnReplacement && file.MayBeReplaced(state.LatestCalendar(), now):
 		row.RefreshAt = now.Add(RenewalInterval)
 	case !file.Ended(), isLateVoid && isReplaced:
+		// These are renewed at least once in summaryLife. What a replacement means for the voided case can still
+		// change, because it depends on whether the replacing case is answered or becomes late.
 		row.RefreshAt = calendar.Sooner(now.Add(summaryLife), nextFinding)
 	default:
 		row.RefreshAt = nextFinding

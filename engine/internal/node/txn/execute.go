@@ -45,6 +45,8 @@ func (cs *Cases) FireTimers(ctx context.Context, k store.Key, now time.Time) (Re
 func (cs *Cases) Send(
 	ctx context.Context, to store.Key, cmd *casefile.Command, sentAt time.Time, inherited []store.PrivateValue,
 ) error {
+	// A message normally takes effect when it is delivered. With instant delivery, as in a projection, it takes effect
+	// when it was sent.
 	at := sentAt
 	if !cs.instantDelivery {
 		now, err := cs.clock.Now(ctx)
@@ -54,6 +56,7 @@ func (cs *Cases) Send(
 		at = calendar.Later(at, now)
 	}
 
+	// A parent's reopening may take back a move of the child, and only the journal has what that needs.
 	req := Request{Key: to, At: at, Refold: cmd.Event == casefile.EventParentReopened}
 	_, err := cs.Execute(ctx, req, cmd, inherited)
 	if errors.Is(err, casefile.ErrNotRelated) { // sending it again would never help

@@ -244,7 +244,7 @@ func (cs *Cases) ReplacementOf(
 	replacement := finding.NotReplaced
 	successor := state.Timeline.Latest().ContinuedBy()
 	for _, district := range []string{c.District, successor} {
-		if district == "" {
+		if district == "" { // no district continues this one
 			break
 		}
 
@@ -252,6 +252,7 @@ func (cs *Cases) ReplacementOf(
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return finding.NotReplaced, err
 		}
+		// The values of Replacement are ordered, so a follower that counts prevails over one that was dropped.
 		for _, id := range followers {
 			follower, err := cs.ReadCase(ctx, store.Key{District: district, Case: id})
 			if err != nil {

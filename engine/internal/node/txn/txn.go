@@ -182,15 +182,25 @@ func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done b
 	return true, nil
 }
 
-// tryCommit makes one attempt to store the decision, and completes tx.Result. It reports stale if the decision
-// may rest on an outdated case or register. The caller must then reload the case and decide again.
+// tryCommit makes one attempt to store the decision of the last Decide, and completes tx.Result. It ends in one of
+// these ways:
+//
+//   - stale: the decision may rest on an outdated case or register, and nothing was stored. The caller must reload the
+//     case and decide again.
+//   - A retry: the command's id was accepted before. Nothing is stored, and Result has only First.
+//   - A refusal: Result.Refusal is set, and the decision's other entries, if any, are stored.
+//   - A success: the entries are stored, or the decision has none, as when a sweep finds nothing due.
+//   - An error, which overrides stale. After an error of the write itself, the entries may be stored all the same.
 func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
+	// This comes first, because it can turn an accepted command into a refusal without entries, which the steps below
+	// then treat like any other.
 	if err := tx.refuseErasedFiles(ctx); err != nil {
 		return false, err
 	}
 
-	// The store detects outdated input only when it is written to. A refusal or an empty
-	// decision may never get that far, so its input is checked here.
+	// The store detects outdated input, and a command id that it has accepted before, only in a write. An empty
+	// decision writes nothing, and a rejected command does not write its own entry, so verify checks both here.
+	// An accepted command needs no such read, because write gets the same answers from the store.
 	hasEntries := len(tx.decision.Entries) > 0
 	if tx.rejected != nil || !hasEntries {
 		stale, err := tx.verify(ctx)
@@ -200,13 +210,16 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		if stale {
 			return true, nil
 		}
-		if tx.Result.First != nil { // this is a retry of a command that was accepted
+		// verify has found that the rejected command was accepted before. The caller gets that first result in place
+		// of the rejection. Any other entries are dropped; they stay due, so a later decision makes them again.
+		if tx.Result.First != nil {
 			return false, nil
 		}
 	}
 
-	// A refusal is a result and not an error. It can still have entries to store, such as
-	// those of the timers that fired before the command.
+	// A refusal means that the rules forbid the command. It is a result and not an error, and can still have entries
+	// to store, such as those of the timers that fired before the command. Any other error of Decide means that it
+	// could not decide, for example because the register lacks the case's calendar, so nothing is stored.
 	if tx.rejected != nil {
 		refusal, isRefusal := errors.AsType[*casefile.Refusal](tx.rejected)
 		if !isRefusal {
@@ -326,7 +339,8 @@ func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 }
 
 // refuseErasedFiles turns the decision into a refusal if the command issues a file that was erased. Decide cannot
-// know that, because it reads no private values.
+// know that, because it reads no private values. All entries of the decision are dropped, including those of timers,
+// which stay due.
 func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 	entry := tx.Result.Entry
 	if entry == nil || len(entry.IssuedFiles) == 0 {
@@ -352,20 +366,23 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 	return nil
 }
 
-// verify rechecks a refusal or an empty decision, because otherwise only a commit
-// detects stale input. The case may have changed since it was cached, or the register
-// may have grown. A command may also be refused because it was accepted before; then
-// verify sets Result.First.
+// verify rechecks a rejected command or an empty decision, because otherwise only a commit detects stale input. Both
+// count as stale unless the case was read from the store for this decision. A rejected command is also stale if the
+// register has grown. It may have been rejected because it was accepted before; then verify sets Result.First.
 func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
+	// A row from the cache or from the caller may be outdated, and a case to be opened may exist already. Reload
+	// always reads the store, so this happens at most once in a transaction.
 	if !tx.Loaded.fromStore {
 		return true, nil
 	}
+	// Nothing was due, and there is no rejection that a newer register could overturn.
 	if tx.rejected == nil {
 		return false, nil
 	}
 
 	// A retry finds the case as its first attempt left it, where the move may no longer be allowed.
-	// It must get the first result all the same (law 7).
+	// It must get the first result all the same. A sweep has no command and a message between cases has no id,
+	// so neither can be looked up.
 	if tx.command != nil && tx.command.ID != "" {
 		first, err := tx.cases.store.Command(ctx, tx.request.District, uuid.MustParse(tx.command.ID))
 		if err == nil {
@@ -377,6 +394,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 		}
 	}
 
+	// A new record of the register may allow the command. Refresh returns the same pointer if there is none.
 	latest, err := tx.cases.registers.Refresh(ctx, tx.request.District)
 	if err != nil {
 		return false, err
