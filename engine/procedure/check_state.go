@@ -86,6 +86,7 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 // checkRequiredKeys checks that an open state has an owner, a duty and moves (C06). A waiting state also needs a
 // limit or the reason why it has none (C06). A state in which an office or a program works needs a limit (C07).
 func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
+	// An unreadable waits_for was meant to make the state wait, so the state is checked as a waiting one.
 	waits := state.WaitsFor != "" || c.isUnreadable(path+".waits_for")
 	isUnstatedWait := waits && c.isMissing(path+".within", state.Within.isSet())
 	lacksKey := isUnstatedWait ||
@@ -136,12 +137,14 @@ func (c *compiler) checkChildren() {
 
 // checkWrittenChild checks the declaration of a child that has a procedure file of its own, unlike an opinion.
 func (c *compiler) checkWrittenChild(path string, child *ChildDef) {
+	// Only an opinion has these keys. A written child takes its limits and its moves from its own file.
 	if child.Within != (Limit{}) || child.Silence != "" {
 		c.fault("C34 written", path)
 	}
 
 	allDeclared := true
 	for _, pair := range child.With {
+		// PassesTrue is the constant true, and so names nothing that must be declared.
 		if pair.From != PassesTrue && !c.checkNeed(path+".with."+pair.To, pair.From) {
 			allDeclared = false
 		}

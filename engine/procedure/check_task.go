@@ -9,6 +9,7 @@ import (
 // program (C48). It warns if only the program can move a case on (C49).
 func (c *compiler) checkTask(def *StateDef, state *State) {
 	path := "states." + state.Name
+	// checkFinalState reports a task or a move in a final state, and the parser has reported an unreadable task.
 	if state.Final() || c.isUnreadable(path+".task") {
 		return
 	}
@@ -27,6 +28,7 @@ func (c *compiler) checkTask(def *StateDef, state *State) {
 	// The words of a task may be joined by either separator.
 	c.checkSlug(path+".task", strings.ReplaceAll(state.Task, "-", "_"), "_")
 
+	// A task is a wait for the program, so the state may wait for nothing else and may open no child.
 	// Read def.WaitsFor, because buildState has overwritten state.WaitsFor.
 	switch {
 	case def.WaitsFor != "" || len(def.Opens) > 0:

@@ -62,6 +62,7 @@ func (c *compiler) compile() (*Machine, []Fault) {
 	if !slices.ContainsFunc(slices.Concat(c.faults, c.readFaults), Fault.breaksGraph) {
 		c.checkGraph()
 	}
+	// The procedures of opinions are derived from this definition, so they could repeat its errors.
 	if !hasErrors(c.faults) && !hasErrors(c.readFaults) {
 		c.buildOpinions() // may add errors
 	}
@@ -158,6 +159,7 @@ func (c *compiler) build() {
 		machine.Clocks = append(machine.Clocks, c.buildClock(clock))
 	}
 
+	// Only a faulty definition has no opening.
 	if def.Open != nil {
 		machine.Open = c.buildMove("open", def.Open)
 		machine.Open.Event = OpenEvent
@@ -303,6 +305,7 @@ func (c *compiler) buildMove(path string, def *MoveDef) *Move {
 		NoTakeBack: def.NoTakeBack,
 		path:       path,
 	}
+	// The holder makes a move that names nobody, unless it has a trigger (after), which makes it automatic.
 	if len(def.By) == 0 && def.After == nil {
 		move.By = []string{ByHolder}
 	}

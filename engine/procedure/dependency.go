@@ -310,6 +310,7 @@ func (s *supplier) searchCycle(doc string) *dependencyStep {
 func (c *compiler) checkDependencies() {
 	for _, doc := range c.def.Documents {
 		for i, name := range doc.ResultOf {
+			// A procedure that names itself is known, even if it is not in the catalogue yet.
 			if name != c.def.Name && c.children(name) == nil {
 				c.warn("C43", itemPath("documents."+doc.Name+".result_of", i, len(doc.ResultOf)), name)
 			}

@@ -65,6 +65,7 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 	if branch.SendsBack {
 		lines = append(lines, i18n.T("(sends back)").In(lang))
 	}
+	// A stay has no destination, and so enters no state that could start, pause or stop a clock.
 	if branch.To != "" {
 		lines = append(lines, clockLabels(m, t.from, branch.To, lang)...)
 	}

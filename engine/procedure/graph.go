@@ -24,6 +24,7 @@ type edge struct {
 // noState is the source of the opening's edges.
 const noState = -1
 
+// newGraph builds the graph of m. It also accepts a faulty machine, which may lack an opening or name unknown states.
 func newGraph(m *Machine) *graph {
 	edgesOf := func(from int, move *Move) []edge {
 		var edges []edge

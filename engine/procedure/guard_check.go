@@ -154,6 +154,7 @@ func (gc *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 // that could not be opened. It returns nil if the procedure is unknown.
 func (gc *guardCheck) childValues(name, field string) []string {
 	child := gc.c.def.child(name)
+	// CEL's type check reports a child that no state opens.
 	if child == nil {
 		return nil
 	}

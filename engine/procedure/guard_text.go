@@ -317,6 +317,7 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 func (d *describer) literal(e, other ast.Expr) i18n.Text {
 	value := e.AsLiteral().Value()
 	written := fmt.Sprint(value)
+	// Only a field gives a literal a special form, and a field is written as a selection: data.F.
 	if other.Kind() != ast.SelectKind {
 		return i18n.Verbatim(written)
 	}

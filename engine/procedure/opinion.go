@@ -75,6 +75,7 @@ func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) 
 //
 //i18n:keep stored
 func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
+	// The role is undeclared only in a faulty parent, whose guards still need the opinion's title and final states.
 	role := Named{Name: child.At, Title: i18n.Verbatim(child.At)}
 	if declared := findNamed(d.Roles, child.At); declared != nil {
 		role = *declared
@@ -87,6 +88,7 @@ func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
 		Basis:  d.Legal.Basis,
 		Within: within,
 	}
+	// No percentage can be taken of a limit such as "same day" or one in months, so that gets no warning.
 	if allowsPercent(within.Limits) {
 		clock.WarnAt = []Warning{{Percent: 75}}
 	}
@@ -236,6 +238,7 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		c.checkSlug(at, pair.To, "_")
 		c.checkNeed(at, pair.From)
 
+		// The template has a document named opinion, and the engine gives reason and lacks a meaning of their own.
 		switch {
 		case slices.Contains([]string{opinionDocument, NeedReason, NeedLacks}, pair.To):
 			c.fault("C10 reserved", at)

@@ -11,6 +11,7 @@ var visitsOfState = regexp.MustCompile(`\bvisits\.\w+`)
 
 // WithStatesRenamed returns a copy of m in which each state has the name that rename gives it. No two states may get
 // the same name. The copy is for comparing m with another version: it keeps the rules hash of m, and cannot run a case.
+// The guards of moves use the new names too, but those of limits and of children keep the old ones.
 func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	renamed := *m
 	renamed.fsms = nil // they know only the old names

@@ -44,7 +44,8 @@ func reviewCase(c *presenter.Case, from, to time.Time) (caseReview, error) {
 		review.blamed = append(review.blamed, unit)
 	}
 
-	// The time of a child case is counted by its parent, unless the parent is outside the lineage.
+	// IsOverdue describes the present, so it counts only for the current period. The time of a child case is counted
+	// by its parent, unless the parent is outside the lineage.
 	isLate := row.IsLate || (isCurrentPeriod && row.IsOverdue)
 	if isLate && (!row.IsChild || isAskedByOtherDistrict(c)) {
 		review.unit = unit
@@ -133,6 +134,7 @@ func addToFamily(d *presenter.District, family *FamilyCount, reviews []caseRevie
 func sumTimeLost(d *presenter.District, reviews []caseReview, last calendar.Date, byUnit bool) []TimeLost {
 	var all []TimeLost
 	for _, review := range reviews {
+		// The unit is empty if the case is not late, if an outside body caused the delay, or if its parent counts it.
 		if review.unit == "" || review.lost < time.Minute {
 			continue
 		}

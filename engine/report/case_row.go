@@ -70,6 +70,7 @@ func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
 
 	from, to := boundsOf(own.District, first, last)
 	counted := finding.RowOf(own.History, own.Replacement, from, to)
+	// The report's balance counts applications only, so a child case keeps the zero Flow.
 	if !counted.IsChild {
 		row.Flow = counted.Flow
 	}
@@ -102,11 +103,13 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 	var endedOn calendar.Date
 	switch {
 	case hasEnded:
+		// An end has no date only if the first list shows the case as ended already, so that list's day stands in.
 		endedOn = cmp.Or(row.Decided, external.Seen[0].Day)
 		if why := external.WhyUncounted(); why != "" {
 			row.Status += "; " + why
 		}
 	case summary.Outcome != nil:
+		// No list says that the case has ended, but the latest list omits it.
 		endedOn = listed.Day
 		row.Status = i18n.T("No longer on the list").In(external.Lang)
 	}

@@ -15,9 +15,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// addHabits adds the units of a district in which a habit was found in the period.
+// addHabits adds the units of a district in which a habit was found in the period, and excludes them from praise.
 func (o *overview) addHabits(ctx context.Context, district string) error {
 	family := o.doc.Family(finding.OfficeHabits)
+	// Finding habits reads a district's log, which costs too much to do for each of many districts.
 	if o.isOfManyDistricts() {
 		family.IsOmitted = true
 		return nil

@@ -89,6 +89,7 @@ func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspect
 		return Inspection{}, err
 	}
 
+	// One survey serves both kinds of query. If the query names a finding, Between is empty and matches no handover.
 	rounds := &roundFinder{between: query.Between, designed: query.Designed}
 	period := ReportQuery{From: query.From, To: query.To, Designed: query.Designed, MinCases: 1}
 	surveyed, err := call.survey(ctx, described, &period, &finding.Survey{Each: rounds.add})
@@ -157,6 +158,7 @@ func (s *survey) inspection(query *InspectionQuery, rounds []caseRound, numbers 
 		districtOf[s.Cases[i].Case] = s.member(s.Cases[i].District)
 	}
 	for _, f := range report.Findings {
+		// A query for two units names no finding, so it gets only the round trips below.
 		if f.Indicator != query.Finding {
 			continue
 		}

@@ -19,7 +19,8 @@ type lateCase struct {
 // lateKeys divides the late cases of a district into the two kinds.
 type lateKeys struct{ overdue, stepLate []CaseKey }
 
-// addLate tells the overdue cases from those with a late step, which summaries count together.
+// addLate tells the overdue cases from those with a late step, which summaries count together. For a single district
+// it also lists the most urgent ones, and excludes the holders of late cases from praise.
 func (o *overview) addLate(ctx context.Context) error {
 	o.doc.Overdue = []view.OverdueCase{}
 	for i, district := range o.districts {
@@ -109,6 +110,7 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 			o.doc.Overdue = append(o.doc.Overdue, c.external.Overdue(o.At))
 			continue
 		}
+		// lateCases has read no journal, and describing an overdue case needs it.
 		if err := o.Read.AddJournal(ctx, c.own); err != nil {
 			return err
 		}

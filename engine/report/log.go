@@ -33,6 +33,7 @@ type logQuery struct {
 // readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. Every
 // figure that is computed from a log reads it here, so this is where confidential cases are left out.
 func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID, *casefile.Entry) error) error {
+	// Bring the cases up to the time of the query, so that the figures include timers that are due but have not fired.
 	if err := c.ProjectDistrict(ctx, query.district); err != nil {
 		return err
 	}
@@ -62,7 +63,8 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 	})
 }
 
-// readRecords visits the records of the selected cases, or the whole log if there are no summaries to select them by.
+// readRecords visits the records of the selected cases. It visits the whole log if the period has no start, or if there
+// are no summaries to select the cases by.
 func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store.Record) error) error {
 	reader := periodReader{logQuery: query, store: c.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
 	hasSummaries, err := c.hasSummaries(ctx, query.district)
@@ -73,6 +75,7 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 		return reader.stream(ctx, 1, endOfLog, visit)
 	}
 
+	// The summaries of these cases are missing or behind, so their rows must decide.
 	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, query.district)
 	if err != nil {
 		return err
@@ -150,6 +153,7 @@ func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID
 				continue
 			}
 
+			// The summary of a confidential case does not say whether it is a child, so it may be one.
 			isFiled := !summary.Group().IsChild() && !summary.Group().IsConfidential()
 			r.cases[summary.Case] = &selectedCase{opened: summary.Opened, isFiled: isFiled, length: summary.Seq}
 		}

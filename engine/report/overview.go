@@ -138,6 +138,8 @@ func (o *overview) catchUp(ctx context.Context) error {
 		return errmap.Wrap(err)
 	}
 
+	// All logs share one budget of entries, so that the cost does not grow with the number of districts. log.End is
+	// the length of a log.
 	budget := int64(maxRecounted)
 	for _, log := range progress {
 		shouldRecount := log.End <= budget || o.isOfPast()
@@ -202,6 +204,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	for i := range summaries {
 		summary := &summaries[i]
 		counts[i] = summary.Count()
+		// Summary.Count leaves these two out, because they depend on the time of the overview.
 		if !summary.Late.IsZero() && summary.Late.Before(o.At) {
 			counts[i].Late = 1
 			counts[i].LateSince = summary.Late
@@ -300,7 +303,8 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 	return nil
 }
 
-// addDueSoon adds the cases whose last working day before their due date is today or the next.
+// addDueSoon adds the cases whose last working day before their due date is today or the next. It does nothing unless
+// the query asks for the urgent cases of a single district.
 func (o *overview) addDueSoon(ctx context.Context) error {
 	if !o.query.Urgent || len(o.districts) != 1 {
 		return nil
@@ -322,6 +326,8 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 		} else {
 			summary = external.Summary()
 		}
+		// addLate covers the overdue cases, and in a waiting case the office has nothing to finish. The other cases
+		// have a Due, because the query selects by it.
 		if summary.Overdue || summary.WaitsFor != nil {
 			return true
 		}
@@ -354,7 +360,8 @@ func mustFinishBy(cal *calendar.Calendar, day calendar.Date, due time.Time) bool
 	return cal.Covers(cal.DateOf(due)) && cal.Between(endOfDay, due) == 0
 }
 
-// addRows adds a row for each case that the periodic report counts.
+// addRows adds a row for each case that the periodic report counts, or that is overdue now. It does nothing unless the
+// query asks for the rows of a single district.
 func (o *overview) addRows(ctx context.Context) error {
 	if !o.query.Rows || len(o.districts) != 1 {
 		return nil
@@ -438,6 +445,7 @@ func (o *overview) addLoop(ctx context.Context) error {
 	var loops []view.Loop
 	query := engine.Query{Own: true, Circulating: true}
 	err := o.List.Each(ctx, worst.District, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+		// Cases is 0 if the loop is not one between two units, which is the only kind that the overview shows.
 		if loop := own.Loop(); loop.Cases > 0 {
 			loops = presenter.AddLoop(loops, loop)
 		}

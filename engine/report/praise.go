@@ -20,6 +20,7 @@ func singleOut(doc *City, blamed map[string]bool) {
 	total := doc.Total()
 	average := total.Punctuality
 
+	// Several districts compete with each other. Units is then empty, so the candidates are districts only.
 	if len(doc.Districts) > 1 {
 		worst := worstDistricts(doc.Districts)
 		doc.FollowUp = followUp(doc.Districts, worst)

@@ -88,6 +88,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 
 	doc := Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, Query: query}
 	hasRanking := query.Owner == "" && !query.Network
+	// filtersMatch becomes true at the first district that has the unit, the owner and the procedure of the query.
 	filtersMatch := query.Unit == "" && query.Owner == "" && query.Procedure == ""
 	for _, district := range districts {
 		described, err := call.District(ctx, district)
@@ -166,7 +167,7 @@ func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *surve
 		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(machine, cycles, s.Lang)...)
 	}
 
-	var at time.Time
+	var at time.Time // zero asks for the present, in which a loaded list counts even before its assumed hour
 	if s.query.To != "" {
 		at = s.To
 	}

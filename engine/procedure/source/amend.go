@@ -46,7 +46,8 @@ type Amendment struct {
 // too, unless its row is gone or the draft's deciding row is new.
 //
 // Of a published file in the long form, only the fee, the confidentiality, and the documents and fields of the
-// opening are kept. If either file cannot be read, the draft is returned as it is.
+// opening are kept. If either file cannot be read, or the draft is not a short file with a total, the draft is
+// returned as it is.
 func Amend(published, draft []byte, version int) Amendment {
 	publishedReader, root := parseYAML("", published)
 	draftReader, table := parseYAML("", draft)
@@ -68,7 +69,8 @@ func Amend(published, draft []byte, version int) Amendment {
 	amendHeading(root, table)
 	result.amendSteps(root, table.get("steps"), notes)
 
-	// Compare now, because a new version and new legal sources alone do not count as a change.
+	// Compare now, because a new version and new legal sources alone do not count as a change. A restated total
+	// counts even if it changes only the TotalComment, which inline leaves out.
 	result.IsChanged = isRestated || root.inline() != before
 
 	amendRoles(root, table)
@@ -230,7 +232,8 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 		if j := continued[i]; j >= 0 {
 			step = old.pairs[j]
 		} else if name != collectState && (old.hasKey(name) || steps.hasKey(name)) {
-			// A new row must not take the name of an old step, because versions are compared by name.
+			// A new row must not take the name of an old step, because versions are compared by name. The hand-over is
+			// the exception: the template recognises it by the name collect.
 			step.key = &node{text: freeName(name, 2, isTaken)}
 		}
 		stepNames[name] = step.key.text
@@ -267,6 +270,7 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 	timeIsUnchanged := wasImported && isSameLimit(strings.TrimSpace(lastTime), within.String())
 	dutyIsUnchanged := wasImported && i18n.Fold(lastDuty) == i18n.Fold(duty)
 
+	// "as NAME" shares the time of an earlier row, whose step may have another name in the file.
 	if sharedRow, isShared := strings.CutPrefix(within.String(), "as "); isShared {
 		within = textOf("as " + stepNames[sharedRow])
 	}
@@ -431,6 +435,7 @@ func rowLikeness(old, row pair) int {
 	}
 
 	sameDuty := isSameText(old.value, row.value, "duty")
+	// Two rows that both lack the key written would compare as equal, which says nothing about their roles.
 	sameWritten := old.value.get("written") != nil && isSameText(old.value, row.value, "written")
 	sameRole := sameWritten || isSameText(old.value, row.value, "owner")
 

@@ -12,7 +12,7 @@ var wantOffset = i18n.T("the offset from UTC in quotes, such as \"+07:00\"").Str
 var wantZone = i18n.T("the IANA name of a time zone, such as Europe/London").String()
 
 // Calendar reads a calendar file. file is used only in error messages. The error is an *Error with
-// all problems. The keys are:
+// the problems found. Dates and hours are checked against each other only if every key could be read. The keys are:
 //
 //	language: 1
 //	calendar: vietnam                 # name
@@ -37,6 +37,7 @@ var wantZone = i18n.T("the IANA name of a time zone, such as Europe/London").Str
 func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	stated := calendarFile{Data: calendar.Data{Offset: noOffset}}
 	r, _ := decodeFile(file, b, calendarKeys(&stated))
+	// setLocalTime would take a zone or an offset that could not be read for a missing one.
 	if len(r.faults) == 0 {
 		stated.setLocalTime(r)
 	}

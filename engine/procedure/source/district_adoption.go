@@ -15,8 +15,8 @@ type Obstacles struct {
 	Others []i18n.Text
 }
 
-// CheckAdoption makes the checks of [DistrictFile.Check] that concern one procedure, for a district
-// as it is in force.
+// CheckAdoption checks one procedure's bindings, staffing and tightened limits as [DistrictFile.Check] does, but for
+// a district as it is in force. Every vacancy is an obstacle, and other warnings are dropped.
 func CheckAdoption(org *organisation.View, machine *procedure.Machine, def *procedure.Definition) Obstacles {
 	var obstacles Obstacles
 	check := &districtCheck{reader: &reader{}, file: &organisation.File{Units: org.Units()}}

@@ -16,8 +16,9 @@ import (
 // procedure and this one may need its result.
 type ProcedureLookup func(name string, version int) (*procedure.Machine, *procedure.Definition)
 
-// Check checks the file against its procedures and against the districts in force. It returns all
-// errors and warnings, including those of [District]. It checks that:
+// Check checks the file against its procedures and against the districts in force. It returns the errors and
+// warnings that it finds, together with those of [District]. Some errors end the checks early, so a corrected file
+// may show further faults. It checks that:
 //
 //   - every role is bound, and roles that hold or move cases are bound within this district;
 //   - every name is declared;
@@ -41,6 +42,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 		entry := &d.Procedures[i]
 		machine, def := procedures(entry.Name, entry.Version)
 		if machine == nil {
+			// Its roles are unknown too, so checkRoleNames must not report any name as undeclared.
 			check.rolesIncomplete = true
 			check.reportUnknown(entry)
 			continue
@@ -50,6 +52,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 		check.checkTightened(entry, machine, def)
 	}
 
+	// A district that was merged into another cannot load a file any more, so further faults would not help.
 	if successor := check.current.ContinuedBy(); successor != "" {
 		check.report("district", "«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»",
 			d.District, successor)
@@ -62,13 +65,15 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	check.checkDependencies(procedures)
 	check.checkRoleNames()
 
-	// After any error but an unbound role, the remaining checks would repeat that error.
+	// Any error skips the remaining checks, because they could report its consequences: a misspelt role would also
+	// show as a vacancy. Unbound roles, with one error each, are exempt: they have no units for these checks to examine.
 	if check.faults.ErrorCount() != len(check.unbound) {
 		return check.faults.sorted()
 	}
 
 	for i := range d.Procedures {
 		entry := &d.Procedures[i]
+		// The nil test is only a safeguard, because an unknown procedure is an error and ends the checks above.
 		if machine, _ := procedures(entry.Name, entry.Version); machine != nil {
 			check.checkStaffing(entry, machine)
 		}
@@ -123,6 +128,7 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 	check := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
 	for _, p := range d.Procedures {
 		_, def := procedures(p.Name, p.Version)
+		// Check reports an unknown procedure.
 		if def == nil {
 			continue
 		}
@@ -178,6 +184,7 @@ func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *pr
 	path := pathOf(entry)
 	names := c.addRoles(machine)
 	for _, binding := range entry.Roles {
+		// A role of another version may stay bound, because open cases or a coming adoption may need it.
 		if !slices.Contains(names, binding.Role) && !c.isRoleOfOtherVersion(machine.Name, binding.Role) {
 			c.fault("C03", path+".roles."+binding.Role, excerpt(binding.Role)).Hint = didYouMean(binding.Role, names)
 		}
@@ -380,6 +387,7 @@ func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 
 	for _, p := range c.file.Procedures {
 		machine := find(p.Name)
+		// Check has reported an unknown procedure already.
 		if machine == nil {
 			continue
 		}

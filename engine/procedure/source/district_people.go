@@ -31,8 +31,9 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 	c.checkSeparation(p, m)
 }
 
-// VacantUnits returns those of a role's units in which nobody has it. It returns none if the role
-// has no work, or another unit can make its moves. find returns a unit by its id, or nil.
+// VacantUnits returns those of a role's units in which nobody has it. Unless the role gives an opinion, it returns
+// none if the role has no work, or if it holds no cases and another unit can make its moves. find returns a unit by
+// its id, or nil for one that cannot be checked, such as a unit of another district.
 func VacantUnits(
 	m *procedure.Machine, role string, units []string, find func(string) *organisation.Unit,
 ) (vacant []*organisation.Unit) {
@@ -50,6 +51,7 @@ func VacantUnits(
 		return vacant
 	}
 
+	// A role that holds cases needs an officer in each of its units, because a case waits in the unit that holds it.
 	anotherUnitCanMove := len(vacant) < len(units) && !holds(m, role)
 	if anotherUnitCanMove || !acts(m, role) {
 		return nil
@@ -91,6 +93,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 	reported := map[string]bool{}
 	for _, state := range m.States {
 		for _, move := range state.Moves {
+			// If the applicant may make the move too, the case can go on without the barred officer.
 			applicantMayMove := slices.Contains(move.By, procedure.ByApplicant)
 			if len(move.NotBy) == 0 || reported[move.Event] || applicantMayMove {
 				continue
@@ -175,6 +178,7 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 	}
 
 	for _, unit := range before.Units() {
+		// The file may name a former unit by its plain ID, or as district:unit.
 		qualifiedID := district + ":" + unit.ID
 		if keptOrSucceeded[unit.ID] || keptOrSucceeded[qualifiedID] {
 			continue
@@ -223,6 +227,7 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		}
 
 		c.checkSuccessors(name, before)
+		// The IDs of a district are checked only by the load that merges it, not by later ones.
 		if !slices.Contains(alreadyContinued, name) {
 			c.checkSharedIDs(posts, name, before, people)
 			c.checkReusedIDs(at, name, people)
@@ -238,7 +243,7 @@ type post struct {
 
 // checkSharedIDs adds the officers of a district to posts. An ID must mean one person in all
 // logs of a ward, so it reports an ID that two districts use, unless both give the same name
-// and login. A name alone proves nothing, because many people share one.
+// and login. A name alone proves nothing, because many people share one. It stops at the first such ID.
 func (c *districtCheck) checkSharedIDs(
 	posts map[string]post, district string, org *organisation.View, people map[string]organisation.Person,
 ) {

@@ -31,6 +31,7 @@ func (c *districtCheck) checkTightened(p *organisation.Procedure, m *procedure.M
 // checkTightening reports whether a district may replace one allowance of m by t, and records a fault at the path
 // at if it may not.
 func (c *districtCheck) checkTightening(at string, t organisation.Tightening, m *procedure.Machine) (valid bool) {
+	// A tightening that has a fault already may have been read only in part, so a comparison would mislead.
 	if c.hasFault(at, at) {
 		return false
 	}

@@ -245,6 +245,7 @@ func nearest(name string, candidates []string) string {
 	best := ""
 	bestDistance := length/3 + 1 // the smallest distance that is too far
 	for _, candidate := range candidates {
+		// Suggesting the name that was just rejected would not help.
 		if candidate == name {
 			continue
 		}

@@ -23,6 +23,7 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	if isOfState {
 		name, isShared := strings.CutPrefix(n.text, "as ")
 		isValidName := name != "" && len(name) <= maxName
+		// A reason for having no limit may begin with "as" too.
 		if isShared && isValidName && !isProse(n) {
 			return procedure.AllowanceDef{As: name}
 		}
@@ -64,6 +65,7 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 
 		var guarded procedure.LimitDef
 		guardedLimitKeys(&guarded).decode(r, item, at)
+		// The limit is zero if within is missing or invalid. An invalid one has been reported already.
 		if guarded.Limit == (procedure.Limit{}) && !r.hasFault(at, at+".within") {
 			r.fault("C04", at, "within", wantLimit)
 		}

@@ -29,6 +29,7 @@ func (x *expansion) addClock() {
 
 	for _, row := range x.steps {
 		name := row.state.Name
+		// A supplied case returns to the step that asked, so each asker starts the clock too.
 		switch {
 		case row.pauses:
 			clock.PausedIn = append(clock.PausedIn, name)
@@ -42,7 +43,8 @@ func (x *expansion) addClock() {
 
 // defaultWarning warns a day before the due, when an apology must be sent at the latest. It
 // warns half way through a limit of a day or less in hours, and a month before a limit in
-// months. No warning suits limits of several kinds.
+// months. It returns no warning for "same day", a single day or month, an until limit, or limits in several units.
+// Of several limits, the shortest decides.
 func defaultWarning(limits []procedure.LimitDef) []procedure.Warning {
 	byAmount := func(a, b procedure.LimitDef) int { return cmp.Compare(a.Limit.N, b.Limit.N) }
 	shortest := slices.MinFunc(limits, byAmount).Limit

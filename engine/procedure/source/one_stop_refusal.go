@@ -38,6 +38,8 @@ func refusal(event, vi, en, to string) procedure.MoveDef {
 
 // addRefusal adds the copies of the office's own signing and sealing that a refusal goes through.
 func (x *expansion) addRefusal() {
+	// A proposed refusal needs a signature. One that the deciding step makes itself needs at most the clerk's seal,
+	// and its move then leads to that state. Any other refusal is issued at once, and needs neither state.
 	isProposed := x.proposers != nil
 	if !isProposed && !x.leadsTo(sealRefusalState) {
 		return

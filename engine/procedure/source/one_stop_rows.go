@@ -25,7 +25,8 @@ func (s *shortForm) declaredTitle(name string) i18n.Text {
 }
 
 // titleRoles declares the roles that the file leaves undeclared. Each is titled as the first of its rows writes it, or
-// else by its rank and body. A name that is neither written nor a rank stays undeclared, since it may be misspelt.
+// else by its rank and body. addStandardRoles later declares the desk, and any standard role that is still undeclared.
+// Any other name stays undeclared, since it may be misspelt.
 func (s *shortForm) titleRoles() {
 	declare := func(role string, title i18n.Text) {
 		if role != deskRole && !title.IsZero() && s.declaredTitle(role).IsZero() {
@@ -167,6 +168,7 @@ func (s *shortForm) countRowTimes() {
 
 	for i := range s.steps {
 		row := &s.steps[i]
+		// The legal clock is paused in such a row and has stopped at the hand-over, so neither has a share of the total.
 		if row.pauses || row.state.Name == collectState {
 			continue
 		}
@@ -174,6 +176,7 @@ func (s *shortForm) countRowTimes() {
 		within := row.state.Within
 		timeOf := cmp.Or(within.As, row.state.Name)
 		isStated := within.As != "" || len(within.Limits) > 0 || !within.Reason.IsZero()
+		// "as legal" asks for the time of the total itself, and so counts like a row without a time.
 		switch {
 		case minutes[timeOf] > 0:
 			share := calendar.Limit{N: max(minutes[timeOf]/sharers[timeOf], 1), Unit: calendar.WorkingMinute}

@@ -260,7 +260,8 @@ func (s *shortForm) check(r *reader) {
 	s.checkStepNames(r)
 }
 
-// checkStepNames reports a step that has a reserved name, or whose back_to names no earlier step.
+// checkStepNames reports a step that has a reserved name, or whose back_to names no earlier step. It also reports a
+// hand-over that has a time or a back_to, or that an outside body does.
 func (s *shortForm) checkStepNames(r *reader) {
 	var earlier []string
 	for i, row := range s.steps {

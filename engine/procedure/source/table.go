@@ -249,7 +249,8 @@ func mapsWithNeeds(root *node) []*node {
 
 // Sum adds up the limits of the steps as a decision does, where any day is 8 hours, and formats the sum
 // in the unit of the total. order is negative, zero or positive if the sum is less than, equal to or
-// more than the total. ok is false unless the total and every limit are days, hours or minutes.
+// more than the total. ok is false unless the total and every limit are days, hours or minutes, and some step has a
+// limit.
 func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 	total, totalIsCounted := officeMinutes(t.Total)
 	_, unit, _ := strings.Cut(t.Total, " ")

@@ -196,7 +196,7 @@ func indentTo(indents []int, column int) []int {
 }
 
 // buildDocument checks that the file has exactly one document and returns its tree. It returns nil if the
-// file is empty or has a directive.
+// file is empty or has a directive. Of several documents it returns the first, so that its faults are found too.
 func (r *reader) buildDocument(f *ast.File) *node {
 	var body ast.Node
 	for _, doc := range f.Docs {
@@ -358,6 +358,7 @@ func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path strin
 	}
 
 	at := joinPath(path, name)
+	// A repeated key must not replace the position of the first one, whose value is the one that is kept.
 	if _, known := r.positions[at]; !known {
 		r.positions[at] = position(keyToken)
 	}
