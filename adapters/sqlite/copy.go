@@ -59,6 +59,8 @@ func readCopyMark(ctx context.Context, db *sqlx.DB) (store.Copy, error) {
 //
 // An existing file is replaced only if it is a copy, and a full copy is never replaced by one for
 // audit. Otherwise the error is fs.ErrExist.
+//
+// It also removes the temporary folders next to config.Path that are more than a day old.
 func WriteAtomically(ctx context.Context, config Config, forAudit bool, fill, check func(*Store) error) error {
 	config = config.withDefaults()
 	target := config.Path

@@ -22,8 +22,8 @@ const (
 )
 
 // WatchFile has SQLite check the structure of the file: at once, every day, and after a statement has met damage. If a
-// check fails, the store refuses all further writes, and WatchFile returns [ErrDamaged]. Otherwise it returns nil when
-// ctx ends. Reads go on as far as the damage allows. Finding altered entries is the task of an audit.
+// check finds damage, the store refuses all further writes, and WatchFile returns [ErrDamaged]. Otherwise it returns
+// nil when ctx ends. Reads go on as far as the damage allows. Finding altered entries is the task of an audit.
 func (s *Store) WatchFile(ctx context.Context) error {
 	var lastPassed time.Time
 	for ctx.Err() == nil {

@@ -111,6 +111,7 @@ func open(ctx context.Context, config Config) (*Store, error) {
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
 	}
+	// For a reader, a file is out of date only if no migration has been applied yet, and a reader cannot apply one.
 	if !upToDate && config.Mode == ReadOnly {
 		err := fmt.Errorf("%w: the file exists but has no tables yet", store.ErrMissing)
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
@@ -248,6 +249,7 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 		return false, err
 	}
 
+	// The first migration writes the id. Until then a file is accepted if it has no tables of another program.
 	isUnclaimed := head.application == 0 && onlyBookkeeping(tables)
 	if head.application != applicationID && !isUnclaimed {
 		return false, store.ErrForeign
@@ -289,7 +291,8 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 		return false, nil
 	}
 
-	// An audit copy lacks data that an engine needs, so it is never opened for writing.
+	// An audit copy lacks data that an engine needs, so it is refused for writing. A copy with pending migrations has
+	// returned above, and is not refused.
 	mark, err := readCopyMark(ctx, db)
 	if err != nil {
 		return false, err
@@ -417,7 +420,7 @@ var ErrUnfinished = errors.New("its -wal file holds commits, and its folder is n
 // immutable is the read mode for a file that nobody can change.
 const immutable = "immutable"
 
-// chooseReadMode picks a way to read the file that changes neither it nor its folder. By default
+// chooseReadMode picks a way to read the file that leaves it and its folder as they were. By default
 // even a read-only connection leaves a -wal and a -shm behind.
 //
 //   - Normally the file is opened read-write but never written. SQLite then removes its extra files

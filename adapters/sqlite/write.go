@@ -196,8 +196,8 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 	})
 }
 
-// Erase implements [store.PrivateValues]. It leaves no copy of the values in the file or its WAL, nor of an item that
-// was deleted before.
+// Erase implements [store.PrivateValues]. If it erases a value and returns no error, it leaves no copy of the values in
+// the file or its WAL, nor of an item that was deleted before.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	var erased int64
 	err := s.write(ctx, func(t *tx) (err error) {
@@ -260,6 +260,7 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 		if err != nil {
 			return err
 		}
+		// The statement skips a district whose log is not empty.
 		if updated == 0 {
 			return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
 		}

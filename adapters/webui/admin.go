@@ -55,7 +55,8 @@ func (s *server) mountAdmin(mux *http.ServeMux) {
 	}
 }
 
-// about adapts the handler of a page about a district.
+// about adapts the handler of a page about a district. That is the district in the URL, or else the one that has taken
+// over the cases of the user's own, or else the user's own.
 func about(handler func(*administration) error) func(*request) error {
 	return func(req *request) error {
 		id := cmp.Or(req.r.URL.Query().Get("district"), req.home.ContinuedBy, req.user.District)
@@ -183,7 +184,8 @@ func (a *administration) showAdmin() error {
 	}
 	page.Approval = approval
 	if approval != nil && page.AwaitsApproval && a.district.District == a.home.District {
-		// The form says both already, so the layout need not.
+		// The layout would say that the user's own district has lost work and awaits approval. On the page of that
+		// district, the form says both already.
 		page.Epoch = ""
 		page.AwaitsApproval = false
 	}
@@ -208,7 +210,7 @@ const maxAlertRows = 5
 // alertRows returns the alerts on which somebody must act now, as far as the user may see them.
 // It omits the one that would only send the user to the approval form on the same page.
 func (a *administration) alertRows(hasApprovalForm bool) []adminRow {
-	if a.Alerts == nil {
+	if a.Alerts == nil { // the server was configured without a source of alerts
 		return nil
 	}
 
@@ -219,6 +221,7 @@ func (a *administration) alertRows(hasApprovalForm bool) []adminRow {
 		if !alert.IsDue() {
 			continue
 		}
+		// An alert without a district concerns the whole server. One of another district is for its administrators.
 		isElsewhere := alert.District != "" && alert.District != a.district.District
 		if isElsewhere && !a.can(auth.OpDistrictLoad, alert.District) {
 			continue

@@ -84,7 +84,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 
 	daily, err := external.For(c.client).DailyReport(c.ctx())
 	switch {
-	case errors.Is(err, engine.ErrNotFound):
+	case errors.Is(err, engine.ErrNotFound): // there is no official list
 		return nil
 	case errors.Is(err, engine.ErrDenied):
 		return c.warnOfLists()
@@ -94,6 +94,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 
 	for snapshots := range daily.All() {
 		latest := daily.Latest(snapshots[0].Code)
+		// A case that is missing from the latest list has no latest entry.
 		if latest == nil || latest.Condition != externallist.InProgress {
 			continue
 		}
@@ -156,6 +157,7 @@ func (c *change) editYear() error {
 	if inForce.Provisional {
 		closed = inForce.Closures
 		worked = inForce.Worked
+		// Announcing the year drops the days that the common calendar proposes for it, so only the answers count.
 		file.Announced = append(file.Announced, year)
 	}
 	closed = slices.DeleteFunc(closed, func(x calendar.Closure) bool { return !isWholeDayOfYear(x) })
@@ -183,6 +185,7 @@ func (c *change) editYear() error {
 	file.Closures = append(file.Closures, readClosures(off, year, closed, zone)...)
 	file.Worked = slices.DeleteFunc(file.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
 	c.readSwaps(swapped, year, worked)
+	// The answer replaces the proposed holidays, so an empty one would leave the year without any.
 	if inForce.Provisional {
 		off.required()
 	}
@@ -196,6 +199,7 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 	var lines []string
 	for len(list) > 0 {
 		n := 1
+		// A run is cut at maxClosedDays, because readClosures refuses a longer period.
 		for n < min(len(list), maxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
 			n++
 		}

@@ -127,7 +127,8 @@ func (c *change) answerPost(page *changePage) error {
 	return c.render(http.StatusOK, "admin_change.html", page)
 }
 
-// submit loads the edited file if the user has confirmed its preview, and otherwise gives the page a preview.
+// submit loads the edited file if the user has confirmed its preview, and otherwise gives the page a preview. The
+// adoptions are recorded after the file and separately from it, so the file stays loaded if one of them fails.
 func (c *change) submit(page *changePage) (isDone bool, err error) {
 	if err := c.check(); err != nil {
 		return false, err
@@ -142,17 +143,19 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 	isConfirmed := c.posted.Get("confirm") == digest
 	// The values of a stale form were made from an earlier file, but are applied to this one.
 	isStale := page.Base != c.exported.Base
+	// A form is withheld if its upload failed or its session had ended. It gets a preview, and that error.
 	dryRun := !isConfirmed || isStale || c.withheld != nil
 
 	options := admin.LoadOptions{On: c.on, DryRun: dryRun}
 	if !dryRun && string(text) == c.exported.File {
-		options.On = 0 // there is nothing to plan
+		options.On = 0 // the file is unchanged, so there is nothing to plan; adopt passes the date on by itself
 	}
 	result, err := admin.For(c.client).LoadDistrict(c.ctx(), engine.File{Name: digest[:12], Text: text}, options)
 	if err != nil {
 		return false, err
 	}
 
+	// The preview is made from the current file, so the next confirmation is not stale.
 	page.Base = c.exported.Base
 	if isStale {
 		page.Notice = &banner{Text: c.say("Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}

@@ -52,7 +52,7 @@ func (a *administration) invite() error {
 	})
 }
 
-// inviteAll is invite for everybody who has a post and no password.
+// inviteAll is invite for everybody but the user who has a post at present and no password.
 func (a *administration) inviteAll() error {
 	district := a.district.District
 	rosters, err := signin.ReadOfficers(a.ctx(), a.engine, district)
@@ -84,7 +84,8 @@ func (a *administration) inviteAll() error {
 	return a.render(http.StatusOK, "admin_invitation.html", page)
 }
 
-// printInvitations invites officers. Their slips are the answer to this request, and cannot be had again.
+// printInvitations invites officers, which cancels their earlier invitations. Their slips are the answer to this
+// request, and cannot be had again.
 func (a *administration) printInvitations(officers ...string) error {
 	// Read the file again, because this request may have added the officers.
 	current, err := admin.For(a.client).DistrictFile(a.ctx())
@@ -109,6 +110,7 @@ func (a *administration) printInvitations(officers ...string) error {
 		slip.By = page.User
 		slip.Until = view.FormatTime(invitation.Until, a.cal.Zone())
 		slip.Trust = a.newTrust()
+		// A post in outsideUnit only lets an officer enter the answers of outside bodies, so it is not their own unit.
 		isTheirUnit := func(u organisation.Unit) bool { return u.ID != outsideUnit && u.ListsOfficer(officer) }
 		if i := slices.IndexFunc(file.Units, isTheirUnit); i >= 0 {
 			slip.Unit = file.Units[i].Title.In(a.lang) // it tells namesakes apart

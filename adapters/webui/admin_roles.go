@@ -174,6 +174,8 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 func (c *change) fillRanks(body string, roles []neededRole) {
 	units := c.boundTo(body)
 	for _, role := range roles {
+		// UnitsOfBody returns the units in which somebody has the rank, or else the body's first. The unit is nil if
+		// this file lacks it, as it lacks those of other districts.
 		unit := c.file.Unit(organisation.UnitsOfBody(units, role.Name, c.file.Unit)[0])
 		if unit == nil || !role.needsPerson || len(unit.OfficersInRole(role.Name)) > 0 {
 			continue

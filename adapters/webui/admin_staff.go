@@ -67,6 +67,8 @@ func (c *change) editOfficer() error {
 	}
 
 	c.movePost(id, from, to, isHead, roles)
+	// movePost gives no post to somebody who has no role and is not the head. Without another post, they would drop out
+	// of the file.
 	if _, isListed := c.file.People()[id]; !isListed && len(roles.Values) == 0 {
 		roles.refuse("Tick at least one role.")
 	}
@@ -387,6 +389,8 @@ func (c *change) mergeUnit() error {
 	successorID := c.choose("successor", c.say("Unit that takes over"), "", "", c.units(unit.ID)).required().Value()
 	c.askDate()
 
+	// There is no successor until the user has chosen one, and Dissolve then does nothing. A successor without a head
+	// gets that of the dissolved unit, so only two different heads need a warning.
 	successor := c.file.Unit(successorID)
 	bothHaveHeads := successor != nil && successor.Head != "" && unit.Head != ""
 	if bothHaveHeads && successor.Head != unit.Head {

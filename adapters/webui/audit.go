@@ -102,6 +102,7 @@ func (req *request) showAudit() error {
 	}
 
 	page.IsAuditor = req.can(auth.OpAuditExport, district)
+	// Export is nil on a server that was configured without downloads.
 	if page.IsAuditor && req.Export != nil {
 		offersAll := len(page.Districts) > 1 && req.can(auth.OpAuditExport, "")
 		page.Exports = req.exportLinks(district, offersAll)

@@ -101,6 +101,8 @@ func (req *request) showSample() error {
 	params := req.r.URL.Query()
 	size, _ := strconv.Atoi(params.Get("sample")) // the client refuses 0
 	sample := view.Sampling{Seed: params.Get("seed"), Size: min(size, maxSample)}
+	// "entries" is a length of the district's log, as a seal states it. The draw reads only the entries up to there, so
+	// that later entries do not change the sample.
 	if entries := params.Get("entries"); entries != "" {
 		if sample.UpTo, err = view.ParsePositions(district + ":" + entries); err != nil {
 			return err

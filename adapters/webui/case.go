@@ -224,7 +224,7 @@ func (req *request) documentRows(c *view.CaseDetail) []documentRow {
 		}
 
 		for i, file := range document.Files {
-			if file.Type != nil {
+			if file.Type != nil { // nil if the file is not stored here, or the user may not read it
 				name := cmp.Or(deref(file.Name), req.say("file %d", i+1))
 				address := attachmentURL(c.Number, 0, view.EntryDocument{Document: file.Ref})
 				row.Files = append(row.Files, documentLink{name, address})
@@ -238,8 +238,8 @@ func (req *request) documentRows(c *view.CaseDetail) []documentRow {
 // noteEvents have their buttons in the notes that they answer.
 var noteEvents = []string{engine.Explain, engine.AcceptAnswer, engine.ReturnAnswer}
 
-// nextEvent returns the event of the user's next action, or "". That is the holder's usual move or else, for a leader,
-// a reminder.
+// nextEvent returns the event of the user's next action, or "". That is the holder's usual move or else the first that
+// is possible of admitting a missing reader, resuming, reminding and claiming.
 func nextEvent(c *view.CaseDetail) string {
 	for i := range c.Next {
 		if option := &c.Next[i]; option.Possible && option.Onward {
@@ -269,6 +269,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 	var drastic []moveButton
 	for i := range detail.Next {
 		option := &detail.Next[i]
+		// A move towards the result that only has to wait for a time limit is listed, although it is not possible yet.
 		if option.Onward && deref(option.Refusal).Code == casefile.CodeClock {
 			page.NotYet = append(page.NotYet, *option)
 		}
@@ -283,6 +284,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 		if option.Event == engine.Assign && holder.Officer != nil {
 			button.Title = req.say("Give it to somebody else")
 		}
+		// A move that ends the case opens its form even if it has no fields, so that the user confirms it.
 		if len(option.Fields) > 0 || endsCase {
 			button.FormURL = formURL(detail.Number, option.Event)
 		}

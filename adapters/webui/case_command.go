@@ -27,6 +27,7 @@ func (req *request) postCommand() error {
 
 	ref := req.r.PathValue("case")
 	form := req.r.PostForm
+	// A form is withheld if one of its files could not be stored, or if its session had ended.
 	if req.withheld != nil {
 		return req.renderRefusal(ref, req.withheld)
 	}
@@ -44,6 +45,7 @@ func (req *request) postCommand() error {
 			return req.renderRefusal(ref, err)
 		}
 	}
+	// The form has "claim" if no officer held the case. The claim adds an entry, so the move needs the base after it.
 	if form.Has("claim") {
 		cmd.Base = req.claimFor(ref, cmd)
 	}
@@ -170,6 +172,7 @@ func (req *request) refusedMoveForm(ref string, c *view.CaseDetail, cause error)
 		form.Claims = button.Claims
 	}
 
+	// A refusal is no failure here, because the form is shown in order to report one.
 	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
 		return nil, err
 	}

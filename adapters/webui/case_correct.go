@@ -87,6 +87,7 @@ func (req *request) postCorrect() error {
 
 	form := req.r.PostForm
 	option, err := req.tryCorrection(&c, form.Get("do"), form)
+	// A form is withheld if one of its files could not be stored, or if its session had ended.
 	if req.withheld != nil || isWrongCorrection(err) {
 		status, notice := req.rejection(cmp.Or(req.withheld, err))
 		return req.renderCorrect(status, &c, notice, form)
@@ -196,7 +197,9 @@ func (req *request) newCorrectionForm(
 
 	if kind.replaces != "" {
 		form.chooseField(detail, option.Fields, kind.replaces, given.Get("field"))
-		if form.Field == "" { // a link that names no field opens the choice of a value
+		// No field of this kind is chosen. A link that names no field opens the choice of a value. Values and documents
+		// share one event, so a link that does name a field is meant for the other form.
+		if form.Field == "" {
 			form.IsOpen = form.IsOpen && !given.Has("field") && kind.replaces == casefile.ValueField
 			return form, nil
 		}
@@ -209,7 +212,7 @@ func (req *request) newCorrectionForm(
 		switch {
 		case tried != nil:
 			option = *tried
-		case isWrongCorrection(err): // the banner has the refusal
+		case isWrongCorrection(err): // the untried option is shown; after a POST, the banner has the refusal
 		default:
 			return form, err
 		}

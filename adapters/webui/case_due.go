@@ -134,7 +134,8 @@ func passesCounterHours(run calendar.RunProof) bool {
 }
 
 // calendarGrid lays out the count of a due date as calendar weeks, so that the user can
-// verify it. It returns nil if the limit counts hours, is too long, or was restarted.
+// verify it. It returns nil if there is no due date, or if the limit does not count days, is too long, or was
+// restarted.
 func calendarGrid(proof *calendar.Proof, cal *calendar.Calendar, lang i18n.Lang) [][7]calendarCell {
 	if proof.Due == nil || len(proof.Runs) != 1 || proof.Runs[0].NotCounted == nil {
 		return nil

@@ -34,6 +34,7 @@ func (req *request) caseFacts(c *view.CaseDetail) []caseFact {
 		outcome.Note = req.say("Handed over at %s", ended)
 	}
 
+	// A case that ended with no decision, and with no result to compare with its due date, shows only its status.
 	if c.Decided == nil && c.Timeline.ResultText == "" {
 		return []caseFact{outcome}
 	}
@@ -88,9 +89,9 @@ func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 		fact.Warning = detail.Standing(detail.Calendar, now).Headline.In(req.lang)
 	case detail.HasReachedDate(now): // the case waited for this date, so nothing was missed
 		fact.Note = req.say("Waiting period ended")
-	case detail.WaitsFor != nil:
+	case detail.WaitsFor != nil: // the time that ran out was not the holder's
 		fact.Warning = req.say("Time is up")
-	default:
+	default: // the result may be overdue too; dueFact shows that headline
 		fact.Warning = view.Capitalise(req.say("step late"))
 	}
 	return fact
@@ -122,6 +123,8 @@ func (req *request) dutyLabel(c *view.CaseDetail) string {
 	return req.say("Waiting for another office")
 }
 
+// dueFact says how a case stands against the due date of its result or, for a child case, of the request. A case is
+// settled once no office owes work on it, and the fact then says how early or late the result was.
 func (req *request) dueFact(c *view.CaseDetail) caseFact {
 	now := c.AsOf.At
 	fact := caseFact{Label: req.say("The applicant's due date"), HasProof: len(c.Dues) > 0}

@@ -93,6 +93,7 @@ func (req *request) newJournalRow(c *view.CaseDetail, entry *view.Entry) journal
 		Auto:      entry.By == "",
 	}
 
+	// The action may name a child case by its full number. The page uses the short form, as it does elsewhere.
 	for i := range c.Children {
 		number := c.Children[i].Number
 		row.Title = strings.Replace(row.Title, number, externallist.Number(number), 1)

@@ -103,6 +103,7 @@ func (req *request) addReviewNotes(page *casePage, detail *view.CaseDetail) {
 		return
 	}
 
+	// The first field chooses the answer. Its choices are the entry numbers of the answers that the user can accept.
 	for _, choice := range accept.Fields[0].Choices {
 		seq, _ := strconv.ParseInt(choice.Value, 10, 64) // the engine wrote it
 		answer := &detail.Journal[seq-1]

@@ -95,8 +95,10 @@ func (req *request) showCaseList() error {
 	page.layout = req.newLayout(heading, "/city")
 	page.Heading = heading
 
-	// Only a list of one page shows how many of the counted cases it lacks.
+	// The figure may be lower than the number of rows: it is 0 for a loop that the overview does not count.
 	page.Total = max(total, len(page.Rows))
+
+	// Only a list of one page shows how many of the counted cases it lacks.
 	if found.Next == nil && !params.Has("after") {
 		page.Hidden = page.Total - len(page.Rows)
 	}

@@ -14,6 +14,7 @@ var resultFields = []string{procedure.ResultNumber, procedure.CollectedBy, proce
 
 // addResult moves what belongs to the result, or to its draft, into a section of its own, and adds the dates.
 func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
+	// Ending.Draft is nil once the case is decided or was sent back. Such a draft stays among the other documents.
 	isOfResult := func(row documentRow) bool {
 		return row.name == procedure.Signed || (row.name == procedure.Draft && detail.Ending.Draft != nil)
 	}
@@ -44,6 +45,7 @@ func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
 			page.ResultValues = append(page.ResultValues, page.Values[i])
 		}
 	}
+	// IsPart is shown in neither section. It is a flag that a parent case sets, not something that a person entered.
 	page.Values = slices.DeleteFunc(page.Values, func(v valueRow) bool {
 		return v.name == procedure.IsPart || slices.Contains(resultFields, v.name)
 	})

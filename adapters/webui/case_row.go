@@ -75,6 +75,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	if listed.Outcome != nil {
 		row.Left = view.Capitalise(req.say("ended"))
 	}
+	// A settled case has no due date left to show once its clock has stopped.
 	if listed.Settled != nil && listed.ResultDue == nil {
 		row.Due = req.say("Settled on %s", cal.Zone().Format(*listed.Settled, "{date}"))
 	}
@@ -140,7 +141,7 @@ func (req *request) describeRowHolder(c *view.Case) (name, note string) {
 		return holder.OfficerLabel(), req.say("%s, returned to them", unit)
 	case holder.OfficerLabel() != "":
 		return holder.OfficerLabel(), unit
-	case holder.IsUnnamed || c.WaitsFor != nil:
+	case holder.IsUnnamed || c.WaitsFor != nil: // the user is not told who has it, or it waits for somebody else
 		return unit, ""
 	}
 	return unit, req.say("not claimed")

@@ -139,8 +139,8 @@ func (req *request) usualProcedure(page *counterPage) string {
 	return page.Frequent[0].Value
 }
 
-// searchAtCounter finds both cases and procedures. If nothing else matches, it chooses the procedure. If the only open
-// case awaits a supplement, it opens that form.
+// searchAtCounter finds both cases and procedures. If no case matches, the query chooses the procedure. If at most one
+// case is open, and its usual move needs input, such as a supplement, it opens that form.
 func (req *request) searchAtCounter(page *counterPage) error {
 	found, err := req.counterCases(engine.Query{Text: page.Query, Limit: listPageSize})
 	if err != nil {

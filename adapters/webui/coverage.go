@@ -121,6 +121,8 @@ func (req *request) cancelAdoption() error {
 		Districts: strings.Fields(form.Get("districts")),
 		Cancel:    true,
 	})
+	// These two errors are shown as a banner above the current schedule. The second means that the system clock has
+	// jumped, and the engine refuses changes until the time is corrected or confirmed.
 	if errors.Is(err, engine.ErrNotFound) || web.IsClockUntrusted(err) {
 		return req.renderCoverage(req.rejection(err))
 	}
@@ -289,6 +291,7 @@ func (c *coverage) decisionStates() map[string]decisionState {
 	}
 	scheduled := map[versionKey]calendar.Date{}
 	for _, s := range c.doc.Scheduled {
+		// The Version of a withdrawal is the one that the districts get instead, which does not schedule its decision.
 		if s.Withdraws == 0 {
 			scheduled[versionKey{s.Procedure, s.Version}] = s.On
 		}
@@ -368,6 +371,7 @@ func (c *coverage) scheduledRows() []coverageRow {
 		if plan.IsOverdue {
 			row.Remarks = append([]string{c.say("Due, but not recorded yet")}, plan.WhyOverdue(c.lang)...)
 		}
+		// The version is 0 for a calendar, and for a procedure that the districts stop running.
 		if plan.Version != 0 {
 			row.URL = procedureVersionURL(plan.Procedure, plan.Version)
 			// Only the first rows get their differences, because each costs two compilations.
@@ -376,6 +380,7 @@ func (c *coverage) scheduledRows() []coverageRow {
 			}
 		}
 
+		// A scheduled calendar has no procedure, and cancelAdoption cancels only procedures.
 		if c.mayAdopt && plan.Procedure != "" {
 			row.Cancel = url.Values{
 				"procedure": {plan.Procedure},

@@ -33,7 +33,7 @@ func (req *request) showDemo() error {
 	if err != nil {
 		return err
 	}
-	if story == nil {
+	if story == nil { // DemoStory has no case to show
 		return req.redirect("/sign-in")
 	}
 	district, err := operator.Within(story.District).District(req.ctx())
@@ -42,6 +42,7 @@ func (req *request) showDemo() error {
 	}
 
 	chair, head := headsAbove(&district, story.Holder.Unit)
+	// If no officer holds the case, the visitor opens it as the head of its unit, or else as the chair.
 	holder := cmp.Or(deref(story.Holder.Officer), head, chair)
 	roles := []demoRole{{
 		District: story.District, Officer: chair, Next: "/city",

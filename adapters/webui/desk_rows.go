@@ -56,6 +56,7 @@ func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 	row.Draft = b.draftLinks(listed)
 	b.addMove(&row, listed)
 	claim := findOption(listed.Next, engine.Claim)
+	// WhyHeld means that the case is the user's already: they claimed it, or it was assigned or has returned to them.
 	if deref(claim).Possible && *listed.Why != view.WhyHeld {
 		row.Second = b.deskButton(listed, claim)
 	}
