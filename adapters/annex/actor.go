@@ -268,6 +268,7 @@ func (p phrase) name(kind string) (body, phrase) {
 
 		for _, written := range p[:length] {
 			word := i18n.Fold(written)
+			// "và" (and) is left out, so that a name is the same whether it is written with "và" or with a dash.
 			if word == "va" || word == "" || !isAlphanumeric(word) {
 				continue
 			}
@@ -372,6 +373,7 @@ func readActor(text string) mention {
 
 	switch {
 	case actor.rank == desk:
+		// All desks share one role. A department ("Sở") is kept, because it shows the table's level and own agency.
 		actor.division = body{}
 		if actor.agency.kind != "so" {
 			actor.agency = body{}
@@ -379,11 +381,13 @@ func readActor(text string) mention {
 	case actor.rank == procedure.RankClerk:
 		actor.division = body{} // an agency has one registry
 	case actor.rank == procedure.RankSigner && (!actor.division.isZero() || actor.agency.is(serviceCentre)):
+		// The leader of a division or of the service centre does not sign for the agency.
 		actor.rank = procedure.RankHead
 	case actor.rank == "" && actor.hasNoBody() && !has(plain, "phong") && plain != "":
 		// Nothing was recognised, so the words themselves name the body: see unknownKind.
 		firstWords := phrase(strings.Fields(shorten(plain, maxName+1)))
 		actor.agency, _ = firstWords.name(unknownKind)
+		// The words give no usable name if none is left, or if it begins with a digit.
 		if actor.agency.name == "" || actor.agency.name[0] <= '9' {
 			actor.agency = consulted
 		}
@@ -406,6 +410,7 @@ func (m *mention) hasNoBody() bool { return m.division.isZero() && m.agency.isZe
 func (m *mention) readBodies(rest phrase) {
 	for len(rest) > 0 {
 		kind, isDivision, kindLength := rest.kind()
+		// Skip a syllable that begins no body, and a compound such as "cán bộ", whose "bộ" is no ministry.
 		if compoundLength := rest.starts(compounds...); compoundLength > 0 || kindLength == 0 {
 			rest = rest[max(compoundLength, 1):]
 			continue
@@ -414,6 +419,7 @@ func (m *mention) readBodies(rest phrase) {
 		var found body
 		found, rest = rest[kindLength:].name(kind)
 		if isDivision {
+			// A bare "Phòng" does not say which division it is.
 			isAnyDivision := kind == "phong" && found.name == ""
 			if m.division.isZero() && !isAnyDivision {
 				m.division = found
@@ -458,12 +464,15 @@ func (m *mention) placeAgency(plain string) {
 	namesCouncil := has(plain, "hdnd", "hoi dong nhan dan")
 
 	switch {
-	case m.rank == desk:
+	case m.rank == desk: // readActor settles the bodies of the desk
 	case isAtDesk && m.rank == procedure.RankSigner:
+		// A leader at the desk leads the service centre, and readActor then makes them a head.
 		m.agency = serviceCentre
 	case isAtDesk && m.rank == procedure.RankClerk && kind == serviceCentre.kind:
+		// Without an agency, the clerk takes that of the rows around it: see agencyOf.
 		m.agency = body{}
 	case m.rank == "" && m.meansConsultedBodies(plain):
+		// An actor with a rank is a person in one body, even if its words mention consulting.
 		m.division = body{}
 		m.agency = consulted
 	case kind == provinceOffice.kind && (m.isOfCommune || (namesCouncil && !m.isOfProvince)):
@@ -473,6 +482,7 @@ func (m *mention) placeAgency(plain string) {
 	case m.isOfCommune && (m.agency.isZero() || isCommittee):
 		m.agency = communeCommittee
 	case isCommittee && has(plain, "huyen"):
+		// From here on, a committee is named by its level alone. Without a level, its table supplies one.
 		m.agency = body{kind: kind, name: "huyen"}
 	case isCommittee && m.isOfProvince:
 		m.agency = body{kind: kind, name: "tinh"}
@@ -483,6 +493,7 @@ func (m *mention) placeAgency(plain string) {
 	case kind == "chi_nhanh" && (m.agency.name == "" || hasPrefix(m.agency.name, "vpdk", "dang_ky", "dk")):
 		m.agency = body{kind: kind, name: "dang_ky_dat_dai"}
 	case kind == "cong_an" && m.agency.name == "" && m.isOfCommune != m.isOfProvince:
+		// The police are named by their level, if the words give exactly one.
 		m.agency.name = "tinh"
 		if m.isOfCommune {
 			m.agency.name = "xa"

@@ -227,6 +227,7 @@ func (r *Report) addActors(t *table, unconfirmed []Actor, index map[string]int) 
 		}
 		listed := &r.Actors[i]
 		where := i18n.T("in the table at line %d: %s", t.line, s.Owner)
+		// An actor that is an outside body everywhere needs no list of exceptions.
 		if !listed.IsOutside && !slices.Contains(listed.outside, where) {
 			listed.outside = append(listed.outside, where)
 		}

@@ -102,6 +102,7 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 			}
 
 			for _, key := range keys {
+				// A row that names nobody confirms no actor.
 				if actor.Written != "" && !slices.Contains(known[key], answer) {
 					known[key] = append(known[key], answer)
 				}
@@ -211,6 +212,7 @@ func (c Catalogue) checkTitles(tables []*table) {
 
 	for _, t := range tables {
 		if t.amends != nil {
+			// So far a table amends a procedure by its code or by its exact title, so other words point to a wrong code.
 			if likeness(titleWords(t.fullTitle()), titles[t.amends]) < 1 {
 				t.note("the code is that of «%s», so the table replaces and renames that procedure; check the code", t.amends.shortTitle())
 			}
@@ -227,6 +229,7 @@ func (c Catalogue) checkTitles(tables []*table) {
 			t.amends = first
 			isAmended[first] = true
 			t.note("only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code", first.shortTitle())
+			// With several near titles or its own code, the table stays new. It needs no advice if it has that code.
 		case !t.codeAndLevel().HasCodeOf(first.Heading):
 			t.note("«%s» (code: %s) exists already; if the table amends it, give the table that code and title", first.shortTitle(), cmp.Or(first.Code, "–"))
 		}

@@ -118,9 +118,9 @@ func readBook(b []byte) (*officefile.Book, error) {
 	switch {
 	case len(b) > officefile.MaxFile:
 		return nil, officefile.ErrLarge
-	case bytes.HasPrefix(b, []byte("PK")):
+	case bytes.HasPrefix(b, []byte("PK")): // a ZIP archive, as .docx and .xlsx are
 		return officefile.ReadPackage(b)
-	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")):
+	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")): // the container of .xls and .doc
 		book, err := officefile.ReadXLS(b)
 		if err != nil {
 			return nil, errFormat // most likely an old Word file
@@ -129,6 +129,7 @@ func readBook(b []byte) (*officefile.Book, error) {
 	}
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(officefile.Decode(b))
 	start := strings.TrimSpace(text[:min(len(text), 4096)])
+	// Binary data, PDF, RTF, HTML and XML are refused, instead of being read as text without a table.
 	if strings.ContainsRune(start, 0) || hasPrefix(start, "%PDF", `{\rtf`, "<") {
 		return nil, errFormat
 	}
@@ -211,6 +212,7 @@ func split(text string, separator rune) []row {
 
 // splitQuoted reads text as a spreadsheet writes it. It reports false if the text cannot be from a spreadsheet.
 func splitQuoted(text string, separator rune) (records []row, ok bool) {
+	// Bars come from a Markdown table, which splitLines reads.
 	if separator == '|' {
 		return nil, false
 	}

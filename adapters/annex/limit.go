@@ -91,6 +91,7 @@ func oneAmount(text, unit string) amount {
 	if !ok || len(list) == 0 || len(list) > 2 {
 		return amount{}
 	}
+	// A same-day limit, or a time that "is not counted" ("không tính"), is no amount even if it has a number.
 	if sameDayLimit(text) != "" || begins(words(text), "khong tinh") {
 		return amount{}
 	}
@@ -174,6 +175,7 @@ var usualWords = pattern(`^(?:(?:trong|thoi han|thoi gian|khong qua|toi da|vong)
 // unitOfHeading returns the unit of the numbers in a column, such as "ngày làm việc", or "".
 func unitOfHeading(heading string) string {
 	w := words(heading)
+	// Hours are tested first, because a heading that names both days and hours gives the hours of a working day.
 	switch {
 	case has(w, "gio") && (has(w, "ngay") || has(w, "lam viec")): // "tính mỗi ngày 08 giờ"
 		return "giờ" + working
@@ -275,6 +277,7 @@ func (t *table) readTotalAbove() amount {
 
 		amounts, _ := amountsIn(text, "")
 		isTitle := r.line == t.line
+		// A stated total that was not taken is always noted. Any other amount is noted only outside the title.
 		if stated != nil || (len(amounts) > 0 && !isTitle) {
 			t.note("line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(text, 200))
 		}
@@ -312,6 +315,7 @@ func (t *table) readTotalRow(closing *row, unit string) amount {
 		return total
 	}
 
+	// firstAmount saw only text. The rest of the row may confine the total or leave some time out of it.
 	if label := strings.Replace(closing.text(), text, "", 1); hasProviso(label) {
 		t.noteReading(closing.line, closing.text(), total)
 	}

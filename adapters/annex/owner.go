@@ -36,13 +36,13 @@ func (t *table) readActors() {
 			t.note("line %d is the applicant's; the one-stop desk holds the case there", s.line)
 		case s.Role != "":
 			// The cases below are for a row that names nobody.
-		case s.name == collect:
+		case s.name == collect: // the hand-over of the result
 			s.rank = desk
 		case t.isSigned(i) && s.awaitsCommittee():
 			s.written = provinceCommittee
 			s.mention = readActor(s.written)
 			t.note("line %d does not say who acts; it was given to the province's committee, which its duty names", s.line)
-		case i > 0 && s.section == "":
+		case i > 0 && s.section == "": // a row that begins a new part does not continue the one above
 			s.mention = t.steps[i-1].mention
 			s.written = t.steps[i-1].written
 			t.note("line %d does not say who acts; the row above was taken", s.line)
@@ -52,7 +52,8 @@ func (t *table) readActors() {
 	}
 }
 
-// spellOut replaces each abbreviated body by the one body among all tables that has its initials.
+// spellOut replaces each abbreviated body by the one body among all tables that has its initials. If there are several,
+// the abbreviation stays as it is. If there is none, its initials become its name.
 func spellOut(tables []*table) {
 	var all []*body
 	for _, t := range tables {
@@ -90,16 +91,19 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 	for _, s := range t.steps {
 		_, isInCommune := s.division.inCommune()
 		switch kind := s.agency.kind; {
-		case s.rank == desk:
+		case s.rank == desk: // a desk may receive cases for either level, so it counts only below, as a last resort
 		case s.agency.is(communeCommittee) && (level != province || s.isLeaderOrClerk()):
 			// An officer of the commune after rows of the province does not count: a department may only consult it.
 			return commune, true
 		case decides.is(communeCommittee), level == commune && decides.is(body{kind: "ubnd"}):
 			// The commune decides, so a body such as the land registry is only asked.
 			level = commune
+			// The province's own offices, its departments and the land registry settle the level. Its police do not.
 		case s.agency.name == "tinh" && kind != "cong_an",
 			slices.Contains([]string{"so", "chi_cuc", "van_phong_dang_ky", "chi_nhanh"}, kind):
 			return province, true
+			// The remaining cases are only hints, of which the first counts: a division that communes have, and then any
+			// other division or a kind of agency that suggests the province.
 		case isInCommune:
 			level = cmp.Or(level, commune)
 		case !s.division.isZero(), slices.Contains([]string{"co_so", "truong", "ban"}, kind), s.agency.is(anyAgency),
@@ -108,6 +112,7 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 		}
 	}
 
+	// If no row has given a hint, a desk in the first row may still name its level.
 	switch first := t.steps[0]; {
 	case level != "" || first.rank != desk:
 	case first.isOfCommune && !first.isOfProvince:
@@ -172,10 +177,12 @@ func (t *table) complete(agency body, own mention) body {
 	for _, s := range t.steps {
 		other := s.agency
 		isOwn := (s.isLeaderOrClerk() || s.rank == desk || !s.division.isZero()) && !other.isCommittee()
+		// A school ("trường") may be named elsewhere as an institution ("cơ sở").
 		isSameKind := other.kind == agency.kind || (agency.kind == "truong" && other.kind == "co_so")
 		if !other.needsName() && (isSameKind || (isAny && isOwn)) {
 			return other
 		}
+		// The table's own agency is itself named only by its kind, so that is completed in turn.
 		if isAny && isOwn && !other.isUnspecified() {
 			return t.complete(other, own)
 		}
@@ -193,6 +200,7 @@ func (t *table) agencyOf(i int, own mention) body {
 	s := &t.steps[i]
 	_, isInCommune := s.division.inCommune()
 	isInCommune = isInCommune && t.isOfCommune()
+	// Until a leader has signed, a division that communes have belongs to the commune's own committee.
 	if !s.agency.isZero() || (isInCommune && !t.isSigned(i)) {
 		return t.complete(s.agency, own)
 	}
@@ -206,6 +214,7 @@ func (t *table) agencyOf(i int, own mention) body {
 		}
 	}
 
+	// Look back within this part, for a row other than the desk's that shows which agency has the case.
 	for j := i; j > 0 && !t.beginsPart(j) && !isInCommune; j-- {
 		before := &t.steps[j-1]
 		showsAgency := before.isLeaderOrClerk() || !before.division.isZero() || before.agency.kind == "so"
@@ -260,12 +269,16 @@ func (t *table) proposeFor(i int, own mention) {
 		return
 	}
 
+	// A consulted body is outside, and so is a body of the other level, except the service centre.
 	isOfOtherLevel := s.home.is(communeCommittee) != t.isOfCommune()
 	s.IsOutside = s.home.is(consulted) || (isOfOtherLevel && !s.home.is(serviceCentre))
+	// isOwn marks an officer or a head of the table's own agency whose row names no division.
 	isOwn := s.division.isZero() && !s.isLeaderOrClerk() && s.home.is(t.complete(own.agency, own))
 	isInDoubt := isOwn && t.isDivisionInDoubt(s.home)
 	s.isGuessed = isInDoubt && own.division.isZero()
 
+	// A nearby row usually supplies the division. The division in the options comes first if the rows leave it in
+	// doubt, or if it was given for this very table.
 	givenDivisionPrevails := isOwn && !own.division.isZero() && (isInDoubt || t.hasOwnBody)
 	if like := t.colleague(i); like != nil && !givenDivisionPrevails {
 		_, name := procedure.SplitRole(like.Owner)
@@ -297,13 +310,14 @@ func (t *table) roleIn(s *step, division body) string {
 	var names []string
 	switch {
 	case division.isZero():
-	case isInCommune:
+	case isInCommune: // a commune has one agency, so the usual name of the division is enough
 		division, _ = division.inCommune()
 		names = []string{division.id()}
 	default: // the divisions of different agencies may have one name
 		names = []string{division.id(), cmp.Or(s.home, anyAgency).id()}
 	}
 
+	// Without a division, the agency names the body. In a commune's own table, its committee needs no name.
 	switch {
 	case names != nil, isInCommune && t.isOfCommune():
 	case !s.home.needsName(), s.IsOutside, !s.agency.isZero(): // a bare "Chuyên viên" keeps its plain rank
@@ -334,7 +348,7 @@ func (t *table) isDivisionInDoubt(agency body) bool {
 	hasBareOfficer := false
 	for _, s := range t.steps {
 		switch division, _ := s.division.inCommune(); {
-		case s.rank == desk || s.isLeaderOrClerk() || !s.home.is(agency):
+		case s.rank == desk || s.isLeaderOrClerk() || !s.home.is(agency): // in no division of this agency
 		case division.isZero() && len(named) > 1:
 			return true
 		case division.isZero():
@@ -365,6 +379,7 @@ func (t *table) colleague(i int) *step {
 		return s.isLeaderOrClerk() && s.agency.needsName() && o.isLeaderOrClerk() && hasSettledBody(o)
 	}
 
+	// A row that names its own division needs no colleague. At equal distance, the row above wins.
 	for distance := 1; distance < len(t.steps) && s.division.isZero(); distance++ {
 		for _, j := range []int{i - distance, i + distance} {
 			if j < 0 || j >= len(t.steps) {
@@ -390,6 +405,7 @@ func (t *table) checkOwners() (needsBody bool) {
 
 		written := shorten(current.written, 80)
 		isBareClerk := current.rank == procedure.RankClerk && current.agency.isZero()
+		// Such a clerk's agency was inferred from the other rows alone, so somebody should check it.
 		if current.IsOutside && isBareClerk && !current.isSettled && t.isOfCommune() {
 			t.note("line %d: «%s» was taken to belong to an outside body, as %s", current.line, written, current.Owner)
 		}
@@ -397,6 +413,8 @@ func (t *table) checkOwners() (needsBody bool) {
 			needsBody = true
 			t.note("line %d: the division of «%s» is not clear, so it is %s for now; name the table's own division", current.line, written, current.Owner)
 		}
+		// The table's body changes neither the desk nor a settled role. But that of a division may still end in
+		// a vague agency.
 		if current.rank == desk || (current.isSettled && current.division.isZero()) {
 			continue
 		}
@@ -407,6 +425,7 @@ func (t *table) checkOwners() (needsBody bool) {
 			hasNotedVague = true
 			t.note("line %d: «%s» does not say which agency it belongs to, so it is %s for now; name the table's own body", current.line, written, current.Owner)
 		}
+		// A plain rank has no body yet. It gets no note, but naming the table's body would change it.
 		if isVague || current.Owner == procedure.RankOfficer || current.Owner == procedure.RankHead {
 			needsBody = true
 		}
@@ -454,12 +473,15 @@ func (t *table) checkSigning(i int) {
 		return
 	}
 
+	// A head may approve and sign, so only other ranks are noted. Initialling ("ký nháy", "ký tắt"), signing for
+	// receipt ("ký nhận") and "kỹ thuật" (technical) begin like a signature, but are none.
 	approves := begins(duty, "ky duyet", "phe duyet", "xem xet ky", "xem xet phe duyet")
 	signs := begins(duty, "ky", "quyet dinh") && !begins(duty, "ky nhay", "ky tat", "ky nhan", "ky thuat")
 	if (approves && rank != procedure.RankHead) || (signs && rank == procedure.RankOfficer) {
 		t.note("line %d: «%s» does not say who signs among the leaders; the step goes to %s", s.line, shorten(s.Role, 80), s.Owner)
 	}
 
+	// A submission to a chair, a director or the leaders of an agency needs a signer. A head will do for any other.
 	needsSigner := has(duty, "trinh chu tich", "trinh pho chu tich", "trinh giam doc", "trinh ubnd", "trinh uy ban",
 		"trinh lanh dao ubnd", "trinh lanh dao uy ban", "trinh lanh dao so")
 	submits := needsSigner || has(duty, "trinh ky", "trinh lanh dao")
@@ -535,7 +557,7 @@ func (t *table) keepOwner(s *step) bool {
 	return true
 }
 
-// setOwners gives each step its role, and returns the actors that are new to the catalogue.
+// setOwners gives each step its role. It returns the actors that are new to the catalogue or have several roles in it.
 func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed []Actor) {
 	givenBody := cmp.Or(opts.Bodies[t.index], opts.Body)
 	own := readActor(givenBody)
@@ -548,6 +570,8 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 	for i := range t.steps {
 		s := &t.steps[i]
 		actor := s.proposedActor()
+		// A role comes from the amended procedure, or else from the catalogue if that is unambiguous, or else from an
+		// answer, or else it stays as proposed. A row that names nobody has no actor to keep or to confirm.
 		if t.amends != nil && s.written != "" && t.keepOwner(s) {
 			continue
 		}
@@ -560,6 +584,7 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 			unconfirmed = append(unconfirmed, actor)
 		}
 
+		// A bare rank is not settled, because its body still depends on this table.
 		s.isSettled = actor.NamesBody || actor.IsOutside || actor.Owner == desk || strings.Contains(actor.Owner, "@")
 		if s.isSettled {
 			s.Answer = actor.Answer
@@ -573,7 +598,7 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 	if last := &t.steps[len(t.steps)-1]; last.name == collect && last.IsOutside {
 		t.note("line %d: «%s» is an outside body, so the desk hands over the result", last.line, shorten(last.Role, 80))
 		last.Answer = Answer{Owner: desk}
-		last.written = ""
+		last.written = "" // otherwise the published file would confirm that this actor means the desk
 	}
 	return unconfirmed
 }

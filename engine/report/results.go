@@ -66,9 +66,11 @@ func (o *overview) addResults(ctx context.Context) error {
 		_, figures.External.Punctuality = resultsByUnit(described, o.external[district], firstMonth, lastMonth)
 		units, sum := resultsByUnit(described, results, firstMonth, lastMonth)
 		figures.Punctuality = sum // until now, it had the results of all time
+		// The units are sorted by their late results, the most first.
 		if len(units) > 0 && units[0].Late() > 0 {
 			figures.Slowest = units[0].Title
 		}
+		// An overview of several districts compares the districts, and lists no units.
 		if len(o.districts) == 1 {
 			o.doc.Units = units
 		}
@@ -113,6 +115,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]unitResult, 
 
 		all[district] = append(slices.Clip(cached.results), since) // other calls share the cached slice
 		readAt[district] = cached.readAt
+		// The cached figures are still usable, but lack the units of the new results, or have expired.
 		if since.Settled > 0 || o.At.Sub(cached.readAt) > resultsTTL {
 			outdated = append(outdated, district)
 		}
@@ -162,6 +165,7 @@ func (o *overview) countResults(ctx context.Context, districts []string, all map
 // returns nil if the district must be counted.
 func (o *overview) cachedResults(district string) (_ *districtResults, since unitResult) {
 	cached, ok := o.cache().Get(district)
+	// The cache holds only the present. An overview of few districts can afford to count them at every call.
 	if !ok || o.isOfPast() || !o.isOfManyDistricts() {
 		return nil, since
 	}
@@ -239,7 +243,7 @@ func resultsByUnit(
 			sum = sum.Plus(result.Punctuality)
 		}
 	}
-	delete(byUnit, "")
+	delete(byUnit, "") // results without a unit count only in the total
 
 	units = []UnitCount{}
 	_, lastDay, _ := last.Dates()

@@ -38,6 +38,7 @@ func readOrReuse[T any](
 	usesCache := mayLag && !o.isOfPast()
 	shared := cache.Shared[string, kept[T]](&o.Today.Node.Caches)
 	last, ok := shared.Get(district)
+	// A cached value serves only the period for which it was read.
 	isCurrent := ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < keptTTL
 	if usesCache && isCurrent {
 		return last.value, nil
@@ -48,6 +49,7 @@ func readOrReuse[T any](
 		return value, err
 	}
 
+	// The budget is for all districts together, so this district's rows stand in for those of the others.
 	wasCostly := rows*len(o.districts) > maxFreshReads
 	if usesCache && wasCostly {
 		shared.Put(district, kept[T]{value: value, period: o.doc.Period, readAt: o.At})
@@ -82,6 +84,7 @@ func (o *overview) addFindings(ctx context.Context) error {
 		o.doc.Families = append(o.doc.Families, FamilyCount{Family: family, Findings: map[string][]view.Finding{}})
 	}
 	delay := o.doc.Family(finding.Delay)
+	// ResultOverdue lists the cases that are overdue now, which says nothing about another period.
 	if o.doc.IsCurrent() {
 		delay.Cases = slices.Clone(o.doc.ResultOverdue)
 	}
@@ -129,6 +132,7 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 
 	reviews = slices.Clone(reviews) // other calls may share the cached slice
 	first, last, _ := o.doc.Period.Dates()
+	// An external case has no journal to review. It counts only as a late result, in the month of its settlement.
 	for _, late := range o.lateExternal[district] {
 		if view.MonthOf(first) <= late.month && late.month <= view.MonthOf(last) {
 			reviews = append(reviews, caseReview{key: late.key, isSettledLate: true})
@@ -203,6 +207,7 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 func (o *overview) casesToReview(
 	ctx context.Context, log string, from, to time.Time,
 ) (ids []string, rows int, err error) {
+	// This brings the cases up to the time of the query, before their summaries are read.
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return nil, 0, err
 	}
@@ -241,6 +246,7 @@ func (o *overview) casesToReview(
 // needsReview reports whether a summary shows a finding or a delay, or may be out of date.
 func needsReview(s *store.Summary, now time.Time) bool {
 	past := store.TimeRange{Until: now}
+	// Found holds only the mark in a child case without findings.
 	hasFindings := s.Found != "" && s.Found != store.ChildMark
 	return hasFindings || s.SettledLate || past.Contains(s.Late) || past.Contains(s.RefreshAt)
 }

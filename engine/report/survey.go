@@ -171,6 +171,7 @@ func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err erro
 		found := &surveyed.Cases[i]
 		key := record.CaseKey(found.District, found.Case)
 		named[key] = true
+		// A case may have several answered findings, but its journal is read once.
 		if len(found.Answers) == 0 || surveyed.journals[found.Case] != nil {
 			continue
 		}
@@ -179,6 +180,7 @@ func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err erro
 		if err != nil {
 			return err
 		}
+		// The text of an answer is private, and is added only if the caller may read it.
 		if err := c.Read.AddPrivate(ctx, answered); err != nil {
 			return err
 		}

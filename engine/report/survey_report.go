@@ -62,6 +62,7 @@ func (s *survey) report() (DistrictReport, DistrictRank) {
 		return UnitCorrections{Corrections: c, Title: s.member(c.District).UnitTitleAt(c.Unit, s.To)}
 	})
 
+	// The owner is the unit or the officer that the report is about, if the caller has named one.
 	if s.Owner.Unit != "" {
 		doc.Owner = s.unitTitleAtEnd(s.Owner.Unit)
 	} else {
@@ -71,6 +72,7 @@ func (s *survey) report() (DistrictReport, DistrictRank) {
 		doc.Network = newNetwork(s.Traffic, s.query.MinCases)
 	}
 
+	// Without a framework of indicators there are no rates to compute and no kinds of conduct to count.
 	if framework := s.latestFramework(); framework != nil {
 		doc.Indicators = new(framework.Version())
 		doc.Readings = s.describeReadings(framework.MainReadings(&s.Sum))
@@ -127,6 +129,7 @@ func (s *survey) addPraised(doc *DistrictReport, external []presenter.ExternalCa
 	results := mapSlice(s.Sum.Results, resultOf)
 	blamed := s.blamedUnits()
 	for i := range external {
+		// The time is zero for a case that has no countable result.
 		if settlement := external[i].Settlement(); !settlement.At.IsZero() && !settlement.At.Before(s.From) {
 			results = append(results, resultOf(settlement))
 		}
@@ -326,6 +329,7 @@ func (s *survey) officeFinding(found *finding.OfficeFinding) OfficeFinding {
 	}
 	described := s.member(found.District).Finding(&asCaseFinding, s.indicator(found.Framework, found.Indicator), nil)
 
+	// CasesOf is set only for a finding about one act, and not for a habit.
 	if found.CasesOf != "" {
 		numbers := mapSlice(found.Cites, func(c finding.Citation) string { return s.numbers[c.Case] })
 		slices.Sort(numbers)
@@ -364,6 +368,7 @@ func (s *survey) addUnjudged(doc *DistrictReport) {
 		}
 
 		row := &doc.Unjudged[i]
+		// An empty unit means the district as a whole, which gets a row but adds no unit to it.
 		if skipped.Unit != "" && !slices.Contains(row.Units, skipped.Unit) {
 			row.Units = append(row.Units, skipped.Unit)
 			row.UnitTitles = append(row.UnitTitles, s.unitTitleAtEnd(skipped.Unit))
@@ -392,6 +397,7 @@ func (s *survey) addUnits(doc *DistrictReport) {
 			Worked:       workload.Worked.Seconds(),
 			Items:        workload.Items,
 		}
+		// The unit of a predecessor is shown with that district's title, since merged districts may use the same names.
 		if predecessor := s.others[workload.District]; predecessor != nil {
 			row.Title += ", " + predecessor.Title()
 		}
@@ -491,6 +497,7 @@ func addManifestations(doc *DistrictReport, lang i18n.Lang, framework indicator.
 				found += foundBy[candidate.ID]
 			}
 		}
+		// Found stays nil if no indicator measures the conduct, because 0 would claim that it did not occur.
 		if len(row.Indicators) > 0 {
 			row.Found = &found
 		}

@@ -30,8 +30,9 @@ const totalsAtOnce = 200
 // Totals counts the cases of all districts, except confidential ones. It reads no case, and keeps no register in
 // memory.
 //
-// It has no caller, and checks no right. A district whose database does not answer is left out without an error, which
-// shows in StoreTotals.Districts. Totals fails if the districts cannot be listed, or if what it reads is damaged.
+// It has no caller, and checks no right. A district that cannot be counted is left out without an error, which shows in
+// StoreTotals.Districts. Totals fails if the time or the list of districts cannot be read, if a district's metadata is
+// damaged, or if ctx ends.
 func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err error) {
 	host := core.Unwrap(eng)
 	now, err := host.Districts.Now(ctx)
@@ -51,6 +52,7 @@ func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err er
 
 	var names []string
 	for _, meta := range metadata {
+		// A district that has left has moved to another database, and only its old copy is here.
 		if !meta.HasLeft {
 			names = append(names, meta.District)
 		}

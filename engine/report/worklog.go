@@ -139,6 +139,7 @@ func monthBounds(cal *calendar.Calendar, month string) (from, to time.Time, err 
 func (c *call) completedWork(
 	ctx context.Context, district, officer string, from, to time.Time,
 ) (all []CompletedWork, err error) {
+	// The log shows which cases the officer worked on. The work is then described from each whole case.
 	workedOn := map[uuid.UUID]bool{}
 	query := logQuery{district: district, from: from, to: to}
 	err = c.readLog(ctx, query, func(id uuid.UUID, entry *casefile.Entry) error {

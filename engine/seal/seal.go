@@ -164,6 +164,7 @@ func Parse(text string) (Seal, error) {
 	if err != nil {
 		return Seal{}, errForm
 	}
+	// Sign names the key after the district, so a key with another name is not that of this seal.
 	if verifier.Name() != originPrefix+checkpoint.District {
 		return Seal{}, errForm
 	}

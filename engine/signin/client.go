@@ -134,12 +134,13 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 		switch err := c.access.checkToken(ctx, token); {
 		case errors.Is(err, ErrUnapproved): // it works again once the district is approved
 			isSuspended = true
-		case errors.Is(err, engine.ErrUnauthenticated):
+		case errors.Is(err, engine.ErrUnauthenticated): // it is neither valid nor suspended
 			continue
 		case err != nil:
 			return doc, err
 		}
 
+		// checkToken tests neither the holder nor the expiry, and such tokens may still be stored.
 		if token.hasHolder(roster) && now.Before(token.Expires) {
 			described := c.describe(token, roster)
 			described.IsSuspended = isSuspended

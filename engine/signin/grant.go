@@ -111,6 +111,7 @@ func (a *Access) issueWith(
 	if err != nil {
 		return "", issued, err
 	}
+	// A service holds no post. For an officer, "since now" asks only whether they have a post at present.
 	if issued.Service == nil && !roster.HasServedSince(issued.Officer, now) {
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", issued, &engine.Error{
@@ -431,13 +432,15 @@ func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.I
 	return who, nil
 }
 
-// checkToken returns ErrUnauthenticated if whoever made a token could not make it today, or if its district has left.
-// Otherwise it returns ErrUnapproved while the district awaits approval.
+// checkToken returns ErrUnauthenticated if a token's issuer has lost the right, if its officer now needs a second
+// factor, if its epoch is unknown here, or if its district has left. Otherwise it returns ErrUnapproved while the
+// district awaits approval. It does not check the expiry or the holder's post.
 func (a *Access) checkToken(ctx context.Context, token *grant) error {
 	state, err := a.host.Districts.Register(ctx, token.district)
 	if err != nil {
 		return err
 	}
+	// This fails once the district has moved to another database, and for an epoch that its register does not have.
 	if !state.KeepsTokens(token.Epoch) {
 		return errUnauthenticated()
 	}

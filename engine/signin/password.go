@@ -208,6 +208,7 @@ func (a *Access) checkCredentials(
 		return "wrong login or password", nil
 	}
 
+	// Once a second factor is set up, it is checked even if the post does not require one.
 	if acc.Factor != nil {
 		return a.checkCode(ctx, who, acc, in, now)
 	}
@@ -261,7 +262,8 @@ func (a *Access) checkCode(
 		name:     hash(who.Officer + " " + strconv.FormatInt(step, 10)),
 	}
 
-	// The store cannot read and write an item in one step, so only one sign-in at a time may try a code.
+	// The store cannot read and write an item in one step, so only one sign-in at a time may try a code. This guard is
+	// in memory, and does not cover a simultaneous sign-in on another node.
 	key := itemKey{kv.Seen.Kind(), who.District, usedCode.name}
 	if _, isTaken := a.usedNow.LoadOrStore(key, true); isTaken {
 		return "right password, used code", nil
@@ -350,6 +352,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		return Invitation{}, err
 	}
 
+	// A first visit has no seed, and one of the wrong length is not from newSeed.
 	if len(seed) != hex.EncodedLen(factorLength) {
 		seed = newSeed()
 	}
@@ -455,6 +458,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 		return err
 	}
 	who.District = lineage[0]
+	// Any other error is left to verify, which loads the account again.
 	if _, err := a.loadAccount(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
@@ -502,6 +506,7 @@ func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password 
 	}
 	acc.Key = key
 
+	// Invitations end first, so that a failure cannot leave the new password stored with its link still usable.
 	isTheirs := func(g *grant) bool { return g.Officer == who.Officer }
 	if err := a.deleteGrants(ctx, kv.Invitation, who.District, isTheirs); err != nil {
 		return err

@@ -95,6 +95,7 @@ func checkService(ctx context.Context, client *engine.Client, service *auth.Serv
 		}
 
 		for _, state := range proc.Machine.States {
+			// A state without a task must not make an empty task name count as known.
 			if state.Task != "" {
 				unknownTasks = slices.DeleteFunc(unknownTasks, func(task string) bool { return task == state.Task })
 			}

@@ -36,7 +36,7 @@ func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 		return "", nil
 	}
 
-	// Deleting comes first, so that two nodes that start together cannot delete each other's links.
+	// Deleting comes first, so that if two nodes start together, the link of at least one survives.
 	if err := a.deleteSetupLinks(ctx); err != nil {
 		return "", err
 	}
@@ -108,6 +108,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout)
 	defer cancel()
 
+	// A repeated attempt is answered before its link is checked, because the first attempt has ended that link.
 	if earlier := a.SetupInvitation(ctx, setup.Link, setup.Attempt); earlier != "" {
 		return earlier, nil
 	}

@@ -154,7 +154,7 @@ func (a *Access) findOfficer(
 			return engine.Identity{}, err
 		}
 
-		// The officers of a district that was continued sign in to the continuing one.
+		// An unknown district has no organisation. The officers of a continued district sign in to the continuing one.
 		if roster.Organisation == nil || roster.Organisation.ContinuedBy() != "" {
 			continue
 		}

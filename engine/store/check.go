@@ -201,6 +201,7 @@ func CheckCursor(district, reader string, from, to int64) error {
 
 // CheckSummaries returns an ErrInvalid if the arguments of [Summaries.Summarise] are malformed.
 func CheckSummaries(district, reader string, from, to int64, rows []Summary) error {
+	// With from equal to to, Summarise writes only the rows.
 	if movesCursor := from != to; movesCursor {
 		if err := CheckCursor(district, reader, from, to); err != nil {
 			return err

@@ -283,7 +283,7 @@ func Case(ctx context.Context, s Cases, district string, id uuid.UUID) (Row, err
 }
 
 // All yields every row that matches a query. It reads query.Limit rows at a time, or 500 if that is 0. The
-// sequence ends at the first error.
+// sequence ends at the first error, and is meant to be iterated once: a second loop does not start over.
 func All(ctx context.Context, s Cases, query Query) iter.Seq2[Row, error] {
 	if query.Limit == 0 {
 		query.Limit = defaultPageSize

@@ -55,6 +55,7 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 
 	var heading i18n.Text
 	names := r.Names
+	// The meaning of r.Names depends on the code. If they offer no choice, the moves that are possible are listed.
 	switch {
 	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
 		heading = i18n.T("units")

@@ -105,6 +105,8 @@ func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
 		place = inherited.From.Officer
 	}
 
+	// A case that was not in progress was waiting or suspended, so its status is named instead of a place. The place is
+	// empty if that day's list did not name one.
 	switch {
 	case inherited.From.Condition != externallist.InProgress:
 		return i18n.T("%s, the due date passed while it was «%s»", received, inherited.From.Status)
@@ -183,6 +185,7 @@ func (r WorkItem) Deadline(m DailyReport) i18n.Text {
 		day = i18n.Weekday(r.Due.Date.Weekday())
 	}
 
+	// A Clock of 0 means that the list gives no time of day.
 	switch {
 	case r.Urgency == Overdue, r.Due.Date == listed && r.Due.Clock == 0:
 		return i18n.Text{}

@@ -17,7 +17,7 @@ func holdsText(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if t == textType {
 		return true
 	}
-	if seen[t] {
+	if seen[t] { // a type may refer to itself
 		return false
 	}
 	seen[t] = true
@@ -59,14 +59,14 @@ func translated(original reflect.Value) reflect.Value {
 // translate is InEnglish for a settable value. It copies what that points to, which caches may share.
 func translate(v reflect.Value) {
 	switch kind := v.Kind(); {
-	case v.IsZero():
+	case v.IsZero(): // nothing to translate, and a nil pointer, slice or map must stay nil
 	case v.Type() == textType:
 		v.Set(reflect.ValueOf(i18n.Verbatim(v.Interface().(i18n.Text).EN)))
 	case kind == reflect.Struct:
 		for f := range encodedFields(v.Type()) {
 			translate(v.FieldByIndex(f.Index))
 		}
-	case !IsBilingual(v.Type()):
+	case !IsBilingual(v.Type()): // it holds no text, so it need not be copied
 	case kind == reflect.Pointer:
 		v.Set(translated(v.Elem()).Addr())
 	case kind == reflect.Slice:

@@ -89,6 +89,7 @@ func ItemOf(findings []Finding) *Item {
 			item.Respondents = appendNew(item.Respondents, f.Respondents...)
 		}
 
+		// The gravest finding is the item's heading, so neither it nor another of its title is repeated in Also.
 		if f.asksMoreThan(gravest) {
 			item.Further = appendNew(item.Further, f.Message)
 		} else if f.Title != gravest.Title {

@@ -49,6 +49,7 @@ About your case %s (%s):
 func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary string) {
 	due := func(at *time.Time) string { return LongDue(c.Calendar, *at, c.Now).In(body.Lang) }
 
+	// A voided case gets the same message whatever the topic. The last two branches are those of TopicResult.
 	switch {
 	case c.IsVoided:
 		body.Line("%s", body.Say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application."))
@@ -73,6 +74,7 @@ func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary 
 			summary += body.Say(" by ") + due(c.AwaitedBy)
 			body.Line("%s", body.Say("Please supply what is missing by %s.", due(c.AwaitedBy)))
 		}
+		// Uploads go through the page that writeContact links to, and without a site there is no link.
 		if len(c.Uploads) > 0 && site != "" {
 			body.Line("%s", body.Say("You can send photos on the page below, or bring the documents to the desk."))
 		}

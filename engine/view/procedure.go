@@ -363,6 +363,7 @@ func newMove(machine *procedure.Machine, move *procedure.Move) Move {
 		WhenText:   guardText(move.When),
 		Extensions: move.Extends,
 	}
+	// The event is nil for the opening, which is not among the events and keeps its own title.
 	if event := machine.Event(move.Event); event != nil {
 		doc.Title = event.Title
 	}

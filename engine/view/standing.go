@@ -66,6 +66,7 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 
 	deadline := c.Deadline(now)
 	hasPassed := !deadline.IsZero() && deadline.Before(now)
+	// A list gives an external case only one date, which is the applicant's. Missing it is never just a late step.
 	isExternalAndLate := c.External != nil && hasPassed
 
 	switch {
@@ -74,7 +75,7 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 		standing.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
 	case c.Suspended:
 		standing.Headline = i18n.T("of_case::Suspended")
-	case c.Overdue && !deadline.IsZero():
+	case c.Overdue && !deadline.IsZero(): // the headline needs a date to measure the excess from
 		standing.Urgency = StepLate
 		standing.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
 	case deadline.IsZero() && c.WaitsFor != nil:

@@ -38,6 +38,7 @@ func (p *poster) scan(ctx context.Context) error {
 		for _, hook := range hooks {
 			name := hook.subscription()
 			isStored[name] = true
+			// A subscription without logs would read those of all districts, so such a webhook gets none.
 			if all[name] == nil && len(hook.Logs) > 0 {
 				all[name] = p.newSubscription(&hook)
 			}
@@ -82,6 +83,7 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscri
 
 	message := envelope{Type: "case." + string(event.Entry.Kind), Timestamp: event.Entry.At, Data: event}
 	isWanted := hook.gets(event.Procedure, event.IsConfidential)
+	// An epoch belongs to no procedure. The webhook gets every epoch that began after it was added.
 	if epoch := event.NewEpoch; epoch != nil {
 		message = envelope{Type: "district.epoch", Timestamp: epoch.At, Data: epoch}
 		isWanted = epoch.At.After(hook.Added)
@@ -108,6 +110,7 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscri
 
 // send posts a body to the address that a webhook has now, unless the webhook is suspended or removed. Another engine
 // may have changed or removed it since the last scan, or while the post was waiting to be sent.
+// A rejected epoch pauses the webhook instead of being set aside, because later entries must not overtake it.
 func (p *poster) send(ctx context.Context, hook *storedWebhook, d subscription.Delivery, id string, body []byte) error {
 	suspended, err := isSuspended(ctx, p.Source, hook)
 	if err != nil {
@@ -160,6 +163,7 @@ func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook
 	if err != nil {
 		return false, err
 	}
+	// The command line is the operator. If no register records an author, there is nobody whose right could end.
 	if author.Officer == register.CommandLine || since.IsZero() {
 		return false, nil
 	}

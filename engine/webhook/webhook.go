@@ -169,6 +169,7 @@ func (c *call) addDeliveryStatus(ctx context.Context, doc *Webhook, hook storedW
 		doc.Rejection = new(districts.DescribeDeadLetter(oldest, c.Lang))
 	}
 
+	// A case is also parked while it only waits for its turn, as after a request to retry. That is no failure.
 	failed := slices.DeleteFunc(parked, func(p subscription.Parked) bool { return !p.HasFailed() })
 	doc.Parked = len(failed)
 	if len(failed) > 0 {
@@ -210,6 +211,7 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc Webho
 			return doc, err
 		}
 	}
+	// The webhook is described before it is saved, so that a failure here cannot lose a new secret that is in force.
 	if doc, err = call.describeWebhook(ctx, hook); err != nil {
 		return doc, err
 	}

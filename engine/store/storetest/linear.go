@@ -241,6 +241,7 @@ func (c *caller) readCommand() error {
 	if found {
 		command = lastEntry(&ch).Command
 	}
+	// There is nothing to look up before the first change is sent, or if the change has no command id.
 	if command == uuid.Nil {
 		return c.readRow(c.key())
 	}
@@ -409,6 +410,7 @@ func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.O
 		}
 	}
 
+	// A conflict reports register position 1, because enrol gives each district its only record.
 	isStale := s.row.Seq != c.Expect || !s.row.At.Equal(c.Since)
 	if isStale {
 		return outcome.Kind == store.Conflict && outcome.Seq == s.row.Seq && outcome.Register == 1, s

@@ -127,6 +127,7 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 	if wake := rapid.IntRange(-2, 20).Draw(rt, "wake"); wake >= 0 {
 		ch.Row.Wake = ch.Row.At.Add(time.Duration(wake) * time.Minute)
 	}
+	// Since usually matches the stored row. Otherwise it keeps the default of change, which may cause a conflict.
 	if expect > 0 && rapid.IntRange(0, 9).Draw(rt, "another past") > 0 {
 		ch.Since = district.row(caseID).At
 	}
@@ -231,6 +232,7 @@ func (m *model) due(r *rapid.T) {
 	var want []store.Row
 	for _, caseID := range district.ids() {
 		row := district.cases[caseID].row
+		// A case is never due before its last entry, even if its wake time is earlier.
 		if !row.Wake.IsZero() && !row.Wake.After(now) && !row.At.After(now) {
 			want = append(want, row)
 		}

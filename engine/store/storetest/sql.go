@@ -144,6 +144,7 @@ func Statements(t *testing.T, files ...string) map[string]string {
 		}
 	}
 
+	// A test that checks each statement would pass unnoticed if most of them were not found.
 	if len(statements) < 30 {
 		t.Fatalf("only %d statements found in %v", len(statements), files)
 	}

@@ -264,6 +264,7 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	ok(t, db.Summarise(ctx, "d2", "r", 0, 1, rows[:1]))
 	wantSearches(t, db, rows)
 
+	// The SQL stores search in another way if very many values match, at the latest above 10,000.
 	many := opening("d1", 99, "") // which has no summary yet
 	for i := range 10_001 {
 		value := store.PrivateValue{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen v")}
