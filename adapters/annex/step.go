@@ -37,7 +37,8 @@ var (
 	subLabel      = pattern(`\d\.\d|\d[a-z]\b|^[a-zđ+-][.)]?$|^$`)
 )
 
-// readSteps returns the steps of a table, and the row of its total if it has one.
+// readSteps returns the steps of a table, and the row of its total if it has one. It adds a note to the table for each
+// subtotal and each heading of a part.
 func (t *table) readSteps() (steps []step, closing *row) {
 	cols := &t.columns
 	section := ""
@@ -49,14 +50,18 @@ func (t *table) readSteps() (steps []step, closing *row) {
 
 		next := cols.stepOf(tableRow)
 		isLastRow := tableRow.line == t.rows[len(t.rows)-1].line
+		// A last row that holds nothing but a time is a total without a label. If it has merged cells, it continues the
+		// row above instead.
 		endsWithTime := len(steps) > 0 && isLastRow && tableRow.text() == next.Time && tableRow.merged == 0
 		switch {
 		case isTotal(tableRow), endsWithTime:
+			// A second total with no step in between replaces the first only if it calls itself a total ("tổng").
 			followsTotal := closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line
 			if followsTotal && !begins(unnumbered(tableRow.text()), "tong") {
 				t.note("line %d, after the table, was not used: «%s»", tableRow.line, shorten(tableRow.text(), 200))
 				continue
 			}
+			// Only the last total can be that of the whole table, so an earlier one is a subtotal.
 			if closing != nil {
 				subtotals = append(subtotals, *closing)
 			}
@@ -120,8 +125,8 @@ func (c columns) isSection(r row, s *step) bool {
 	return s.Role == "" && c.number(r) == "" && !isTimedStep
 }
 
-// isTotalOfPart reports whether the last total of a table belongs to a part of it. That is so if steps follow it, or if
-// it counts only those since the subtotal before.
+// isTotalOfPart reports whether the last total of a table belongs to a part of it. That is so if steps with a time
+// follow it. After an earlier subtotal, it is so if any step follows, or if it counts only the steps since then.
 func isTotalOfPart(total row, steps []step, subtotals []row) bool {
 	if len(steps) == 0 || total.line <= steps[0].line {
 		return false
@@ -213,12 +218,15 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 		switch subs := steps[i+1 : end]; {
 		case len(subs) > 0 && s.Role == "" && s.Time == "":
 			t.note("line %d is not a step and is kept only as a comment: «%s»", s.line, shorten(s.duty, 200))
+			// A row with an actor may be a step whose time equals that of its sub-steps by chance. It is dropped only
+			// if the steps exceed the total, or if it says "trong đó" (of which).
 		case s.hasTimeOf(subs) && (s.Role == "" || exceeds || has(words(s.duty)+" "+words(s.Time), "trong do")):
 			t.noteSubtotal(s.line, s.label+" "+s.Time)
 		default:
 			kept = append(kept, s)
 			continue
 		}
+		// The dropped row survives as a comment above its first sub-step.
 		steps[i+1].section = strings.TrimSpace(s.section + " " + s.label + " " + s.duty)
 	}
 	return kept
@@ -233,7 +241,8 @@ func (s *step) hasTimeOf(subs []step) bool {
 // notCounted is the limit of a step that pauses the clock.
 const notCounted = "Không tính thời gian"
 
-// setLimits names the steps and gives each its limit.
+// setLimits names the steps and gives each its limit, if it has one. It adds a note to the table for each reading that
+// a person should verify.
 func (t *table) setLimits(steps []step) {
 	shared := "" // the step whose limit an empty cell shares
 	for i := range steps {
@@ -241,16 +250,19 @@ func (t *table) setLimits(steps []step) {
 		current.name = stepName(cmp.Or(current.duty, current.Role), steps[:i])
 		cell := current.Time
 		plain := words(cell)
+		// "In office hours" and "not prescribed" say that the step has no limit, so they need no note.
 		isFree := begins(plain, "gio hanh chinh", "trong gio hanh chinh", "khong quy dinh")
 		isUncounted := has(plain, "khong tinh")
 
 		switch {
 		case !current.amount.isZero():
+			// If the heading says working time, that holds for each cell, even one that does not repeat it.
 			if strings.HasSuffix(t.columns.unit, working) {
 				current.amount = current.amount.inWorkingTime()
 			}
 			current.within = current.amount.String()
 			shared = current.name
+			// The reading is in doubt if the cell has words that may qualify the amount, or if nothing gives its unit.
 			if !usualWords().MatchString(plain) || (t.columns.unit == "" && bareNumber().MatchString(cell)) {
 				t.noteReading(current.line, cell, current.amount)
 			}
@@ -269,6 +281,7 @@ func (t *table) setLimits(steps []step) {
 			t.note("line %d is not counted: a case waits there, and the total is paused", current.line)
 		case sameDayLimit(cell) != "":
 			current.within = sameDayLimit(cell)
+			// A longer text may hold a condition that the limit leaves out.
 			if strings.Count(plain, " ") > 4 {
 				t.note("line %d: «%s» was read as %s", current.line, shorten(cell, 200), current.within)
 			}

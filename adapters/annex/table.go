@@ -17,7 +17,7 @@ type columns struct {
 	headings     row
 }
 
-// readHeadings reports whether a row holds the headings of a table of steps.
+// readHeadings reports whether a row holds the headings of a table of steps, and returns the columns that they name.
 func readHeadings(headings row) (columns, bool) {
 	cols := columns{label: -1, duty: -1, role: -1, time: -1, agency: -1, name: -1, headings: headings}
 	if len(headings.cells) < 3 {
@@ -54,6 +54,8 @@ func readHeadings(headings row) (columns, bool) {
 		cols.label = at(labels, len(labels)-1)
 	}
 
+	// Headings name at least three of the four main columns. A row that begins with a label, such as "1.", is a step,
+	// even if its cells begin with the words of headings.
 	found := 0
 	for _, i := range []int{cols.label, cols.duty, cols.role, cols.time} {
 		if i >= 0 {
@@ -73,7 +75,7 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 		switch plain := words(text); {
 		case stepLabel().MatchString(plain):
 			return found, false
-		case plain == "" || len(plain) > 110:
+		case plain == "" || len(plain) > 110: // too long for a heading
 		case begins(plain, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian",
 			"dinh muc thoi gian", "tg"):
 			// The first such column counts, unless a later one gives the time after a reduction.
@@ -85,16 +87,20 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 			found.labels = append(found.labels, column)
 		case begins(plain, "ten thu tuc", "ten tthc", "thu tuc hanh chinh", "ten quy trinh"):
 			c.name = column
-		case begins(plain, "noi dung", "mo ta"):
+		case begins(plain, "noi dung", "mo ta"): // "content" and "description" are the likeliest headings of the duty
 			found.duties = slices.Insert(found.duties, 0, column)
 		case begins(plain, "trinh tu", "cong viec", "nhiem vu", "quy trinh", "ten cong viec"):
 			found.duties = append(found.duties, column)
+			// A heading that names a person comes before one that names only an agency. An agency that is consulted
+			// ("phối hợp") does not do the step.
 		case begins(plain, "trach nhiem", "nguoi", "phan cong", "can bo", "cong chuc", "chuc danh"),
 			begins(plain, "don vi", "co quan", "bo phan") && has(plain, "nguoi", "ca nhan", "can bo"):
 			found.roles = slices.Insert(found.roles, 0, column)
 		case begins(plain, "don vi", "co quan", "bo phan", "chu the", "doi tuong thuc hien", "tham quyen") &&
 			!has(plain, "phoi hop", "tinh"):
 			found.roles = append(found.roles, column)
+			// The rest go to searchOtherHeadings, except texts with a number and columns like results, forms or
+			// remarks.
 		case !strings.ContainsAny(plain, "0123456789") &&
 			!begins(plain, "khong", "ket qua", "san pham", "bieu mau", "ho so", "ghi chu", "cach"):
 			found.others = append(found.others, column)
@@ -207,11 +213,14 @@ func findTables(rows []row) []*table {
 	return f.tables
 }
 
-// add takes the next row that is no row of headings.
+// add takes the next row that is no row of headings. A row that may belong to the current table or introduce the next
+// one stays pending until a later row decides.
 func (f *finder) add(next row) {
 	current := f.current
 	switch {
 	case f.headings != nil && f.headings.isStep(next):
+		// This is the first step under new headings. They begin a table, unless they only repeat those of the current
+		// table on a new page. A headless table has no headings to repeat.
 		if current != nil && !current.isHeadless && f.continues(*f.headings, next) {
 			f.headings = nil
 		} else {
@@ -221,6 +230,7 @@ func (f *finder) add(next row) {
 	case f.headings != nil:
 		f.pending = append(f.pending, next)
 	case current == nil && columns{role: -1}.isStep(next): // a step before any headings
+		// The table is recorded although it cannot be read, so that table.read reports its missing headings.
 		f.current = &table{isHeadless: true, columns: columns{role: -1}, line: next.line}
 		f.introduce(f.current, f.pending)
 		f.pending = nil
@@ -383,10 +393,11 @@ func (t *table) noteTextAfter(text []row, isLast bool) {
 }
 
 // readTextAbove reads the rows between the table before, which may be nil, and the title of t. If that title names only
-// a case, it finds the title of the procedure.
+// a case, which here is one variant of a procedure, it sets t.parent to the title of the procedure.
 func (t *table) readTextAbove(text []row, before *table) {
 	hasCode := nationalCode().MatchString(t.title)
 	if !isCase(t.title) {
+		// Several procedures may be listed above one table, each with its national code. Only the last is its title.
 		for _, r := range text {
 			if hasCode && nationalCode().MatchString(r.text()) && len(r.filled()) == 1 {
 				t.note("line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))
@@ -394,6 +405,7 @@ func (t *table) readTextAbove(text []row, before *table) {
 		}
 		return
 	}
+	// A variant with a national code of its own is a procedure in its own right.
 	if hasCode {
 		return
 	}
@@ -401,6 +413,7 @@ func (t *table) readTextAbove(text []row, before *table) {
 	// A later case, such as "b)", belongs to the procedure of the table before.
 	if i := titleAmong(text); i < len(text) && (before == nil || !laterCase().MatchString(t.title)) {
 		t.parent = text[i].text()
+		// The procedure's codes may stand on the lines below its title. table.codes looks for them in t.parent.
 		for _, r := range text[i+1:] {
 			t.parent += " " + strings.Join(nationalCode().FindAllString(r.text(), -1), " ")
 		}
@@ -419,8 +432,8 @@ var (
 // keyed matches a line that gives a value after a few words, such as "Địa điểm thực hiện: …".
 var keyed = pattern(`^[^:(]{1,50}:`)
 
-// titleAmong returns the index of the title among the lines above a table, or their number if
-// none is a title. It is the last paragraph that is not a detail, or else the last such row.
+// titleAmong returns the index of the title among the lines above a table. It is the last paragraph that is not a
+// detail, or else the last such row. If all lines are details or there are none, it returns 0.
 func titleAmong(text []row) int {
 	fallback := len(text)
 	for i, r := range slices.Backward(text) {

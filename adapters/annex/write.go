@@ -56,6 +56,7 @@ func (t *table) read() error {
 	t.checkColumns()
 
 	t.checkTitle()
+	// A table without a title may name its procedure in a column.
 	t.title = cmp.Or(t.title, t.rows[0].cell(t.columns.name))
 	if t.title == "" {
 		t.note("the table has no title; give the procedure one")
@@ -78,6 +79,7 @@ func (t *table) procedure(name string, opts *Options) (Procedure, error) {
 	result.NeedsBody = t.checkOwners()
 	total := t.checkSum(t.steps, t.total)
 	t.checkPostings()
+	// setDecision calls this function only for an amendment, to learn which row decides in the amended file.
 	decision := t.setDecision(func() int {
 		file := source.Amend(t.amends.file, t.format(name, total, opts), t.amends.next).File
 		return slices.IndexFunc(source.Read(file).Rows(), func(r source.Row) bool { return r.Decides })
@@ -99,6 +101,7 @@ func (t *table) procedure(name string, opts *Options) (Procedure, error) {
 		}
 	}
 
+	// Without a machine the file does not compile, and its first error is returned. Warnings become notes.
 	machine, _, faults := source.Procedure("", result.Text, nil)
 	for _, fault := range faults {
 		if machine == nil && !fault.Warning {
@@ -124,7 +127,8 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 		result.Lost = append(result.Lost, lost.In(opts.Lang))
 	}
 
-	// The procedure may have been amended by hand, and another decision may mean to go back to what the table says.
+	// amended.Kept lists the corrections by hand that differ from the table. Another decision may mean to go back to
+	// what the table says, so they count as a change, which a person must verify.
 	isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(opts.Decision)
 	if !isSameDecision {
 		for _, kept := range amended.Kept {
@@ -133,8 +137,9 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 		}
 	}
 
-	// A procedure of the province needs no district in order to stand. Any other that runs nowhere gets a version
-	// to adopt.
+	// A procedure stands if a district has adopted it. One of the province needs no district for that, but its own
+	// decision may still give it another date. A procedure that does not stand gets a new version to adopt, unless this
+	// import only repeats the decision and the date.
 	stands := old.isAdopted || (old.Level == province && !old.isWithdrawn && !isSameDecision)
 	isSameImport := isSameDecision && old.From == opts.From
 	result.IsUnchanged = !amended.IsChanged && (stands || isSameImport)
@@ -148,6 +153,8 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 		result.Text = old.file
 	}
 
+	// No new version is made, so a date that was given has no effect. That matters if the date is earlier than the
+	// published one, or is meant to correct the date of the same decision.
 	asksOtherDate := opts.From < old.From || (isSameDecision && opts.From != old.From)
 	if opts.From != 0 && asksOtherDate {
 		problem := i18n.T("An unchanged procedure keeps the date with which it was published. To change the date, cancel or withdraw its decision and import it again.")
@@ -180,6 +187,7 @@ func (t *table) checkColumns() {
 		for _, r := range t.rows {
 			cell := r.own(i)
 			amounts, _ := amountsIn(cell, "")
+			// A very short cell, or one that begins with "không" (none), names nobody.
 			namesActor := isForActors && len(words(cell)) > 2 && !begins(words(cell), "khong")
 			if !isTotal(r) && (len(amounts) > 0 || namesActor) {
 				t.note("line %d, in the column «%s», was not used: «%s»", r.line, shorten(heading, 60), shorten(cell, 200))
@@ -399,6 +407,7 @@ func (f *procedureFile) step(s *step) {
 	if s.section != "" {
 		f.line("  # %s", s.section)
 	}
+	// The comment records what the table says, so that a later import can tell a correction by hand from an amendment.
 	f.line("  %s%s", source.RowComment, strings.Join(strings.Fields(s.within+" | "+duty), " "))
 
 	f.line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
@@ -415,6 +424,7 @@ func (f *procedureFile) step(s *step) {
 		f.line("    within: %s", quote(s.within))
 	}
 
+	// The title is the duty, shortened and without its number. It is left out if it would only repeat the duty.
 	if title := shorten(cmp.Or(numbering().ReplaceAllString(duty, ""), duty), 60); title != duty {
 		f.line("    title: %s", quote(title))
 	}

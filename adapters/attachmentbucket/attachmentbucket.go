@@ -238,13 +238,14 @@ func (b *Bucket) remove(ctx context.Context, key string) error {
 	}
 }
 
-// Unattached implements [store.Attachments].
+// Unattached implements [store.Attachments]. It also deletes the marks from before that time that have no content.
 func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
 	for mark := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.markKey("")}) {
 		if mark.Err != nil {
 			return nil, unavailable(mark.Err)
 		}
 		name := path.Base(mark.Key)
+		// An object whose name is not that of an attachment was not written by Put, and is left alone.
 		if !mark.LastModified.Before(before) || store.CheckAttachmentName(name) != nil {
 			continue
 		}
@@ -273,7 +274,7 @@ func (b *Bucket) statContent(ctx context.Context, name string) (minio.ObjectInfo
 }
 
 // stat describes an object, or returns ErrNotFound. The server also answers 404 if the whole bucket is missing, which
-// must not be mistaken for an erased attachment.
+// must not be mistaken for an erased attachment. So stat checks for the bucket, until it has found it once.
 func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error) {
 	info, err := b.client.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
 	if err == nil {

@@ -101,6 +101,7 @@ func (f *Attachments) Open(ctx context.Context, name string) (opened *store.Atta
 // Attach implements [store.Attachments].
 func (f *Attachments) Attach(ctx context.Context, name string) error {
 	return f.find(name, func(root *os.Root, relPath string, attached bool) error {
+		// If the file is not at this path, the error makes find try the other one.
 		if _, err := root.Stat(relPath); err != nil {
 			return err
 		}
@@ -131,7 +132,7 @@ func (f *Attachments) Remove(ctx context.Context, name string) error {
 	}
 }
 
-// Unattached implements [store.Attachments].
+// Unattached implements [store.Attachments]. It also deletes the incomplete uploads from before that time.
 func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
 	err = f.withRoot(func(root *os.Root) error {
 		files, listErr := fs.ReadDir(root.FS(), incoming) // after an error, it returns what it has read

@@ -90,8 +90,8 @@ func (f Seals) last(district string, names []string) (seal.Kept, error) {
 // Keep verifies a seal against [Seals.Last] and stores it, whatever the outcome. proof is nil if
 // the seal came without one.
 //
-// After a contradiction, later seals are still verified against the earlier one, so the alarm
-// persists. It stops only if the district has recorded a restore, which an audit then reports.
+// After a contradiction, later seals are still verified against the earlier one, so the alarm recurs. The exception is
+// a contradicting seal that declares a restore, which an audit then reports: later seals are verified against that.
 func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
 	doc := view.WitnessedSeal{
 		District: next.District,
@@ -110,8 +110,10 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 	}
 
 	suffix := ending
-	if last.Text != "" {
+	if last.Text != "" { // otherwise this is the district's first seal
 		doc.Earlier = &last.Received
+		// A restore begins a new epoch. Only the key of the earlier seal can declare one, or anybody could replace the
+		// seal that later ones are verified against.
 		declaresRestore := next.Epoch != last.Epoch && next.Epoch != "" && next.Key == last.Key
 		contradiction := next.Extends(last.Seal, proof)
 		switch {
@@ -124,6 +126,7 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 			doc.Message = i18n.ErrorText(contradiction)
 			suffix = contradicting
 		case proof == nil && next.Checkpoint != last.Checkpoint:
+			// Without a proof, Extends lets a tree that has grown pass unchecked.
 			doc.Status = view.SealUnproved
 		default:
 			doc.Status = view.SealProved
@@ -182,7 +185,7 @@ func receivedAt(name string) (time.Time, error) {
 	return time.Parse(timeLayout, strings.TrimSuffix(strings.TrimSuffix(name, contradicting), ending))
 }
 
-// writeSeal makes a file durable under its name, completely or not at all.
+// writeSeal writes a file completely or not at all. It flushes the content to disk, but not the folder's entry.
 func writeSeal(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err

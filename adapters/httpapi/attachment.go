@@ -49,6 +49,7 @@ func (c *call) uploadAttachment(
 		return doc, problem
 	}
 
+	// A large file on a slow connection needs more time than other requests.
 	control := http.NewResponseController(c.w)
 	_ = control.SetReadDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
 	_ = control.SetWriteDeadline(time.Now().Add(attachmentTimeout))
@@ -57,6 +58,7 @@ func (c *call) uploadAttachment(
 		return doc, c.readProblem(err)
 	}
 
+	// A name that is not validly percent-encoded, such as "100%.pdf", is taken as it is.
 	name := in.Name
 	if decoded, err := url.PathUnescape(name); err == nil {
 		name = decoded
@@ -90,7 +92,7 @@ func mountDownload(s *server, op huma.Operation) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			defer attachment.Close()
 			r, w := humago.Unwrap(ctx)
-			web.LiftTimeLimit(c.ctx())
+			web.LiftTimeLimit(c.ctx()) // a download may take longer than the limit of a query
 			control := http.NewResponseController(w)
 			_ = control.SetWriteDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
 

@@ -49,6 +49,7 @@ func (c *call) readBody(isJSON bool) error {
 	_ = control.SetReadDeadline(time.Time{}) // otherwise it would cancel the request
 	c.r.Body = io.NopCloser(bytes.NewReader(body))
 
+	// The body is a file, such as YAML. A message may quote any part of it, so all of it is recorded for redaction.
 	if !isJSON {
 		c.bodyTexts = []inputText{{place: "body", text: string(body)}}
 		return nil

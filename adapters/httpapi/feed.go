@@ -248,11 +248,11 @@ func mountFeed(s *server, op huma.Operation) {
 	})
 }
 
-// stream sends the entries after a position until the client disconnects or loses its
-// right, an epoch begins, or the server stops.
+// stream sends the entries after a position until the client disconnects or loses its right, an epoch begins, the
+// server stops, or its own read of the log fails. The response has begun by then, so no error is sent.
 func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID) {
 	ctx := c.ctx()
-	web.LiftTimeLimit(ctx)
+	web.LiftTimeLimit(ctx) // the feed must outlast the limit of a query
 
 	position := start.Position
 	shared, unsubscribe := c.subscribe(tailKey{district, start.Epoch, c.lang}, position)
@@ -271,6 +271,7 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 		// Read the log as the caller if the buffer does not reach back far enough, or if it has events that the
 		// caller may not be allowed to see.
 		if !isBuffered || slices.ContainsFunc(events, func(e event) bool { return e.isConfidential }) {
+			// The end is taken before the read, so that it cannot include an entry that the read has missed.
 			end := shared.lastPosition()
 			visible, err := readEvents(ctx, c.within(district), view.FeedID{Epoch: start.Epoch, Position: position})
 			if err != nil {
@@ -282,6 +283,7 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 			}
 		}
 
+		// A feed may outlive the caller's session or right, so both are checked before each batch.
 		if len(events) > 0 && !c.mayFollow(district) {
 			return
 		}

@@ -36,6 +36,8 @@ func (s *server) protect(next http.Handler) http.Handler {
 		case isAllowedOrigin && isPreflight(r):
 			answerPreflight(writer)
 		case !isAllowedOrigin && (isPreflight(r) || s.origins.Check(r) != nil):
+			// Any other site gets no preflight, and may send no unsafe request, which could use a session. An
+			// allowed origin is exempt, because allowOrigin has removed its cookies.
 			s.reject(writer, r, web.CodeOrigin)
 		default:
 			next.ServeHTTP(writer, r)
@@ -193,6 +195,7 @@ func Caller(ctx context.Context) (engine.Identity, bool) {
 
 // logRequest reports a finished request to Config.Observe and Config.Log.
 func (s *server) logRequest(r *http.Request, state *requestState, w http.ResponseWriter, took time.Duration) {
+	// The status is still 0 if the handler has written nothing, and net/http then sends 200.
 	status := http.StatusOK
 	if writer, ok := w.(*statusWriter); ok && writer.status != 0 {
 		status = writer.status
@@ -206,6 +209,7 @@ func (s *server) logRequest(r *http.Request, state *requestState, w http.Respons
 		slog.String("method", r.Method), slog.String("route", r.Pattern),
 		slog.Int("status", status), slog.Int64("ms", took.Milliseconds()),
 	}
+	// An anonymous caller has no district. A service that acts for nobody has no officer, and is logged as the program.
 	if who := &state.caller; who.District != "" {
 		actor := cmp.Or(who.Officer, engine.Program)
 		if who.Applicant != "" { // an applicant's id is personal, and must not be logged

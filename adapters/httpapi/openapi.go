@@ -177,6 +177,7 @@ func (s *server) serveOpenAPI() error {
 	for i := range operations {
 		o := &operations[i]
 		s.addExample(o, examples[o.id])
+		// The header Acting-For is read before an operation begins, so huma does not know of it.
 		if auth.IsOpenToServices(o.right) {
 			op := s.humaOperation(o)
 			op.Parameters = append(op.Parameters, actingForParam())

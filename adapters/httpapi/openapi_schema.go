@@ -52,6 +52,7 @@ func describeSchemas(registry huma.Registry) error {
 		}
 	}
 
+	// huma makes no schema for a closed set, so those that describeProperty refers to are added here.
 	for name, described := range descriptions {
 		if len(described.Values) > 0 {
 			registry.Map()[name] = enumSchema(name, described)
@@ -83,6 +84,7 @@ func describeProperty(schema *huma.Schema, field reflect.StructField, described 
 	if described.Description != "" {
 		schema.Description = described.Description
 	}
+	// huma marks every slice as nullable, nested ones included.
 	for array := schema; array.Type == huma.TypeArray; array = array.Items {
 		array.Nullable = false
 	}

@@ -57,7 +57,7 @@ func (s *server) passwordPage(r *http.Request, who engine.Identity) (page signIn
 	if err != nil {
 		return page, err
 	}
-	if info.By.Officer == "" {
+	if info.By.Officer == "" { // they changed it themselves, or were invited from the command line
 		return page, nil
 	}
 
@@ -83,7 +83,8 @@ func (s *server) factorSeed(r *http.Request) string {
 	return c.Value
 }
 
-// showInvitation shows the form of an invitation, with formErr if an attempt has failed.
+// showInvitation shows the form of an invitation, with formErr if an attempt has failed. It also sets or renews the
+// cookie with the seed of the second factor.
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
 	if errors.Is(err, engine.ErrUnauthenticated) {
@@ -199,7 +200,7 @@ func (s *server) changePassword(
 	if err := s.Access.ChangePassword(r.Context(), who, current, newPassword); err != nil {
 		return err
 	}
-	if who.Channel != auth.SignedIn {
+	if who.Channel != auth.SignedIn { // the caller used a token, and has no session to replace
 		return nil
 	}
 

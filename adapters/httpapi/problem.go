@@ -46,8 +46,8 @@ func (c *call) invalid(place string, msg i18n.Msg, args ...any) *wire.Problem {
 	return problem
 }
 
-// toProblem converts an error to a redacted problem in the caller's language. Details of
-// server errors are logged, not returned.
+// toProblem converts an error to a redacted problem in the caller's language. A problem is returned as it is. The
+// details of an unexpected server error are logged, not returned.
 func (c *call) toProblem(err error) *wire.Problem {
 	if problem, ok := errors.AsType[*wire.Problem](err); ok {
 		return problem
@@ -55,6 +55,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		return c.refusalProblem(refused.Detail)
 	}
+	// Once the time limit of a query has ended its context, err may be anything that this caused.
 	if web.IsOutOfTime(c.ctx()) {
 		problem := newProblem(web.CodeUnavailable, c.lang)
 		problem.Detail = web.TookTooLong.In(c.lang)
@@ -174,6 +175,7 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 
 	for _, detail := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {
 		fault := c.translateValidation(detail)
+		// The first fault with a place also serves as the problem's own place and detail.
 		if problem.Place == "" {
 			problem.Place = fault.Place
 			problem.Detail = fault.Detail

@@ -36,8 +36,9 @@ func ParsePublicURL(address string) (*url.URL, bool) {
 // RemoteAddr, and without the base in its path. A proxy may have removed the base already.
 func (s *server) arrive(r *http.Request) *http.Request {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
-	hasPeer := err == nil
+	hasPeer := err == nil // false on a Unix socket, for example
 
+	// The id goes into the log and the response, so only a trusted proxy may choose it, and only from safe characters.
 	id := r.Header.Get(requestIDHeader)
 	if !s.isProxy(peer.Addr()) || !plainID().MatchString(id) {
 		id = fmt.Sprintf("%016x", rand.Uint64())

@@ -84,6 +84,7 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 		if !isInput {
 			return quoted
 		}
+		// A declared name is no secret, so it may stay in the message, and in the place too.
 		if isDeclared(machine, name) {
 			place = cmp.Or(place, input.place)
 			return quoted
@@ -160,14 +161,15 @@ func (c *call) safeBodyPlace(path string) string {
 	return safe
 }
 
-// formPlace returns where a form has the input that a refusal is about, and isSent. If the form lacks it,
-// that is where it belongs. The place is "" unless the procedure declares the name.
+// formPlace returns where a form has the input that a refusal is about, and whether it was sent. If it was not, the
+// place is where it belongs. The place is "" unless the name is built in or the procedure declares it.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
 	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeClock
 	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false
 	}
+	// safePlace keeps "body.values" only if the operation's body has that member.
 	bodyIsForm := len(c.bodyTexts) > 0 && c.safePlace("body.values") == "body.values"
 	if !bodyIsForm {
 		return "", false

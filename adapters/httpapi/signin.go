@@ -215,6 +215,7 @@ func (s *server) addSignInChoices(r *http.Request, page *signInPage) error {
 	if err != nil {
 		return err
 	}
+	// A server without any district points to the set-up, which only the pages offer.
 	if len(titles) == 0 && s.Pages != nil {
 		page.NeedsSetup, _ = admin.IsEmpty(r.Context(), s.engine) // in doubt, the form is shown
 	}
@@ -230,7 +231,7 @@ func (s *server) addSignInChoices(r *http.Request, page *signInPage) error {
 
 	for _, id := range slices.Sorted(maps.Keys(titles)) {
 		choice := districtChoice{ID: id, Title: titles[id].In(lang)}
-		if rosters[id].Organisation != nil {
+		if rosters[id].Organisation != nil { // rosters is empty unless the visitor may impersonate
 			choice.Units = personas(rosters[id], lang)
 		}
 		page.Districts = append(page.Districts, choice)

@@ -60,6 +60,7 @@ func newOpenIDClient(config *OpenID) (*openIDClient, error) {
 	}
 
 	client := &openIDClient{OpenID: *config}
+	// Without endpoints, the provider stays nil until discover finds them at the first sign-in.
 	if hasAllEndpoints {
 		given := oidc.ProviderConfig{
 			IssuerURL: config.Issuer,
@@ -187,7 +188,8 @@ func (s *server) verifyCallback(r *http.Request) (next string, who engine.Identi
 		return flow.next, who, notVerified(err)
 	}
 
-	// The provider has said who this is, so signing in again would not help.
+	// The provider has said who this is, so signing in again would not help. An unknown login is therefore denied, not
+	// unauthenticated.
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return flow.next, who, &engine.Error{
@@ -257,6 +259,7 @@ func (c *openIDClient) verifyLogin(
 	name := cmp.Or(c.Claim, "preferred_username")
 	login, _ := claims[name].(string)
 	isVerified, _ := claims["email_verified"].(bool)
+	// A user may enter somebody else's address at the provider, so an unverified email identifies nobody.
 	isUnverifiedEmail := name == "email" && !isVerified
 	if login == "" || isUnverifiedEmail {
 		return "", fmt.Errorf("claim %s is missing", name)

@@ -102,6 +102,7 @@ func (s *Sender) newDirectTransport(scheme string) *http.Transport {
 }
 
 // transportFor returns the transport of a request whose scheme is known.
+// HTTP never uses the proxy: it may reach only the allowed ranges, and those are reached directly.
 func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 	direct := s.transports[req.URL.Scheme]
 	if !s.wantsProxy(req) || req.URL.Scheme != "https" {
@@ -203,7 +204,8 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	}
 	response, err := transport.RoundTrip(req)
 	if err != nil {
-		if transport == s.proxied && ctx.Err() == nil { // the details would tell what listens behind the proxy
+		// The details of a failure would tell what listens behind the proxy. A timeout is still reported as such.
+		if transport == s.proxied && ctx.Err() == nil {
 			err = errProxy
 		}
 		return &errs.UnreachableError{Err: explain(err)}

@@ -32,8 +32,8 @@ func isPlausible(d calendar.Date) bool { return 2000 <= d.Year() && d.Year() <= 
 
 // parseMoment parses a date in any form that lists use: 17/12/2026 16:30, 14:46
 // 17/12/2026, 2026-12-17 or a spreadsheet's serial number. The day precedes the month.
-// An empty text or an implausible written year gives the zero Moment. The result is
-// false if the text is not a date.
+// An empty text or, except in RFC 3339, an implausible written year gives the zero Moment. The result is false if the
+// text is not a date.
 func parseMoment(text string, epoch int) (externallist.Moment, bool) {
 	if text == "" {
 		return externallist.Moment{}, true
@@ -117,6 +117,7 @@ func timeOfDay(left, right string) (int, bool) {
 
 	hour, _ := strconv.Atoi(match[1])
 	minute, _ := strconv.Atoi("0" + match[2])
+	// An hour above 12 is on the 24-hour clock already, whatever follows it.
 	if half := match[3]; half != "" && hour <= 12 {
 		hour %= 12
 		if half == "ch" || half == "pm" { // "ch" is short for "chiều", the afternoon
@@ -170,7 +171,7 @@ func dateInName(name string) (day calendar.Date, found bool) {
 		if date, ok := parseSeparated(name, runs[i:]); ok {
 			day = date
 			found = true
-			i += 2
+			i += 2 // the date has used three runs
 		} else if date, ok := parseDigits(name[from:to]); ok {
 			day = date
 			found = true

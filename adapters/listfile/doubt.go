@@ -47,6 +47,7 @@ type evidence struct {
 // readRemark reads what a row that is not a case says about the list.
 func (r *parser) readRemark(cells []string) {
 	line := strings.TrimSpace(strings.Join(cells, " "))
+	// A total, a page number and a date all have digits. A very long row is taken for no remark.
 	if len(line) > 400 || !strings.ContainsAny(line, "0123456789") {
 		return
 	}
@@ -66,6 +67,7 @@ func (r *parser) readRemark(cells []string) {
 		r.seen.lastPage = max(r.seen.lastPage, number(match[1]))
 		r.seen.pages = number(match[2])
 	}
+	// Only the title says when the list was made. setDay compares that day with the file's.
 	if isAboveHeader := r.layout == nil; isAboveHeader && madeLine.MatchString(line) {
 		r.list.made, _, _ = findDate(line)
 	}
@@ -190,6 +192,7 @@ func (e *evidence) doubts(cases []externallist.Case) (all []externallist.Doubt) 
 		if c.Condition != externallist.InProgress {
 			continue
 		}
+		// Swapping affects a date that is valid both ways, and one that could not be read with the day first.
 		if _, ambiguous := c.Due.Swapped(); e.areDatesSwapped() && (ambiguous || e.unreadableDue[c.Code]) {
 			swapped = append(swapped, c.Code)
 		}

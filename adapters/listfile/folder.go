@@ -125,6 +125,7 @@ func Open(names []string, today calendar.Date, corrections Corrections) (*Folder
 		return nil, &FileError{File: allNames, Err: i18n.NewError("there is no list dated %s or earlier", today)}
 	}
 
+	// The earlier lists may include files that were also asked for, so duplicates are removed.
 	earlier, sameDay := findSiblings(names, asked, today)
 	files := slices.Concat(asked, earlier)
 	slices.SortFunc(files, func(a, b file) int { return cmp.Or(cmp.Compare(a.day, b.day), cmp.Compare(a.name, b.name)) })
@@ -230,7 +231,7 @@ func listFolder(dir string, today calendar.Date) ([]file, error) {
 
 		name := filepath.Join(dir, entry.Name())
 		info, err := os.Stat(name) // unlike entry.Info, it follows a link
-		if err != nil {
+		if err != nil {            // a broken link, for example, must not keep the other files from being read
 			continue
 		}
 		if info.Mode().IsRegular() {
@@ -262,7 +263,8 @@ func statError(name string, err error) error {
 	return &FileError{File: name, Err: err}
 }
 
-// readAll reads files concurrently.
+// readAll reads files concurrently. A file that cannot be read goes to Skipped. It fails only if the corrections that
+// are stored in a folder cannot be read.
 func readAll(files []file, corrections Corrections) (*Folder, error) {
 	byFolder := map[string]Corrections{}
 	for _, f := range files {

@@ -141,6 +141,7 @@ func findLayout(above, cells []string, corrections Corrections) *layout {
 		return nil
 	}
 
+	// A personal column helps to recognise the header, but its cells are not imported.
 	for meaning, i := range found.at {
 		found.columns[i].Used = meaning != Personal
 	}

@@ -148,6 +148,7 @@ func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []s
 	if r.layout != nil {
 		code, _, _ := strings.Cut(r.layout.value(row.Cells, Code), " ")
 		if codePattern.MatchString(code) {
+			// The list shows the columns of a header only once a case is found under it.
 			if !r.layout.hasCases {
 				r.layout.hasCases = true
 				r.list.addColumns(r.layout)
@@ -163,6 +164,7 @@ func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []s
 	}
 
 	r.readRemark(row.Cells)
+	// Above the first header, a row is part of the title, which may name the office.
 	if r.layout == nil {
 		r.findPlace(row.Cells)
 		return
@@ -170,7 +172,8 @@ func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []s
 	r.checkMissedCase(sheet, row)
 }
 
-// checkMissedCase looks for signs that a row under a header is a case, although its code column has no valid code.
+// checkMissedCase looks for signs that a row under a header is a case, although its code column has no valid code. If
+// the file turns out to have no case, parse rejects it for the signs in r.codeHeading and r.notCodes.
 func (r *parser) checkMissedCase(sheet *officefile.Sheet, row officefile.Row) {
 	for i, text := range row.Cells {
 		if i < len(r.layout.columns) && codePattern.MatchString(text) {
@@ -186,6 +189,7 @@ func (r *parser) checkMissedCase(sheet *officefile.Sheet, row officefile.Row) {
 		return
 	}
 
+	// A row with a due date is a case. It is counted, because the total that the file states includes it.
 	due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch)
 	if ok && code != "" && !due.IsZero() {
 		r.seen.rows++
@@ -222,6 +226,7 @@ func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Ro
 		return
 	}
 
+	// placeOfRows uses these counts to name the office if the title does not.
 	for i, column := range r.layout.columns {
 		if column.Meaning == Unit && i < len(row.Cells) {
 			r.rowsByUnit[r.text(row.Cells[i])]++
@@ -238,7 +243,7 @@ func (r *parser) readCase(code string, sheet *officefile.Sheet, row officefile.R
 	text := func(meaning Meaning) string { return r.text(r.layout.raw(row.Cells, meaning)) }
 	date := func(meaning Meaning) externallist.Moment {
 		moment, ok := r.date(r.layout.raw(row.Cells, meaning))
-		if !ok && (meaning == Due || meaning == Ended) { // no result depends on the other dates
+		if !ok && (meaning == Due || meaning == Ended) { // these two decide whether the case is overdue
 			written := strconv.Quote(r.layout.value(row.Cells, meaning))
 			r.warn(sheet.Name, row.Line, "cannot read the date %s of case %s", written, code)
 		}

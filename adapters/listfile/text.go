@@ -21,16 +21,17 @@ func readBook(b []byte) (*officefile.Book, error) {
 	switch {
 	case len(b) > officefile.MaxFile:
 		return nil, officefile.ErrLarge
-	case bytes.HasPrefix(b, []byte("PK")):
+	case bytes.HasPrefix(b, []byte("PK")): // a ZIP archive
 		return officefile.ReadXLSX(b)
-	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")):
+	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")): // a compound file of Office 97-2003
 		return officefile.ReadXLS(b)
 	}
 	text := officefile.Decode(b)
 	start := strings.ToLower(strings.TrimSpace(text[:min(len(text), 4096)]))
 	switch {
-	case strings.ContainsRune(start, 0):
+	case strings.ContainsRune(start, 0): // some other binary format
 		return nil, i18n.NewError("the file is not a list; export it again as .xlsx or .csv")
+		// A web page that Excel has saved may name the namespace of its XML format too.
 	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
 		!strings.Contains(start, "<html"):
 		return officefile.ReadXML(text)
@@ -49,6 +50,7 @@ func readCSV(text string) (*officefile.Book, error) {
 		text = rest
 	}
 
+	// Some files end their lines with a carriage return alone, which encoding/csv does not recognise.
 	if !strings.Contains(text, "\n") {
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
@@ -59,7 +61,7 @@ func readCSV(text string) (*officefile.Book, error) {
 	}
 
 	// If no separator yields a known header, take the one that yields the most cells. The user's corrections may
-	// still give those a meaning.
+	// still give those a meaning. Such a file is not checked for truncation.
 	var largest *officefile.Book
 	for _, separator := range separators {
 		book, truncated, err := splitCSV(text, separator)
@@ -92,6 +94,7 @@ func splitCSV(text string, separator rune) (book *officefile.Book, truncated boo
 	for {
 		cells, err := reader.Read()
 		if errors.Is(err, io.EOF) {
+			// A short last row that ends with a line break is complete.
 			return book, truncated && !strings.HasSuffix(text, "\n"), nil
 		}
 		if err != nil {

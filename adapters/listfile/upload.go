@@ -20,6 +20,7 @@ const MaxFile = officefile.MaxFile
 // name, or else in its title, or else today. A second download gets the name of the first, so that it
 // replaces it, also if both are uploaded together.
 func (f *Folder) Add(name string, content []byte, today calendar.Date, corrections Corrections) {
+	// A browser may send a whole path, with the backslashes of Windows.
 	name = officefile.Clean(path.Base(strings.ReplaceAll(name, `\`, "/")))
 	list, err := parseFile(content, corrections)
 	if misplaced, ok := errors.AsType[*misplacedCodes](err); ok {
@@ -35,6 +36,7 @@ func (f *Folder) Add(name string, content []byte, today calendar.Date, correctio
 	day, _ := dateInName(strings.TrimSuffix(list.File, path.Ext(list.File)))
 	list.setDay(cmp.Or(day, list.made, today))
 
+	// Of two downloads of one list, the one with the higher number is the later. The other is dropped.
 	isOtherDownload := func(old List) bool {
 		return old.Day == list.Day && old.File == list.File && old.copyNumber != list.copyNumber
 	}

@@ -98,9 +98,10 @@ func connectionOptions(server *url.URL) ([]mail.Option, error) {
 	case server.Scheme == "smtp" && !isLocal:
 		options = append(options, mail.WithTLSPolicy(mail.TLSMandatory))
 	case server.Scheme == "smtp", server.Scheme == "smtp+plain" && !exposesPassword:
+		// With smtp, only a server on this machine gets here.
 		options = append(options, mail.WithTLSPolicy(mail.NoTLS))
 		auth = mail.SMTPAuthPlainNoEnc
-	default:
+	default: // an unknown scheme, or a password that would go to another machine in the clear
 		return nil, ErrServer
 	}
 
@@ -117,8 +118,9 @@ func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.fro
 // SendNotification makes one attempt to send a notification by e-mail. Its Message-ID is the same at every
 // attempt. An error names no recipient, and quotes only the code of the server's reply to a message.
 //
-// The error is an *errs.RejectedError if the server has refused the recipient or the message permanently, and a plain
-// error if it has deferred only this one. Any other failure is an *errs.UnreachableError.
+// The error is an *errs.RejectedError if the recipient's address is invalid, or if the server has refused the recipient
+// or the message permanently. It is a plain error if the server has deferred only this message, or if the client's
+// options are invalid. Any other failure is an *errs.UnreachableError.
 func (s *Sender) SendNotification(ctx context.Context, notification view.Notification) error {
 	message, err := s.compose(notification)
 	if err != nil {
@@ -189,6 +191,7 @@ func classify(failure *mail.SendError, recipient string) error {
 	answer := strings.ReplaceAll(failure.Error(), recipient, "") // the patterns must not match within the address
 	status := enhancedStatus(answer)
 
+	// Only the replies to the recipient and to the end of the content can concern this one message.
 	var isAboutAddress, isAboutMessage bool
 	switch failure.Reason {
 	case mail.ErrSMTPRcptTo:

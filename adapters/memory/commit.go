@@ -41,6 +41,7 @@ func (s *Store) decide(change *store.Change) store.Outcome {
 	if first := d.replay(change); first != nil {
 		return store.Outcome{Kind: store.Replayed, First: copyRecord(*first)}
 	}
+	// Only background work has a fence. A change with fence 0 needs no lease.
 	if lostLease := change.Fence != 0 && change.Fence != d.lease.fence; lostLease {
 		err := fmt.Errorf("district %q, fence %d: %w", name, change.Fence, store.ErrFenced)
 		return store.Outcome{Kind: store.Failed, Err: err}
@@ -143,7 +144,7 @@ func (d *district) write(change *store.Change, number store.Number) int64 {
 
 		stored.entries = append(stored.entries, &entry)
 		d.log = append(d.log, &entry)
-		if entry.Command != uuid.Nil {
+		if entry.Command != uuid.Nil { // replay finds the entry by its command
 			d.commands[entry.Command] = &entry
 		}
 	}
@@ -151,7 +152,7 @@ func (d *district) write(change *store.Change, number store.Number) int64 {
 	for _, private := range change.Private {
 		stored.private = append(stored.private, copyPrivate(private))
 		d.addToIndex(id, private)
-		if private.Name == store.HandleName {
+		if private.Name == store.HandleName { // a handle identifies an applicant across cases; see CasesByHandle
 			handle := string(private.Value)
 			d.handles[handle] = append(d.handles[handle], id)
 		}

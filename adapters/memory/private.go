@@ -58,6 +58,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 				return false
 			}
 
+			// The bytes are overwritten, so that they do not stay in memory until they are collected.
 			clear(value.Salt)
 			clear(value.Value)
 			erased++

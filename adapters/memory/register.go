@@ -19,7 +19,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 
 	return s.write(ctx, func() error {
 		district := s.districts[name]
-		if district == nil {
+		if district == nil { // the first append creates the district, which is stored only if the append succeeds
 			district = newDistrict()
 		}
 		if size := int64(len(district.register)); size != expect {
@@ -29,6 +29,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		// Nothing can be rolled back here, so all records are checked before the first is added.
 		last := district.last
 		for _, record := range records {
+			// A record that is older than an earlier record or entry would change past decisions.
 			if record.At.Before(last) {
 				return &store.PastError{District: name, NotBefore: last}
 			}
@@ -38,6 +39,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		for _, record := range records {
 			record.Bytes = bytes.Clone(record.Bytes)
 			district.register = append(district.register, record)
+			// From here on, a change that was decided in an earlier epoch is a conflict; see knewRegister.
 			if record.Kind == store.EpochKind {
 				district.epoch = record.At
 			}
@@ -125,7 +127,7 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 
 		for _, item := range items {
 			key := itemKey{item.Kind, item.Name}
-			if len(item.Value) == 0 {
+			if len(item.Value) == 0 { // an empty value deletes the item
 				delete(s.items[district], key)
 			} else {
 				s.items[district][key] = bytes.Clone(item.Value)

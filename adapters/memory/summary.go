@@ -53,6 +53,7 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 		}
 
 		for _, row := range rows {
+			// A summary of an earlier state of the case must not replace that of a later one.
 			if stored, exists := d.summaries[row.Case]; !exists || stored.Seq <= row.Seq {
 				d.summaries[row.Case] = row
 			}

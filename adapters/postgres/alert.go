@@ -61,6 +61,7 @@ func (s *Store) Alerts(ctx context.Context) ([]view.Alert, error) {
 	defer s.watch.mu.Unlock()
 	alerts := &alertList{now: s.wall(), seenBefore: s.watch.firstSeen, seenNow: map[string]time.Time{}}
 
+	// primary is nil if the store borrows its connections from a pool, and so has no hosts to choose among.
 	if primary := s.connector.primary; primary != nil {
 		_ = primary.askAll(ctx, s.connector.hosts) // if no host may be used, the next statement says why
 	}

@@ -168,7 +168,7 @@ func (a *array) instant(t time.Time) {
 // intArray scans an array of integers in the text format: {1,2,3}.
 type intArray []int64
 
-// Scan implements [sql.Scanner].
+// Scan implements [sql.Scanner]. It does not support an empty array, and reads "{}" as one zero.
 func (a *intArray) Scan(value any) error {
 	if text, ok := value.(string); ok { // as pgx gives it
 		value = []byte(text)

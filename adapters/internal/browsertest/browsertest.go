@@ -302,7 +302,8 @@ func (b *Browser) Inspect(name string) {
 }
 
 // Faults returns what axe-core finds on the page, and whether the page is wider than a phone or a
-// desktop. If MOTCUA_TEST_PICTURES names a folder, it saves NAME-390.png and NAME-1366.png there.
+// desktop. If MOTCUA_TEST_PICTURES names a folder, it saves NAME-390.png and NAME-1366.png there. It leaves the window
+// at 1366 by 900, and skips the test if axe-core is not installed.
 func (b *Browser) Faults(name string) (faults []string) {
 	b.t.Helper()
 	for _, width := range []int{390, 1366} {

@@ -28,7 +28,7 @@ func ReadPackage(content []byte) (*Book, error) {
 	if err := zipped.walkPart(mainPart, reader.visit); err != nil {
 		return nil, err
 	}
-	if !reader.whole {
+	if !reader.whole { // the document is truncated, which the tokenizer does not report
 		return nil, ErrDamaged
 	}
 	return reader.book, reader.book.fillMerged()
@@ -66,6 +66,8 @@ type wordCell struct {
 // leftOut lists the elements that hold an earlier state of the document, or a copy of some text.
 var leftOut = []string{"fallback", "movefrom", "tcprchange", "trprchange"}
 
+// visit reads one token of the document. In Word's XML, t holds text and p is a paragraph. An empty element, such as
+// <p/>, has no end tag.
 func (w *wordReader) visit(token *markup) error {
 	if w.size > maxText {
 		return ErrLarge
@@ -136,11 +138,11 @@ func (w *wordReader) visitTable(token *markup) error {
 	case token.opens("del"):
 		// Only among the properties of a row does it delete the whole row.
 		w.deleted = w.deleted || w.inRowPr
-	case token.opens("gridbefore"):
+	case token.opens("gridbefore"): // the row begins with this many unused columns
 		w.grid = min(max(token.number("val", 0), 0), maxColumns)
 	case token.opens("gridspan"):
 		w.cell.span = min(token.number("val", 1), maxColumns)
-	case token.opens("vmerge"):
+	case token.opens("vmerge"): // "restart" marks the top one of vertically merged cells
 		w.cell.continues = token.attr("val") != "restart"
 	case token.closes("tc"):
 		w.endCell()
@@ -180,6 +182,7 @@ func (w *wordReader) writeRows() error {
 	}
 
 	widest := slices.MaxFunc(w.rows, func(a, b []wordCell) int { return len(a) - len(b) })
+	// A merged cell is recorded when it ends, and only if it covers several lines. From is 0 in an unused column.
 	var open [maxColumns]Span // by column, the cell that the next row may continue
 	end := func(column int) {
 		if s := open[column]; s.From > 0 && s.To > s.From {
@@ -200,6 +203,8 @@ func (w *wordReader) writeRows() error {
 				break
 			}
 
+			// A continuing cell stays separate if it has text, which merging would overwrite, or if the line above
+			// has no cell in this column.
 			if cell.continues && cell.text == "" && open[column].To == w.line-1 {
 				open[column].To = w.line
 				continue

@@ -188,7 +188,7 @@ func ReadHTML(text string) (*Book, error) {
 		return nil, err
 	}
 
-	if len(open) > 0 {
+	if len(open) > 0 { // the page is truncated, so rows may be missing
 		return nil, ErrDamaged
 	}
 	return book, nil
@@ -232,7 +232,7 @@ func (t *table) visit(token *markup) error {
 		if t.inside {
 			t.text.Write(token.Text())
 		}
-	case token.opens("br"), token.opens("p"), token.opens("div"), token.opens("li"):
+	case token.opens("br"), token.opens("p"), token.opens("div"), token.opens("li"): // each separates words
 		t.text.WriteByte(' ')
 	case token.opens("tr"):
 		if err := t.endRow(); err != nil {

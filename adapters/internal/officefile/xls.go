@@ -93,6 +93,7 @@ func (w *workbook) read(stream []byte) error {
 		switch {
 		case id == recBegin:
 			w.depth++
+			// The workbook's own substream is no sheet, so w.sheets lacks its offset. A nested substream is a chart.
 			if sheet, ok := w.sheets[at]; ok && w.depth == 1 {
 				w.book.addSheet(sheet.Name)
 				w.book.current().IsHidden = sheet.IsHidden
@@ -107,7 +108,7 @@ func (w *workbook) read(stream []byte) error {
 		at = next
 	}
 
-	if w.depth != 0 {
+	if w.depth != 0 { // a substream lacks its end or its beginning
 		return ErrDamaged
 	}
 	return nil
@@ -152,7 +153,7 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 	case recPassword:
 		return errLocked
 	case recDateMode:
-		w.book.Epoch = epoch1904 * min(record.u16(), 1)
+		w.book.Epoch = epoch1904 * min(record.u16(), 1) // the value is 1 if dates count from 1904
 	case recSheet:
 		offset := record.u32()
 		isHidden := record.u16()&3 != 0
@@ -217,7 +218,7 @@ func (w *workbook) readMerged(record *recordReader) {
 func (w *workbook) readCell(id int, record *recordReader) error {
 	const formatSize = 2 // each value follows the index of its format
 
-	if id == recRKs {
+	if id == recRKs { // one record holds the numbers of several adjacent cells
 		for column := w.column; record.left() >= formatSize+4; column++ {
 			record.skip(formatSize)
 			if err := w.book.Put(w.line, column, formatRK(record.u32())); err != nil {

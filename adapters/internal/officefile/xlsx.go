@@ -71,6 +71,7 @@ func (a *archive) relations(part string) (map[string]string, error) {
 			return ErrLarge
 		}
 
+		// A target is relative to the folder of the part, unless it begins with a slash.
 		target := strings.ReplaceAll(token.attr("target"), `\`, "/")
 		if !strings.HasPrefix(target, "/") {
 			target = dir + target
@@ -189,6 +190,7 @@ type sheetReader struct {
 	inside       bool // within the cell's value or text
 }
 
+// visit reads one token of the sheet. c is a cell, v its value, and t the text of an inline string.
 func (c *sheetReader) visit(token *markup) error {
 	switch {
 	case token.isText():

@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CheckDistrict implements [store.Checker]. Each check is one statement, so it sees one snapshot.
+// CheckDistrict implements [store.Checker]. It returns a *store.CorruptError for the first damage that it finds. Each
+// check is one statement, so it sees one snapshot.
 func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 	checks := []struct {
 		statement string // selects a damaged row

@@ -34,6 +34,7 @@ func RunProgram(
 	defer preventAbort()
 
 	err := program(limited, tx)
+	// If abort has started, the transaction is lost, even if the function has succeeded.
 	isAbortPrevented := preventAbort()
 	isInTime := isAbortPrevented && limited.Err() == nil
 	switch {

@@ -90,7 +90,8 @@ type CaseRow struct {
 	Number  int64   `db:"number"`
 }
 
-// Row converts the row. It returns a *store.CorruptError if a column is invalid.
+// Row returns the case as package store describes it. If an id or a time is invalid, it returns a *store.CorruptError
+// that names the table, not the column.
 func (r *CaseRow) Row(district string) (store.Row, error) {
 	row := store.Row{
 		District: district,
@@ -122,7 +123,8 @@ type JournalRow struct {
 	Bytes     []byte `db:"bytes"`
 }
 
-// Record converts the row. It returns a *store.CorruptError if a column is invalid.
+// Record returns the journal entry as package store describes it. If an id or the length of the hash is invalid, it
+// returns a *store.CorruptError that names the table, not the column.
 func (r *JournalRow) Record(district string) (store.Record, error) {
 	rec := store.Record{
 		Case:     r.CaseID.UUID,

@@ -134,7 +134,8 @@ func withUpperBound(r store.TimeRange) store.TimeRange {
 	return r
 }
 
-// summary converts the row. It returns a *store.CorruptError if a column is invalid.
+// summary returns the row as a store.Summary. It returns a *store.CorruptError if due_at, late_at or settled_at is
+// invalid, and does not check the other columns.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
 	// Such a value would read as none, but would not sort as none.
 	if r.DueAt.Invalid || r.DueAt.After(never) || r.LateAt.Invalid || r.SettledAt.Invalid {
@@ -198,6 +199,7 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 	}
 
 	orderBy := column + direction + ", case_id" + direction
+	// A filter by procedure or for open cases selects an index other than the primary key, so its order must stay.
 	if query.Order == store.ByDue && query.Status == store.Ended && query.Procedure == "" && !OnlyOpen(query) {
 		orderBy = "case_id" + direction // ended cases have no due date, so the primary key has this order
 	}
