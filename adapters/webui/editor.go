@@ -99,6 +99,7 @@ func (req *request) editedFile() (engine.File, error) {
 	case query.Get("from") != "":
 		version, _ := strconv.Atoi(query.Get("version")) // 0 means the usual one
 		return req.nextVersion(query.Get("from"), version)
+		// The usual skeleton is written for Viet Nam, so a user abroad who does not read Vietnamese gets the plain one.
 	case req.lang.Known() != i18n.VI && !req.cal.Zone().IsVietnam():
 		return newProcedureFile(procedures.PlainSkeleton(plainPlaceholderName)), nil
 	default:
@@ -223,6 +224,7 @@ func (req *request) renderEditor(file engine.File, notice *banner, found ...sour
 		Confirming:  notice != nil && !notice.IsError,
 		CanPublish:  req.can(auth.OpProcedurePublish, ""),
 	}
+	// A file with errors does not compile, so it has no diagram and cannot be compared.
 	if draft := lint.Files[0].Compiled; draft != nil {
 		page.Diagram = new(req.describeSteps(draft))
 		if page.Since, err = req.compareWithLast(file, draft); err != nil {
@@ -251,6 +253,7 @@ func (req *request) renderEditor(file engine.File, notice *banner, found ...sour
 	}
 
 	status := http.StatusOK
+	// The form was not executed, for example because its session had ended. The reason replaces any other notice.
 	if req.withheld != nil {
 		status, page.Notice = req.rejection(req.withheld)
 	}

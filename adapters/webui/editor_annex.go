@@ -244,7 +244,7 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 		return nil, err
 	}
 	amended := lint.Files[0].Compiled
-	if amended == nil {
+	if amended == nil { // the draft has errors, so it cannot be compared
 		return nil, nil
 	}
 
@@ -280,6 +280,7 @@ func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 	}
 
 	switch {
+	// A withheld form was sent after its session had ended. It must record nothing until the user sends it again.
 	case incomplete != nil || req.withheld != nil:
 		form.posted.Del("sure") // so that rollOut only previews
 	case form.posted.Get("publish") != "":

@@ -90,7 +90,7 @@ func (req *request) runTrial() error {
 // advance replays the earlier steps of a form, then applies the new one.
 func (t *trialRun) advance(form url.Values) (trialPage, error) {
 	steps := form["step"]
-	if form.Has("back") && len(steps) > 0 {
+	if form.Has("back") && len(steps) > 0 { // the button that undoes the last step
 		steps = steps[:len(steps)-1]
 	}
 	notice, err := t.replay(steps)
@@ -99,6 +99,8 @@ func (t *trialRun) advance(form url.Values) (trialPage, error) {
 	}
 	isFullyReplayed := notice == nil
 
+	// "see" is the button of a parent or child case, and "case" is the case that the page showed. After a broken
+	// replay, the page stays with the case at which the replay stopped.
 	if number := cmp.Or(form.Get("see"), form.Get("case")); number != "" && isFullyReplayed {
 		// The case is not found if its opening was undone.
 		if err := t.selectCase(number); err != nil && !errors.Is(err, engine.ErrNotFound) {
@@ -172,6 +174,7 @@ func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err 
 		if open, err = t.buildForm(event, step); err != nil {
 			return nil, nil, err
 		}
+		// "sure" is the button that confirms an open form. A move without fields needs no confirmation.
 		if !form.Has("sure") && len(open.Fields) > 0 {
 			return open, nil, nil
 		}
@@ -213,6 +216,7 @@ func (t *trialRun) buildForm(event string, given url.Values) (*moveForm, error) 
 // applyStep advances the clock to the time of a step and executes its move, if it has
 // one.
 func (t *trialRun) applyStep(step url.Values) error {
+	// The steps of one run can belong to different cases, such as a parent and its child.
 	if number := step.Get("case"); number != t.current.Number {
 		if err := t.selectCase(number); err != nil {
 			return err
@@ -223,6 +227,7 @@ func (t *trialRun) applyStep(step url.Values) error {
 	if err != nil {
 		return err
 	}
+	// The clock cannot go back, so a step with an earlier or unreadable time happens now.
 	if at, ok := calendar.ParseInstant(step.Get("at"), t.cal.Zone()); ok && at.After(now) {
 		if err := t.trial.Advance(t.ctx(), at); err != nil {
 			return err
@@ -334,6 +339,7 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 	if err != nil {
 		return page, err
 	}
+	// Before the case is opened, it has no version of its own.
 	version := cmp.Or(t.current.Version, district.Runs(t.current.Procedure).Version)
 	doc, err := t.client.Procedure(t.ctx(), t.current.Procedure, version)
 	if err != nil {
@@ -360,6 +366,7 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 			actor = suggested
 		}
 		t.user.Officer = actor
+		// A case with an open child is not idle, because the user can act in the child.
 		hasOpenChild := slices.ContainsFunc(t.current.Children, func(c view.Child) bool { return c.Outcome == nil })
 		page.Idle = !canAdvance && !hasOpenChild
 	}

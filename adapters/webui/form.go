@@ -220,6 +220,8 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 		form.Refusal = sentence(option.Refusal.Reason)
 	}
 
+	// A move of the procedure may name the next officer or leave that open. A built-in event has no such default.
+	// Erase and HandBack are about documents that the case already has, so they cannot name new ones.
 	isProcedureMove := casefile.BuiltinTitle(option.Event).IsZero()
 	takesExtraDocuments := option.Event != engine.Erase && option.Event != engine.HandBack
 	for i := range option.Fields {

@@ -102,6 +102,7 @@ func (req *request) readParts(parts *multipart.Reader) (url.Values, error) {
 			return nil, unreadableForm(nil)
 		}
 
+		// A file input in which nothing was chosen has no file name, and is read below as an empty value.
 		if document, isDocument := strings.CutPrefix(name, documentPrefix); isDocument && part.FileName() != "" {
 			if id := req.storeFile(part); id != "" {
 				files.Add(keptPrefix+document, id)

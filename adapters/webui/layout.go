@@ -63,6 +63,7 @@ func (req *request) addNavigation(header *layout, current string) {
 
 	district := req.user.District
 	audit := link("/audit", req.say("Audit"))
+	// The main bar gets at most one of these two tabs. An administrator who may audit finds that page in the menu.
 	switch {
 	case req.can(auth.OpDistrictLoad, district):
 		header.Tabs = append(header.Tabs, link("/admin", req.say("Admin")))

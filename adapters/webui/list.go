@@ -110,6 +110,7 @@ func (req *request) rememberApplicantsChoice(keepsApplicants bool) {
 // completeLists adds what the user may know of the lists of a district, and may do with them.
 func (req *request) completeLists(part *listsPart, district string) error {
 	client := external.For(req.client.Within(district))
+	// postLists and showApologies act on the user's own district, so the overview of another one offers neither.
 	isHome := district == req.user.District
 	part.MayLoad = isHome && req.can(auth.OpCaseExternal, district)
 	part.MayMatch = req.can(auth.OpDistrictLoad, district)

@@ -55,7 +55,7 @@ func (req *request) showApologies() error {
 			continue
 		}
 
-		if !ticked.offers(code) {
+		if !ticked.offers(code) { // the URL can name a case that askApologyCases does not offer
 			ticked.Choices = append(ticked.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
 		}
 		slip.Reason = reason.Value()
@@ -85,8 +85,8 @@ func (req *request) apologyDate(in *input) calendar.Date {
 	return due
 }
 
-// askApologyCases offers the cases of the report's work lists. Before the form is first sent, the overdue ones
-// are ticked.
+// askApologyCases offers the cases of the report's work lists, except those whose data is in doubt. Before the form is
+// first sent, the overdue ones are ticked. Beyond maxApologies, it unticks the rest and says so.
 func (req *request) askApologyCases(form *inputs, report *view.DailyReport) *input {
 	in := form.add(&input{
 		Name:   "case",
@@ -96,6 +96,7 @@ func (req *request) askApologyCases(form *inputs, report *view.DailyReport) *inp
 		Notes:  map[string]string{},
 	})
 
+	// A form that was sent with nothing ticked has no "case" either, but it has "reason".
 	isFirstVisit := !form.posted.Has("case") && !form.posted.Has("reason")
 	for _, worklist := range report.Worklists() {
 		for _, row := range worklist.Rows {

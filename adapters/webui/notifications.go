@@ -77,6 +77,7 @@ func (req *request) askNotifications(
 	}
 	settings.Language = i18n.Lang(language.Value())
 
+	// Only a gateway can send to a telephone. Without one, a stored number is still shown, so that it can be removed.
 	if settings.HasGateway || settings.Phone != "" {
 		phone := form.ask("phone", "tel", req.say("Telephone"), settings.Phone)
 		phone.Hint = req.say("if you want messages there instead of e-mail")

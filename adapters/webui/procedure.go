@@ -151,7 +151,7 @@ func (req *request) addDistrictUse(page *procedurePage, version int, adoption vi
 	for _, name := range slices.Sorted(maps.Keys(adoption.Tightened)) {
 		limits := strings.Join(adoption.Tightened[name], req.say(" or "))
 		i := slices.IndexFunc(page.Rows, func(row stateRow) bool { return row.Name == name })
-		if i < 0 {
+		if i < 0 { // the name is that of a clock of the whole case, not of a state
 			use.Tightened = limits
 			continue
 		}
@@ -282,6 +282,8 @@ func (d *moveDescriber) describeState(index int) stateRow {
 	i := slices.IndexFunc(d.doc.States, func(s view.State) bool { return s.Name == state.Name })
 	if allowance := d.doc.States[i].Allowance; allowance != nil {
 		row.Limit = allowance.In(d.lang)
+		// The style sheet puts such a limit at a fixed place, on the line of the main path. The limit of a state
+		// beside that path would seem to belong to the path, so it stays in the text.
 		row.LimitInMargin = place.onMainPath && utf8.RuneCountInString(row.Limit) <= maxMarginLetters
 	}
 
@@ -297,6 +299,7 @@ func (d *moveDescriber) describeState(index int) stateRow {
 	}
 
 	// The definition has only the state's own moves. Those of all states are described once, by describeCommon.
+	// The compiler builds a move for each of them, so the nil test is only a safeguard.
 	for _, def := range d.diagram.stateDef(state.Name).Moves {
 		if move := state.Move(def.Event); move != nil {
 			row.Moves = append(row.Moves, d.describe(index, move))
@@ -373,7 +376,7 @@ func (d *moveDescriber) describeTargets(row int, move *procedure.Move) (targets 
 	rows := d.diagram.rows
 	for _, branch := range move.Branches {
 		target := d.diagram.m.State(branch.To)
-		if target == nil {
+		if target == nil { // a branch that stays in the state, or refuses, names no target
 			continue
 		}
 

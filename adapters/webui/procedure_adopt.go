@@ -163,10 +163,12 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 	adoption.DryRun = true
 	rollout, err := client.Adopt(req.ctx(), adoption)
 	hasDuplicate := slices.ContainsFunc(rollout.Districts, func(d admin.RolloutDistrict) bool { return d.IsDuplicate })
+	// Once the box is ticked, the preview may report no duplicate, but the form must keep the answer.
 	if adoption.IsVariant || hasDuplicate {
 		part.Variant = variant
 	}
 	isUndo := adoption.Cancel || adoption.Withdraw
+	// A version that a higher one has replaced is left alone on purpose, so it does not count as unplaced.
 	for _, version := range rollout.Versions {
 		if !isUndo && version.Districts == 0 && !version.IsAmended {
 			part.Unplaced++
@@ -181,6 +183,7 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 		return err
 	}
 
+	// The confirm button sends the digest of the preview that the user saw.
 	digest := previewDigest(&adoption, &rollout)
 	isConfirmed := form.posted.Get("sure") == digest && form.check() == nil
 	if isConfirmed {

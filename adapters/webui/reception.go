@@ -70,6 +70,7 @@ func (req *request) competent() *request {
 
 // addDistricts adds the districts among which the user chooses the competent one.
 func (req *request) addDistricts(p *reception) error {
+	// Desks receive for each other only within a province.
 	if req.home.Province != "" && req.canReceive() {
 		own, err := req.client.Within(req.home.District).Districts(req.ctx())
 		if err != nil {
@@ -172,6 +173,7 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	if page.Notice == nil && !warning.IsZero() {
 		page.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
 	}
+	// Only the competent district's own desk may open such a case, so there is no district to choose.
 	if !doc.Machine.IsReceivedAnywhere() {
 		page.Districts = nil
 	}
@@ -187,6 +189,7 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	page.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
 	req.competent().explainContact(form)
 	page.arrange(form)
+	// IsReady means that the user has begun nothing, and the form is only a suggestion. It does not take the focus.
 	if !page.IsReady && len(page.Inputs) > 0 {
 		page.Inputs[0].HasFocus = true
 	}
@@ -326,7 +329,7 @@ func (p *reception) choose(input string, among []view.Choice) {
 	}
 
 	p.Chosen = view.Choice{}
-	if len(p.Matches) == 1 && folded != "" {
+	if len(p.Matches) == 1 && folded != "" { // an empty input matches every title, but chooses none
 		p.Chosen = p.Matches[0]
 	}
 }
@@ -358,12 +361,15 @@ func (req *request) postReception() error {
 	readFields(&opening.Command, form)
 	readDocuments(&opening.Command, form)
 
+	// A form is withheld if one of its files could not be stored, or if it was sent after its session had ended.
 	if req.withheld != nil {
 		return req.renderRefusedOpening(opening.Procedure, req.withheld)
 	}
+	// "reload" asks for the form of another time of receipt, or for a new due date.
 	if form.Has("reload") {
 		return req.renderReloadedOpening(opening.Procedure)
 	}
+	// "despite" is the box with which the user says that this is not the case that it seems to repeat.
 	if form.Get("despite") == "" {
 		if numbers := competent.knownDuplicates(opening); len(numbers) > 0 {
 			return req.renderDuplicate(opening.Procedure, numbers)
@@ -372,6 +378,7 @@ func (req *request) postReception() error {
 
 	opened, err := competent.client.OpenCase(req.ctx(), opening)
 	if err != nil {
+		// Another district may not run the procedure, or not let this desk open it. The user then keeps their input.
 		isForOtherDistrict := competent != req
 		isNotOffered := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrDenied)
 		if isRefusal(err) || (isForOtherDistrict && isNotOffered) {
@@ -475,7 +482,7 @@ func (req *request) issueReceipt(opening *casefile.Opening) (bool, error) {
 		return false, err
 	}
 	event := doc.ReceiptEvent()
-	if event == "" || event == procedure.OpenEvent {
+	if event == "" || event == procedure.OpenEvent { // the procedure issues no receipt, or only with the opening
 		return false, nil
 	}
 

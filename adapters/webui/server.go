@@ -175,7 +175,7 @@ func (s *server) mountProcedurePages(mux *http.ServeMux) {
 // error, the error page is rendered.
 func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if switchLanguage(w, r) {
+		if switchLanguage(w, r) { // the request only chose a language, and has been answered
 			return
 		}
 
@@ -186,6 +186,7 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 			return
 		}
 		req.user = user
+		// If the session ends, this cookie lets the server keep a form that the browser sends until the next sign-in.
 		s.savedForms.markOwner(w, r, user)
 
 		if err := req.load(); err != nil {

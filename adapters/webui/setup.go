@@ -104,6 +104,7 @@ func (req *request) setUp() error {
 		Action: buildURL("/setup", url.Values{"link": {form.link}, "attempt": {form.attempt}}),
 	}
 
+	// With isListOnly, the ward is made from an official list instead of the full form.
 	// externalOnly and finish redirect if they succeed. Only after a refusal is the form shown again.
 	var refused error
 	if form.isListOnly && req.r.Method == http.MethodPost {
@@ -236,6 +237,7 @@ func (s *setup) askStaff() {
 
 	rows := s.keptRows()
 	pasted, skipped := parseStaff(s.posted.Get("pasted"))
+	// A row that is pasted twice at once is reported. A row that the table already has is dropped silently.
 	for i, row := range pasted {
 		if slices.Contains(pasted[:i], row) {
 			s.page.Repeated = append(s.page.Repeated, row.Name)
@@ -290,6 +292,7 @@ func (s *setup) mergeUnits(rows []staffRow) {
 	}
 
 	// The answer for a role is a unit's id, which an officer's id may follow after a space.
+	// The hidden input with the value that was shown (wasPrefix) is rewritten along with the answer.
 	for name, values := range s.posted {
 		isRoleAnswer := strings.HasPrefix(strings.TrimPrefix(name, wasPrefix), "role.")
 		unit, _, _ := strings.Cut(values[0], " ")

@@ -49,12 +49,14 @@ func (s *setup) suggest(role neededRole) string {
 	case outsideUnit:
 		return found[len(found)-1].post() // the last is rarely the head
 	case outsideSecond:
+		// The second person must not be the officer who was chosen first.
 		if s.file.Unit(outsideUnit).ListsOfficer(first.Login) {
 			return ""
 		}
 		return first.post()
 	}
 
+	// A unit as the answer gives the role to all its officers, which suits a unit in which several of them match.
 	severalInUnit := len(found) > 1 && found[1].unit == first.unit
 	if !role.needsPerson || severalInUnit {
 		return first.unit

@@ -171,6 +171,7 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 		cells[i] = ""
 	}
 
+	// Without a heading, the name is the first cell that is neither empty nor a serial number.
 	if columns == nil {
 		first := max(0, slices.IndexFunc(cells, cellHasWords))
 		columns = map[string]int{"name": first, "unit": first + 1, "post": first + 2}

@@ -55,7 +55,7 @@ func (req *request) showSlip() error {
 	ref := req.r.PathValue("case")
 	kind := view.SlipKind(req.r.PathValue("slip"))
 	title, known := slipTitles[kind]
-	if !known || kind == view.SlipRegister {
+	if !known || kind == view.SlipRegister { // the register belongs to no case; showRegister serves it
 		return errNoPage
 	}
 

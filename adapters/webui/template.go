@@ -57,7 +57,7 @@ func lazyTemplates(l i18n.Lang) func() *template.Template {
 		all := template.Must(template.New("").Funcs(funcs).ParseFS(templateFiles, "*.html"))
 
 		for _, t := range all.Templates() {
-			if t.Tree != nil {
+			if t.Tree != nil { // the unnamed root template has no text
 				translate(t.Tree.Root, l)
 			}
 		}
@@ -68,7 +68,7 @@ func lazyTemplates(l i18n.Lang) func() *template.Template {
 // translate replaces each say that has nothing to format with its text, so that it costs no
 // calls by reflection whenever a page is written.
 func translate(list *parse.ListNode, l i18n.Lang) {
-	if list == nil {
+	if list == nil { // a branch without an else, or a node that is no branch
 		return
 	}
 

@@ -135,6 +135,7 @@ func (g *drawing) say(msg i18n.Msg, args ...any) string {
 	return i18n.T(msg, args...).In(g.lang)
 }
 
+// columnOf sorts the moves of a state into exits, timers and notes.
 func (g *drawing) columnOf(s *procedure.State) *column {
 	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.say("Limit: %s", s.Within.Text())}}
 	for _, child := range s.Opens {
@@ -148,6 +149,8 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 		exits := g.exitsOf(move)
 		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.MoveDef) bool { return d.Event == move.Event })
 		switch {
+		// A move that leads to no state has no arrow. Neither has one that only ends the case and is declared under
+		// "everywhere", because its arrow would be repeated at nearly every task.
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
 			c.notes = append(c.notes, g.say("Also possible: %s", move.Title))
 		case move.Automatic() && slices.Contains(timeTriggers, move.After.Kind):

@@ -20,7 +20,7 @@ func (c *City) scheduleArrivals(d *district) {
 	for day := range 7 * c.Weeks {
 		midnight := Start.AddDate(0, 0, day)
 		isWorkingDay := d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) > 0
-		count := c.between(0, 1)
+		count := c.between(0, 1) // on a day off, only an online application can arrive
 		if isWorkingDay {
 			count = c.between(c.Daily-1, c.Daily+1)
 		}
@@ -100,7 +100,8 @@ type application struct {
 	values             map[string]string
 }
 
-// openCase opens a case and starts its process. If the engine refuses, it tries again with other values.
+// openCase opens a case and starts its process. If the engine refuses, it tries again with other values. After
+// maxAttempts refusals it drops the application silently.
 func (c *City) openCase(at site, actor string, filed application, script func(*process)) {
 	opening := engine.Opening{
 		Procedure: at.Name,

@@ -240,14 +240,14 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 func (c *City) scheduleInitialEvents() {
 	shared := c.rng
 	for i, d := range c.districts {
-		if d.setUp != nil {
+		if d.setUp != nil { // the district has a habit or a disruption, and schedules its own cases
 			c.rng = newRand(c.Seed, uint64(i)) // a stream of its own, so that adding the district changes no other
 			d.setUp(d)
 			continue
 		}
 		c.rng = shared
 		c.scheduleArrivals(d)
-		if !c.Live {
+		if !c.Live { // in a live city, only the visitors change the districts
 			c.scheduleStaffChanges(d)
 		}
 	}

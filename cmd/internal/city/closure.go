@@ -36,6 +36,7 @@ func (p *process) declareClosure(day calendar.Date) {
 	p.require(!c.Live) // the district's file lacks what visitors have changed
 	p.require(isWorkingDay && (d.lastClosure == 0 || day > d.lastClosure+20))
 
+	// The timers are compared before and after the closure, to find the delays that it has lifted.
 	p.must(c.sweep())
 	overdueBefore := c.overdueTimers(d)
 
@@ -91,6 +92,7 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 		}
 
 		for _, clock := range seen.Clocks {
+			// A clock that has stopped counts only if it stopped after its due instant.
 			if clock.Expired && (clock.Active || clock.Stopped.After(clock.Due)) {
 				list = append(list, overdueTimer{p, clock.Name, clock.Due})
 			}
@@ -113,6 +115,7 @@ func (l overdueTimer) isSameTimer(other overdueTimer) bool {
 func (l overdueTimer) relabel(stillOverdue bool) {
 	c := l.city
 	indicators := []string{"overdue", "missing-apology"}
+	// The limit of a step makes only a child case overdue. In any other case, such labels come from its clocks.
 	if l.clock == procedure.VisitClock && l.file.Parent.Case == "" {
 		indicators = nil
 	}
@@ -127,6 +130,7 @@ func (l overdueTimer) relabel(stillOverdue bool) {
 			o.Ambiguous = closedAfterwards
 		}
 	}
+	// A closure that lifts the expiry of a clock is itself something that due-moved must find.
 	if !stillOverdue && l.clock != procedure.VisitClock {
 		l.labelSince("due-moved", l.latest.Opened) // the operator entered the closure
 	}

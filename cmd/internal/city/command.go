@@ -100,7 +100,8 @@ func (p *process) noteActor(cmd *engine.Command) {
 	}
 }
 
-// fillCommand gives a command random inputs for a move, and names units where several are bound.
+// fillCommand gives a command random inputs for a move that leads to the state to, or "" for none. Where several units
+// are bound, it sometimes names the next holder, and always names the unit of a child case.
 func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to string) {
 	cmd.Values = map[string]string{}
 	cmd.Documents = map[string]string{}
@@ -109,7 +110,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 	cmd.ChildUnits = map[string]string{}
 
 	for _, need := range mv.Needs {
-		if field := at.Field(need.Name); field != nil && field.FromParent {
+		if field := at.Field(need.Name); field != nil && field.FromParent { // only a parent case may set it
 			continue
 		}
 		isAlwaysGiven := !need.Optional || need.Name == procedure.NeedReason
@@ -182,6 +183,7 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 		return countInputs() > before
 
 	case casefile.CodeNameTheUnit:
+		// The refusal lists the units among which the command must choose.
 		if cmd.Unit == "" && len(refusal.Names) > 0 {
 			cmd.Unit = pick(c, refusal.Names)
 			return true

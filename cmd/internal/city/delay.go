@@ -28,6 +28,8 @@ func (p *process) noteOwed(r *idlePeriod, until time.Time) {
 			x.allowed -= p.workingMinutes(pause.From, pause.To)
 		}
 	}
+	// A wait for a child case or an outside body is recorded without a unit, so that slowestUnit can blame nobody if
+	// such waits took the most time. Other waits are not recorded.
 	switch {
 	case r.isWorkDue():
 		x.unit = r.Holder.Unit
@@ -40,6 +42,8 @@ func (p *process) noteOwed(r *idlePeriod, until time.Time) {
 // labelOverdue labels a clock that ran out during an idle period, unless no unit of the case is responsible.
 func (p *process) labelOverdue(r *idlePeriod, k *casefile.Timer, until time.Time) {
 	unit, isOver := p.slowestUnit(k.Started, k.Due)
+	// A unit that overran the limit of a step is to blame. Otherwise nobody is if the holding unit was vacant, and the
+	// holder is if its own step fell due after the clock and before until. Otherwise the slowest unit is.
 	switch {
 	case isOver:
 	case p.isVacant(r.Holder.Unit, k.Due):

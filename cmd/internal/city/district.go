@@ -327,7 +327,7 @@ func (c *City) reload(d *district) error {
 	if err != nil {
 		return err
 	}
-	c.now = c.now.Add(time.Second) // a register record applies only to later instants
+	c.now = c.now.Add(time.Second) // the loaded file applies only to later instants
 	if err := d.refresh(c.ctx); err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ func HabitDistricts(framework *finding.Framework, only string) (files []File) {
 }
 
 // schedule schedules the misconduct and the control in alternating periods. If there is only one, it has the
-// misconduct.
+// misconduct. With a Rate of 0, every period has the control.
 func (h habit) schedule(all *workload) {
 	town := all.City
 	starts := h.periodStarts(all)

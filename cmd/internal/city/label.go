@@ -228,6 +228,8 @@ func (p *process) isShelved() bool {
 // office's own. A unit that received the case nearly expired is not blamed for the latter. v is the case before the
 // entry.
 func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
+	// A request for papers that leaves the case open is judged as improper-supplement. Any other entry matters only if
+	// an officer suspended the case, or made it wait for somebody other than the applicant.
 	indicator := "clock-stopped"
 	since := p.city.now
 	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
@@ -240,10 +242,12 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 	least := p.city.intParameter(indicator, "left", 10)
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
+		// p.runs already reflects the entry, so a clock that is still running was not paused by it.
 		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}
 		left := p.percentLeft(k, p.city.now)
+		// Pausing an expired clock cannot keep the case on time.
 		if indicator == "clock-stopped" && (k.Expired || p.percentLeft(k, p.unitSince) < least-percentMargin) {
 			continue
 		}

@@ -28,7 +28,7 @@ var (
 )
 
 // scheduleMigrations has the operator migrate each Monday's letters while they are being drafted. In every other week
-// that waives their signing.
+// that waives their signing, unless the Rate is 0.
 func (w *workload) scheduleMigrations() {
 	for week := range w.Weeks {
 		isControl := week%2 == 0 || w.Rate == 0

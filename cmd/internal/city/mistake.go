@@ -185,7 +185,7 @@ func (p *process) workUntilLeft(percent int) {
 	for {
 		p.require(p.observe())
 		clock := p.firstClock()
-		if clock == nil || !p.isWorkDue() {
+		if clock == nil || !p.isWorkDue() { // no unit can use up the time now, so go on as usual
 			p.step()
 			continue
 		}
@@ -201,7 +201,7 @@ func (p *process) workUntilLeft(percent int) {
 			continue // the visit has ended meanwhile
 		}
 		minutesOfStep := p.shareOfStep(70, 90)
-		if minutesOfStep > minutesToUse {
+		if minutesOfStep > minutesToUse { // the percentage is reached within this step, so the unit keeps the case
 			p.wait(minutesToUse)
 			continue
 		}

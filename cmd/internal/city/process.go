@@ -159,6 +159,7 @@ func (p *process) noteChanges(seen *observation) {
 		p.handedOverAt = seen.At
 	}
 
+	// heldSince and hasWorked last through a suspension or a wait, but idle time is measured afresh after one.
 	hasMoved := seen.Holder != before.Holder || seen.State != before.State
 	if hasMoved {
 		p.heldSince = seen.At
@@ -347,6 +348,8 @@ type clockRun struct {
 	pauses         []calendar.Pause
 }
 
+// trackClocks updates p.runs from an observation. A pause or an end is dated by the latest entry at the time that it
+// is first seen. A run keeps its last known due instant while the clock has none.
 func (p *process) trackClocks(v *observation) {
 	for i := range v.Clocks {
 		k := &v.Clocks[i]

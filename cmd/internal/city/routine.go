@@ -25,11 +25,14 @@ func (p *process) step() {
 	case v.WaitsFor == procedure.WaitsForApplicant:
 		p.waitForApplicant()
 	case v.WaitsFor != "":
+		// The end of a child case moves its parent on by itself. After any other wait, an officer makes the move.
 		if p.waitForOthers() && v.WaitsFor != procedure.WaitsForChild {
 			p.work()
 		}
 	case len(p.availableOfficers(v.Holder.Unit, v.Holder.Role)) == 0:
 		p.wait(60) // no officer is available
+		// The first three calls report false if the visit has ended, and an intervention replaces the holder's move.
+		// In both cases the caller's next step starts from the case as it is then.
 	case p.takeOn() && p.wait(p.shareOfTimeLeft(10, 50)) && p.ensureOfficer() && !p.tryIntervention():
 		p.work()
 	}
@@ -366,7 +369,7 @@ func (p *process) chooseMove(options []casefile.Option, byApplicant bool) int {
 
 // weight returns the relative probability of a move. nearest is the result of nextState.
 func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) int {
-	if mv == nil || mv.Automatic() {
+	if mv == nil || mv.Automatic() { // a built-in event such as a claim, or a move that no person makes
 		return 0
 	}
 	if p.isUsualMove(mv, nearest) {
@@ -395,6 +398,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 			return 0 // a second or a late request would be misconduct
 		}
 		return p.ifEarly(18)
+		// In routine work, only the applicant withdraws a case, and nobody voids one.
 	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), mv):
 		return 0
 	case p.direction(to, from) == toFailure:

@@ -135,6 +135,7 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (Backu
 		return found, err
 	}
 	found.HasData = len(districts) > 0
+	// A secret that cannot be read is left out, and is no error.
 	for _, district := range districts {
 		if secret, err := st.Secret(ctx, district.Name); err == nil {
 			found.Secrets[district.Name] = secret
@@ -147,8 +148,9 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (Backu
 	return found, err
 }
 
-// checkReplaceable refuses to replace the backup of another database or release, or any backup while the database
-// awaits approval. The store refuses to replace a file that is no backup.
+// checkReplaceable refuses to replace the backup of another database or release, or one of this database while it
+// awaits approval. It lets an audit copy or a backup without districts pass, unless another release wrote it. The store
+// refuses to replace a file that is no backup.
 func checkReplaceable(ctx context.Context, from *engine.Engine, file string) error {
 	old, err := ReadBackupFile(ctx, from, file)
 	switch {

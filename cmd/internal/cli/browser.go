@@ -17,7 +17,7 @@ func (a *App) HasDesktop() bool {
 }
 
 // OpenBrowser shows a page in the browser. It saves the page in a file that only the user can read, replacing the
-// previous file of that name.
+// previous file of that name. It prints the file's path, and waits for the command that opens the file.
 func (a *App) OpenBrowser(file string, page []byte) error {
 	cache, err := os.UserCacheDir()
 	if err != nil {

@@ -36,6 +36,7 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 		return a.openPostgres(ctx, db, mode, virtual)
 	}
 
+	// The other modes may create a database, and an empty file serves for that.
 	if mode == Existing || mode == ReadOnly {
 		if err := CheckNotTruncated(db); err != nil {
 			return nil, err

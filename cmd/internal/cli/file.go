@@ -142,8 +142,9 @@ func WriteError(name string, err error) error {
 
 // WriteFile calls write to produce a file atomically: the data goes to a temporary file in the same directory, which is
 // synced and renamed if write succeeds. Only its owner can read it (0600), also if it replaces another file,
-// because it may hold personal values. A symbolic link stays a link. A pipe or device is written directly. A name that
-// ends in .gz is compressed. A database or a backup is never replaced.
+// because it may hold personal values. A symbolic link stays a link if its target exists; a dangling link is replaced.
+// A pipe or device is written directly. A name that ends in .gz is compressed. WriteFile refuses to replace a database
+// or a backup, but recognises one only if it can read the file.
 //
 // The error of write is returned as it is.
 func WriteFile(name string, write func(io.Writer) error) error {
@@ -172,7 +173,7 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	if err := writeBuffered(file, name, write); err != nil {
 		return err
 	}
-	if path == target {
+	if path == target { // a pipe or a device, which was written directly
 		return WriteError(name, file.Close())
 	}
 	if err := cmp.Or(file.Sync(), file.Close()); err != nil {
@@ -184,7 +185,8 @@ func WriteFile(name string, write func(io.Writer) error) error {
 // sqliteMagic begins every SQLite file.
 const sqliteMagic = "SQLite format 3\x00"
 
-// isDatabaseFile reports whether a name is that of a SQLite file, whichever program or release wrote it.
+// isDatabaseFile reports whether a name is that of a SQLite file, whichever program or release wrote it. It reports
+// false for a file that it cannot read.
 func isDatabaseFile(name string) bool {
 	info, err := os.Stat(name)
 	if err != nil {

@@ -23,7 +23,7 @@ func (a *App) localiseHelp(root *cobra.Command) {
 	})
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		fmt.Fprint(cmd.OutOrStdout(), strings.TrimRight(cmp.Or(cmd.Long, cmd.Short), "\n"), "\n")
-		if !cmd.IsAdditionalHelpTopicCommand() {
+		if !cmd.IsAdditionalHelpTopicCommand() { // a help topic cannot be run, so it has no usage
 			fmt.Fprint(cmd.OutOrStdout(), "\n", a.usage(cmd))
 		}
 	})

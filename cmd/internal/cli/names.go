@@ -31,6 +31,7 @@ func checkCommand(root *cobra.Command, args []string) error {
 	if err != nil {
 		return nil // left to cobra
 	}
+	// Either no word is left over, or the command has no commands below it and the rest are its arguments.
 	if !parent.HasSubCommands() || len(rest) == 0 {
 		return nil
 	}

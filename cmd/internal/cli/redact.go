@@ -35,7 +35,8 @@ func Redact(db string) string {
 	return address.Redacted()
 }
 
-// RedactError wraps err so that its message does not contain the password of db.
+// RedactError wraps err so that its message does not contain the password of db. It returns err unchanged unless db is
+// a PostgreSQL address that can be parsed.
 func RedactError(db string, err error) error {
 	if !IsPostgres(db) {
 		return err

@@ -35,7 +35,7 @@ func envName(flag string) string {
 
 // LoadSettings sets the flags that are not on the command line from the environment, or else from a YAML file with the
 // same names; file may be "". It returns all settings, sorted by name. The error lists every fault, including those
-// that check returns.
+// that check returns. But an unreadable file or a faulty address of attachments is reported alone, without settings.
 func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.Text) ([]Setting, error) {
 	inFile, err := readSettings(file)
 	if err != nil {
@@ -45,7 +45,7 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 	var all []Setting
 	var faults []i18n.Text
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-		if flag.Name == "help" || flag.Name == "config" || flag.Hidden {
+		if flag.Name == "help" || flag.Name == "config" || flag.Hidden { // not settings; --config names the file itself
 			return
 		}
 
