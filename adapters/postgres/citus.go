@@ -64,11 +64,11 @@ func prepareCitus(ctx context.Context, config Config, db *sqlx.DB, isOwner, isNe
 	hasBegun := !remaining[0].First
 	mayBegin := mayMigrate && (isNew || config.Mode == Migrate)
 	switch {
-	case hasBegun && !mayMigrate:
+	case hasBegun && !mayMigrate: // a partly distributed schema counts as a pending migration
 		return false, store.ErrOlder
 	case hasBegun || mayBegin:
 		return true, distribute(ctx, config)
-	default:
+	default: // the tables stay on the coordinator, and Store.Warnings reports notDistributed
 		return false, nil
 	}
 }
@@ -120,6 +120,7 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 		}
 	}
 
+	// A worker would refuse a function that names a table which only the coordinator has.
 	if !tables {
 		run(sqlSkipBodyChecks)
 	}
@@ -135,6 +136,7 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 			run(sqlDistributeTable, object.Name, "motcua.district")
 			run(sqlDropLocalRows, object.Name)
 		case object.IsOfDistrict:
+			// With a generic plan, Citus would keep memory for each of its statements until the connection ends.
 			run(fmt.Sprintf(sqlPlanEachTime, object.Name))
 			run(sqlDistributeFunction, object.Name)
 		default:
@@ -144,6 +146,7 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 			return fmt.Errorf("distribute %s: %w", object.Name, runErr)
 		}
 	}
+	// Citus leaves the functions that it has copied executable by everybody.
 	if !tables {
 		run(sqlRevokeFunctions)
 	}
@@ -169,8 +172,8 @@ func (s *Store) Directory(ctx context.Context) ([]store.Listing, error) {
 }
 
 // CheckWorkers lists, with Alarm, the workers of Citus that do not answer or have unsafe settings,
-// and without it those whose standbys all lag. It takes at most three seconds, and finds nothing in
-// a database on one server.
+// and without it those that have standbys but no synchronous one. It waits at most three seconds for
+// the workers, and finds nothing in a database on one server.
 func (s *Store) CheckWorkers(ctx context.Context) ([]Setting, error) {
 	found, err := s.checkWorkers(ctx)
 	return slices.Concat(found.refused, found.troubles), err
@@ -311,6 +314,7 @@ func (s *Store) askWorker(ctx context.Context, worker workerAddress, statement s
 		Result  string // the value, or without Success an error message
 	}
 	if err := s.db.GetContext(ctx, &reply, sqlAskWorker, worker.Name, worker.Port, statement); err != nil {
+		// Only a worker that used up the time counts as hung. A quick failure costs nothing to repeat.
 		if ctx.Err() != nil {
 			s.hungWorkers.Store(host, time.Now())
 		}

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Now implements [store.Clock]. A real clock is this machine's, so it costs no round trip. Every
-// new connection compares it with the server's.
+// Now implements [store.Clock]. A real clock is this machine's, so it costs no round trip. Unless
+// Config.Unsafe is set, every new connection compares it with the server's.
 func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 	if !s.virtual {
 		if err := s.checkUsable(ctx); err != nil {

@@ -60,6 +60,8 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	// Every writer locks districts in this order, so none deadlocks.
 	slices.SortStableFunc(batch, func(a, b pending) int { return cmp.Compare(a.district, b.district) })
 
+	// On Citus each district has its own transaction; see MixesDistricts. If one of them fails, Commit returns no
+	// outcomes, although the earlier districts stay committed.
 	var err error
 	if s.apart {
 		err = eachDistrict(ctx, batch, s.commit)
@@ -119,6 +121,7 @@ func (s *Store) commit(ctx context.Context, batch []pending) error {
 		args = args[1:]
 	}
 
+	// A batch of one district waits for that district's share of the pool. A mixed batch takes no share.
 	isMixed := batch[0].district != batch[len(batch)-1].district
 	var soleDistrict any
 	if !isMixed {

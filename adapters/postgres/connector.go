@@ -121,7 +121,7 @@ func completeURL(rawURL string) (string, error) {
 	setDefault("application_name", "motcua")
 
 	// The URL cannot override these two. Without binary_parameters, a statement takes two round trips, between which
-	// a pooler may switch the connection. Any time zone but UTC would be refused; see rules.
+	// a pooler may switch the connection. The check of the server's settings refuses any time zone but UTC.
 	params.Set("binary_parameters", "yes")
 	params.Set("timezone", "UTC")
 

@@ -143,6 +143,7 @@ func prepareSchema(ctx context.Context, config Config, db *sqlx.DB) (isOwner, is
 	}
 
 	mayMigrate := schema.Owner && config.Mode != ReadOnly
+	// The schema exists, but no migration has started in it.
 	if !schema.Begun {
 		switch {
 		case schema.Used: // its tables were not made by motcua's migrations
@@ -287,8 +288,8 @@ func explainDenial(ctx context.Context, db *sqlx.DB, denial error) error {
 	return fmt.Errorf("%w: %w", ErrNotGranted, denial)
 }
 
-// checkServer rejects a server with unsafe settings. It runs on every new connection, because the
-// server may have been restarted with other settings.
+// checkServer rejects a server with unsafe settings, unless Config.Unsafe is set. It runs on every new connection,
+// because the server may have been restarted with other settings.
 func (c Config) checkServer(ctx context.Context, conn driver.QueryerContext) error {
 	if c.Unsafe {
 		return nil
@@ -311,6 +312,7 @@ func (s *Store) start(ctx context.Context) error {
 		return err
 	}
 
+	// After the settings, admitConnection looks for a restart or a failover, for which the nodes must be prepared.
 	s.connector.check = func(ctx context.Context, conn driver.QueryerContext) error {
 		if err := s.config.checkServer(ctx, conn); err != nil {
 			return err
@@ -359,6 +361,7 @@ func (s *Store) checkSettingsAtOpen(ctx context.Context, settings facts) error {
 	if len(refused) > 0 && !s.config.Unsafe {
 		return &SettingsError{Settings: refused}
 	}
+	// The database has the extension, but prepareCitus was not allowed to distribute the tables.
 	if settings["citus"] == "true" && !s.distributed {
 		warned = append(warned, notDistributed)
 	}

@@ -204,6 +204,7 @@ func (s *Store) write(ctx context.Context, district any, do func(context.Context
 	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
+	// A write that waits for an unreachable standby keeps a process of the server, so it is refused beforehand.
 	if err := s.checkStandby(ctx); err != nil {
 		return err
 	}

@@ -86,6 +86,7 @@ func (c *preparingConn) QueryContext(ctx context.Context, query string, args []d
 // preparedIfFrequent counts a use of a query, and returns its prepared statement. It returns nil if the query is to
 // be sent as text.
 func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (driver.Stmt, error) {
+	// The connector does not prepare while the store is opening the schema, nor on Citus, which plans each call anew.
 	if !c.connector.prepares || c.route == indirect || !mayPrepare(query) {
 		return nil, nil
 	}

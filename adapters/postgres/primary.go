@@ -103,6 +103,7 @@ func (h host) connect(ctx context.Context) (driver.Conn, instance, error) {
 	}
 
 	reported, err := readFacts(ctx, conn.(driver.QueryerContext), sqlInstance)
+	// A role that may not ask still gets its connection. The instance is then unknown, and cannot be compared.
 	if hasState(err, stateInsufficientPrivilege) {
 		return conn, instance{}, nil
 	}

@@ -127,6 +127,7 @@ var errReconnecting = fmt.Errorf("%w: the server has been restarted or replaced"
 
 // OnReconnect implements [store.Server].
 func (s *Store) OnReconnect(ctx context.Context, handler store.Reconnect) error {
+	// A read-only store can neither handle a rollback nor record the server, so it never calls the handler.
 	if s.readOnly {
 		return nil
 	}
@@ -137,7 +138,7 @@ func (s *Store) OnReconnect(ctx context.Context, handler store.Reconnect) error 
 		return err
 	}
 	err = s.reconcile(ctx, current, func(rewind store.Rewind) error {
-		if rewind.Occasion == "" {
+		if rewind.Occasion == "" { // there is no sign of a rollback
 			return nil
 		}
 		return handler(ctx, s, rewind)
@@ -163,12 +164,13 @@ func (s *Store) CheckServer(ctx context.Context) error {
 	if err := s.admit(ctx, current); err != nil {
 		return err
 	}
+	// The rest handles a rollback and renews the record of the server, and both need to write.
 	if s.readOnly {
 		return nil
 	}
 
 	return s.reconcile(ctx, current, func(rewind store.Rewind) error {
-		if rewind.Occasion == "" {
+		if rewind.Occasion == "" { // there is no sign of a rollback
 			return nil
 		}
 		// admit saw no change of server, so the rows of an earlier time were put under the running one.
@@ -265,7 +267,7 @@ func (s *Store) admit(ctx context.Context, current server) error {
 }
 
 // reconnect prepares the nodes for a server by calling their handlers, while the gate is closed. If a handler fails,
-// the gate keeps the old incarnation, so that the next check of the server tries again.
+// the gate opens again but keeps the old incarnation, so that the next check of the server tries again.
 func (s *Store) reconnect(ctx context.Context, current server) error {
 	wasClosed := s.gate.isClosed.Swap(true)
 	if wasClosed { // another call is doing the work

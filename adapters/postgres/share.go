@@ -171,7 +171,8 @@ func (s *shares) onHost(ctx context.Context, statement string, first any, run fu
 	case districtIDs:
 		key = shareKey{kind: ofHost, host: placed.hosts[first.first]}
 	default:
-		// A statement that reads the tables of districts without naming a district goes to every worker.
+		// A statement that reads the tables of districts without naming a district goes to every worker. sqlHosts
+		// mentions the table district only to compute shards, and does not read it.
 		staysOnCoordinator := statement == sqlHosts || !strings.Contains(statement, "district")
 		if staysOnCoordinator {
 			return run()
@@ -225,6 +226,7 @@ func (s *shares) write(ctx context.Context, district any, run func() error) erro
 		}
 		defer release()
 
+		// Remember for the district's next write whether this one gave up on a lock.
 		err = run()
 		writers.isLocked.Store(hasState(err, stateLockNotAvailable))
 		return err

@@ -20,7 +20,10 @@ type Export struct {
 func auditText(audit view.Audit, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", audit.Verdict.In(lang))
+	// An audit stops at a discrepancy, so its totals would be incomplete. History that a restore has lost is the
+	// exception: what remains was checked in full.
 	if discrepancy := audit.FirstDiscrepancy; discrepancy != nil && !audit.IsLost() {
+		// The verdict names a case by its id only if the case has no number.
 		if discrepancy.Number != "" {
 			p.Line("  %s", p.Say("internal id: %s", discrepancy.Case))
 		}

@@ -53,6 +53,7 @@ func NewWorkingTime(cal *calendar.Calendar, from, to string) (result WorkingTime
 	result.OpenTime = open.String()
 	result.Calendar = cal.Version()
 
+	// A year is provisional as a whole, so one date of each year is enough to ask about.
 	for year := first.Year(); year <= last.Year(); year++ {
 		firstOfYear := max(first, calendar.DateOf(year, time.January, 1))
 		if cal.Provisional(firstOfYear) {

@@ -75,6 +75,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 		return rows
 	}
 
+	// A state without a title uses its duty, which has a row of its own.
 	if c.StateTitle != deref(c.Duty) {
 		row("Step", c.StateTitle)
 	}
@@ -85,6 +86,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 		row("Duty", deref(c.Duty))
 	}
 
+	// A case without a due date shows what it waits for instead, if anything.
 	due := cmp.Or(c.DueText, deref(c.Wait), p.Say("unlimited::no due date"))
 	row("Due", due+textIf(c.Overdue, p.dueSuffix(c, " — ")))
 	return rows

@@ -116,6 +116,7 @@ func (p *Printer) writeNext(v *view.CaseDetail) {
 	var possible, others Table
 	for i := range v.Next {
 		move := &v.Next[i]
+		// Nobody can make a spent move any more, and a correction amends the record instead of advancing the case.
 		if move.IsSpent || casefile.IsCorrection(move.Event) {
 			continue
 		}
@@ -192,6 +193,7 @@ func (p *Printer) writeHolderTimes(v *view.CaseDetail) {
 func (p *Printer) relativeRows(v *view.CaseDetail) [][]string {
 	var rows Table
 	if v.Parent != nil {
+		// The number of a child case is that of its parent, followed by a dot and a suffix.
 		parentNumber := v.Number[:max(0, strings.LastIndex(v.Number, "."))]
 		rows.Row(p.Say("Parent case:"), parentNumber)
 	}
@@ -213,6 +215,7 @@ func (p *Printer) relativeRows(v *view.CaseDetail) [][]string {
 
 // childStatus says how a child case ended, or what it waits for.
 func (p *Printer) childStatus(child *view.Child) string {
+	// The child objected, and no later request of the same name was agreed. That says more than its outcome.
 	if child.ObjectionStands {
 		return child.Objection
 	}
@@ -228,7 +231,7 @@ func (p *Printer) childStatus(child *view.Child) string {
 	case child.Outcome != nil:
 		status = p.keyword(*child.Outcome)
 	}
-	if child.Silent {
+	if child.Silent { // a timeout ended it, so nobody gave that answer
 		status = p.Say("%s, by silence", status)
 	}
 
@@ -236,12 +239,13 @@ func (p *Printer) childStatus(child *view.Child) string {
 	if _, opinion := procedure.SplitOpinion(child.Procedure); opinion != "" && child.Outcome != nil {
 		status = child.StateTitle
 	}
-	if child.Replaced {
+	if child.Replaced { // a later request counts instead, or the move that made this one was undone
 		status = p.Say("%s; no longer counts", status)
 	}
 	return status
 }
 
+// clockRows returns a row for each clock, with its state or its due date.
 func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 	for _, k := range v.Clocks {
 		text := p.Say("time_limit::stopped")
@@ -253,10 +257,10 @@ func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 		case k.Running:
 			text = p.Say("running, no due date yet")
 		}
-		if k.Target != nil {
+		if k.Target != nil { // the district has set itself a tighter limit
 			text += p.Say("; district: ") + view.FormatDue(*k.Target, v.Zone)
 		}
-		if k.Promised != nil {
+		if k.Promised != nil { // an apology has given the applicant a new date
 			text += p.Say("; promised: ") + view.FormatDue(*k.Promised, v.Zone)
 		}
 		text += textIf(k.Overdue, p.Say(" — overdue"))
@@ -280,7 +284,7 @@ func (p *Printer) documentRows(v *view.CaseDetail) [][]string {
 			about = document.Name + p.Say(", received on paper")
 		case document.Erased:
 			about = document.Name + p.Say(", erased")
-		case document.Size == nil:
+		case document.Size == nil: // the journal names a file that this server does not have
 			about = document.Name + p.Say(", no file here")
 		default:
 			about = joinMapped(document.Files, ", ", describeFile)

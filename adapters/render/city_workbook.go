@@ -59,6 +59,7 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 	totals := p.sourceSheet(city)
 	totals.name = p.Say("Totals")
 	totals.rows[0][0] = scope + ", " + city.Period.Title().In(p.Lang)
+	// With too many districts the external cases are not counted, and a row of zeros would say that there are none.
 	if city.OmitsExternal {
 		totals.rows[externalRow] = []any{omitsExternal.In(p.Lang)}
 	}

@@ -103,6 +103,7 @@ func (p *Printer) writeDifferences(coverage admin.Coverage) {
 			p.Line("%s %s: %s", p.Say("Versions differ:"), proc.Title, versions)
 		}
 
+		// Every district lacks a procedure that none runs, which is no difference between them.
 		if len(used) > 0 && len(proc.Lacking) > 0 {
 			p.Line("%s %s: %s", p.Say("Districts without"), proc.Title, joinTitles(coverage.Titles, proc.Lacking))
 		}

@@ -47,7 +47,7 @@ type Backup struct {
 	Zone calendar.Zone `json:"-"`
 }
 
-// databaseText returns one line, and one more for each warning. Alarms come first.
+// databaseText says whether the database is ready, and lists the warnings. Alarms come first.
 func databaseText(db Database, lang i18n.Lang) string {
 	var alarms, advice []string
 	for _, setting := range db.Warnings {

@@ -27,6 +27,8 @@ func (p *Printer) writeDue(c *view.Case, limit *view.CaseDue) {
 		p.Line("  %s", *limit.Published)
 	}
 
+	// Only a date that was counted has a proof. Otherwise Until names the field that gives the date, or Explanation
+	// says why none can be counted.
 	switch {
 	case limit.Proof != nil:
 		p.writeIndented("  ", limit.Proof.Text(p.Lang))

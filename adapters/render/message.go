@@ -43,7 +43,7 @@ func (m *message) add(urgency view.Urgency, holder, number, note string) {
 }
 
 // text names as many cases of each line as fit into maxMessageLength, and counts the rest. Overdue cases are the
-// last to lose their numbers.
+// last to lose their numbers. If even the counts alone do not fit, the text is longer than that.
 func (m *message) text(lang i18n.Lang) (text string) {
 	attempts := []struct{ maxOverdue, maxOthers int }{
 		{math.MaxInt, math.MaxInt}, {10, 10}, {5, 5}, {3, 3}, {3, 1}, {3, 0}, {1, 0}, {0, 0},
@@ -132,6 +132,8 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 			urgency = view.StepLate
 			note = standing.Due
 		}
+		// A case that became late before it reached its holder says where, so that the holder is not blamed. For an
+		// external case, Origin says that.
 		if c.Inherited != nil {
 			note = i18n.T("Time lost at %s", c.Inherited.UnitTitle)
 		}

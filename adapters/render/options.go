@@ -14,6 +14,7 @@ import (
 // optionsText lists the possible commands with their forms, then the others with the reasons.
 func optionsText(options view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
+	// An ended case may still have options: its corrections and answers.
 	if options.IsEnded || len(options.Options) == 0 {
 		p.Line("%s", p.Say("The case has ended."))
 	}
@@ -51,7 +52,7 @@ func (p *Printer) writeOption(option *view.Option, zone calendar.Zone) {
 func (p *Printer) formFieldRow(field *view.FormField, zone calendar.Zone) []string {
 	var need string
 	switch {
-	case field.Given:
+	case field.Given: // the draft of the command already fills it in
 		need = p.Say("provided")
 	case field.Need == casefile.Required:
 		need = p.Say("required")

@@ -130,6 +130,7 @@ func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
 
 func (w *procedurePrinter) writeState(state view.State) {
 	w.Line("")
+	// A final state has no holder, duty or moves.
 	if state.Outcome != "" {
 		w.line(1, "%s  %s [%s: %s]", state.Name, state.Title.In(w.Lang), w.Say("final"), w.keyword(state.Outcome))
 		w.writeNationalStatus(state)
@@ -192,6 +193,7 @@ func (w *procedurePrinter) moveNotes(move view.Move) (notes []string) {
 		}
 	}
 
+	// A move with a trigger is made by the engine, so there is no role to name.
 	if move.After != nil {
 		note("automatically ", move.After.In(w.Lang))
 	} else {

@@ -200,7 +200,7 @@ func (w *procedurePhrases) stateSection(state view.State, within procedure.Allow
 		children = append(children, w.moveSection(path+".moves."+move.Event, move, title))
 	}
 
-	// A state without a title uses its duty, whose change must not be reported twice.
+	// A state without a title uses its duty, whose change must not be reported twice. A final state has no duty.
 	hasOwnTitle := state.Duty == nil || state.Title != *state.Duty
 	return section{
 		path:     path,
@@ -266,6 +266,7 @@ func (w *procedurePhrases) moveSection(path string, move view.Move, step string)
 	var targetsInProse, targetsInNotation []string
 	for _, branch := range move.Branches {
 		target := w.target(branch)
+		// Of several branches, each needs its condition too.
 		if len(move.Branches) > 1 {
 			target = w.branch(branch)
 		}

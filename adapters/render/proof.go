@@ -38,6 +38,7 @@ func proofCheckText(check view.ProofCheck, lang i18n.Lang) string {
 	p.writeProvedCase(&proved)
 
 	p.Line("%s", p.Say("Journal:"))
+	// Write one entry at a time, so that the personal values which the proof discloses stand below their entry.
 	for i := range proved.Journal {
 		p.writeJournal(proved.Journal[i:i+1], check.Zone)
 		for name, value := range sortedByKey(check.Entries[i].Values) {

@@ -75,6 +75,7 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 			number:         f.CaseNumber,
 			answer:         answerCell(&f),
 		}
+		// A row has room for one party. The first is the responsible one, if there is such a party.
 		if len(f.Parties) > 0 {
 			row.unit = f.Parties[0].Unit
 			row.officer = f.Parties[0].Officer

@@ -17,7 +17,8 @@ var severityTexts = map[finding.Severity]i18n.Text{
 }
 
 // findings lists the findings under their families and indicators, by which a report has sorted them. Unless the report
-// is for one unit, a finding is shown only once it is ready.
+// is for one unit or asks for all, a finding is shown only once it is ready: it was answered, or the time to answer is
+// over. So a unit can explain itself before its superiors read the finding.
 func (p *reportPrinter) findings(district *report.DistrictReport) {
 	switch {
 	case district.Indicators == nil:

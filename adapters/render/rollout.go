@@ -31,7 +31,7 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 	var lines []string
 	for _, v := range rollout.Versions {
 		switch {
-		case v.IsAmended:
+		case v.IsAmended: // this also explains why it may concern no district
 			lines = append(lines, p.Say("  left alone where a later version has replaced it: %s", v.Title))
 		case v.Districts == 0:
 			lines = append(lines, p.Say("  concerns no district: %s", v.Title))
@@ -103,6 +103,7 @@ func (p *Printer) rolloutCaseLines(rollout admin.Rollout) (lines []string) {
 		}
 	}
 
+	// Versions is set only if the rollout covers a decision or several files, where one number would name no procedure.
 	isOneProcedure := rollout.Versions == nil
 	for _, version := range slices.Sorted(maps.Keys(openByVersion)) {
 		count := FormatCount(openByVersion[version])
@@ -139,9 +140,9 @@ func (p *Printer) rolloutOutcome(r admin.Rollout, d *admin.RolloutDistrict) stri
 	switch {
 	case !r.IsWithdrawal:
 		return p.Say("in force ") + when
-	case r.Versions != nil:
+	case r.Versions != nil: // several procedures are withdrawn, so there is no single version to go back to
 		return p.Say("withdrawn ") + when
-	case d.To == 0:
+	case d.To == 0: // the district is left with no version
 		return p.Say("withdrawn, with no new cases ") + when
 	}
 	return p.Say("withdrawn, back to version %d %s", d.To, when)

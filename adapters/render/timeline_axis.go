@@ -88,6 +88,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 		}
 		axis.segments = append(axis.segments, s)
 	}
+	// Extend the axis to the present and to a due date that lies ahead. A zero time, as for an ended case, adds nothing.
 	skipTo(timeline.Now)
 	skipTo(timeline.Due)
 	axis.distribute()
@@ -154,6 +155,7 @@ func (a *timeAxis) ticks() (ticks []tick, caption i18n.Text) {
 		}
 		total += s.actual
 		for d := a.cal.DateOf(s.from); d <= a.cal.DueDate(s.to); d++ {
+			// Neighbouring stretches may share a day, and a closed day has no width on an axis of working time.
 			isNew := len(days) == 0 || d > days[len(days)-1]
 			if isNew && len(a.cal.Hours(d)) > 0 {
 				days = append(days, d)

@@ -146,6 +146,7 @@ func (d *drawing) drawBackground() {
 		}
 	}
 
+	// Tint the time from the missed due date until the result was ready or, without a result, to the end of the axis.
 	if d.t.IsOverdue && !d.t.Due.IsZero() {
 		end := d.axis.end
 		if !d.t.Result.IsZero() {
@@ -255,6 +256,7 @@ func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
 	}
 }
 
+// drawSegments draws the path of the case. A segment in which the unit owed work is a thick bar, and any other is thin.
 func (d *drawing) drawSegments() {
 	for i, s := range d.t.Segments {
 		b := bar{TimelineSegment: s, along: d.axis.segments[i].span, across: around(d.centre(s.Lane), d.barRadius)}
@@ -267,9 +269,10 @@ func (d *drawing) drawSegments() {
 		}
 		switch {
 		case s.Kind == view.SegmentWaiting, s.Kind == view.SegmentPaused:
+			// A wait is drawn as a line. The invisible bar over it carries the tooltip and the link.
 			d.line("t-wait", d.box(b.along, around(b.across.middle(), 0)))
 			d.drawBar("t-clear", b)
-		case isLast && s.To.Equal(d.t.Now):
+		case isLast && s.To.Equal(d.t.Now): // the case is still at this step
 			d.drawBar("t-present", b)
 		default:
 			d.drawBar("t-held", b)
@@ -277,10 +280,12 @@ func (d *drawing) drawSegments() {
 	}
 }
 
-// drawBar draws a bar with its excess, its tooltip and its link.
+// drawBar draws a bar with its tooltip, its link and its excess, which is the part beyond the time allowed. It adds the
+// bar to d.bars, to be labelled later, and to the obstacles that other labels avoid.
 func (d *drawing) drawBar(class string, b bar) {
 	element := "g"
 	attributes := ""
+	// A bar that did not begin with a journal entry has the entry 0, and nothing to link to.
 	if d.t.EntryURL != "" && b.Entry > 0 {
 		element = "a"
 		attributes = fmt.Sprintf(` href="%s%d"`, escape(d.t.EntryURL), b.Entry)
@@ -292,6 +297,7 @@ func (d *drawing) drawBar(class string, b bar) {
 	d.rect(class, d.box(b.along, b.across), corner)
 	b.overFrom = b.along.end
 	if !b.OverAt.IsZero() {
+		// OverAt may precede the bar, and a brief excess is widened so that it can be seen.
 		b.overFrom = max(b.along.start, min(d.axis.position(b.OverAt), b.along.end-2*corner))
 		d.rect("t-excess", d.box(span{b.overFrom, b.along.end}, b.across), corner)
 		if b.overFrom > b.along.start { // the two colours meet in a straight edge
@@ -320,7 +326,7 @@ func (d *drawing) drawMoments() {
 		d.drawCrossing(m.class, d.axis.position(m.at), across)
 	}
 
-	// A dot shows where the case is now.
+	// A dot shows where the case is now, unless the case has ended or the user is looking at an earlier time.
 	if last := d.bars[len(d.bars)-1]; last.To.Equal(d.t.Now) && d.t.ViewedAt.IsZero() {
 		dot := d.box(around(last.along.end, 6), around(last.across.middle(), 6))
 		d.rect("t-here", dot, 6)

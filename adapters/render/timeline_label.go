@@ -26,7 +26,7 @@ func (d *drawing) layOutRows() {
 	for i, lane := range d.lanes {
 		d.write(names[i], box{span{2, nameWidth + 2}, d.bands[i]}, alignStart)
 		d.write(d.rowTotal(lane, totals.length()), box{totals, d.bands[i]}, alignEnd)
-		if lane.Allowed > 0 {
+		if lane.Allowed > 0 { // rowTotal then shows both times
 			heading = d.say("Used / allowed")
 		}
 	}
@@ -149,6 +149,7 @@ func (d *drawing) drawAxis() {
 			shortest := t.labels[len(t.labels)-1]
 			d.labelAxis(label{{"t-note", shortest.In(d.lang)}}, around(t.middle(), 0))
 		}
+		// A day always gets its line. A point in time gets one only with its label, without which it would mean nothing.
 		if isLabelled || t.length() > 0 {
 			d.line("t-grid", d.box(around(t.start, 0), d.across))
 		}
@@ -260,9 +261,9 @@ func (d *drawing) labelBars() {
 		case b.isRequest && d.isUpright: // between parallel bars, a label could belong to either
 		case b.isRequest:
 			d.labelInside(b, along, "t-note", b.Title)
-		case b.Kind == view.SegmentListed, d.isUpright:
+		case b.Kind == view.SegmentListed, d.isUpright: // such a bar is too thin to hold text
 			d.labelBeside(b, along, "t-note", clause)
-		case b.OverAt.IsZero():
+		case b.OverAt.IsZero(): // without an excess, the label spans the whole bar and may give its length
 			d.labelInside(b, along, "t-on-bar", b.Title, clause, length)
 		default:
 			d.labelInside(b, along, "t-on-bar", b.Title, clause)
@@ -295,7 +296,8 @@ type laneText struct {
 	text string
 }
 
-// labelBeside writes the first text that has room next to a part of a bar. The bars of a lane do not repeat a text.
+// labelBeside writes the first text that has room next to a part of a bar. A step in which the unit owed work does not
+// repeat a text that its lane already has.
 func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) {
 	for _, text := range texts {
 		if b.Kind == view.SegmentHeld && slices.Contains(d.beside, laneText{b.Lane, text}) {

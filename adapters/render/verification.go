@@ -88,6 +88,7 @@ func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang 
 	rulesDiffer := func(a, b VersionCopy) bool { return a.Version == b.Version && a.RulesHash != b.RulesHash }
 	add("rules", p.Say("the same version has different rules"), conflictingCopies(copies, rulesDiffer))
 
+	// A copy without a district is the database's own. A database holds old versions too, which is no divergence.
 	districtsDiffer := func(a, b VersionCopy) bool {
 		return a.District != "" && b.District != "" && a.Version != b.Version
 	}

@@ -47,7 +47,7 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 
 		var remarks []string
 		switch {
-		case work.LateBefore:
+		case work.LateBefore: // that is not the officer's lateness, so it takes precedence
 			remarks = append(remarks, p.Say("step already late when received, or on return from leave"))
 		case work.Late:
 			remarks = append(remarks, p.Say("step late"))

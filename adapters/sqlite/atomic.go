@@ -32,5 +32,6 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 		return err
 	}
 
+	// The WAL may hold older copies of what the view erased. If this fails, the changes are committed all the same.
 	return s.emptyWAL(ctx)
 }

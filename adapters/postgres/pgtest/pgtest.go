@@ -166,7 +166,7 @@ ignore_startup_parameters = extra_float_digits
 func Bouncer(t testing.TB, address, user string) string {
 	t.Helper()
 	program, err := exec.LookPath("pgbouncer")
-	if err != nil {
+	if err != nil { // Debian installs it in a folder that is not on the PATH of ordinary users
 		program, err = exec.LookPath("/usr/sbin/pgbouncer")
 	}
 	if err != nil {
@@ -196,6 +196,7 @@ func Bouncer(t testing.TB, address, user string) string {
 	pooled := parsed.String()
 	deadline := time.Now().Add(20 * time.Second)
 	for {
+		// With binary_parameters a statement takes one round trip, so the pooler cannot switch connections within it.
 		err := Exec(pooled+"&binary_parameters=yes", "select 1")
 		if err == nil {
 			return pooled
