@@ -63,6 +63,7 @@ func CalendarSkeleton(name string, lang i18n.Lang, first int) ([]byte, error) {
 		}
 	}
 
+	// In YAML a key without items is null, so an empty list of worked days is written out.
 	emptyList := ""
 	if worked.Len() == 0 {
 		emptyList = " []"
@@ -143,6 +144,7 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 	var names []string             // the keys of units, in order
 	var listed strings.Builder
 	for _, definition := range runs {
+		// runs may hold several versions of a procedure, but a district lists it once, so only the highest counts.
 		isNewer := func(other *procedure.Definition) bool {
 			return other.Name == definition.Name && other.Version > definition.Version
 		}

@@ -115,7 +115,7 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 		return cli.BadInput("--years starts two databases of its own; leave out --db")
 	}
 	if b.Years > 0 && !given("cases") {
-		b.Cases = 5000
+		b.Cases = 5000 // with --years, Cases is the number for each year
 	}
 
 	// These benchmarks replace the comparison with the ceiling, unless --districts asks for it.
@@ -136,7 +136,7 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 		b.URL = app.DB
 	}
 	if !b.withTimers {
-		b.Pending = 0
+		b.Pending = 0 // which turns the timer benchmark off
 	}
 	return nil
 }

@@ -112,11 +112,13 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 // matches reports whether a finding is about the misconduct of a label: their periods overlap, and the finding blames
 // one of the label's units, or nobody if the label has none. Any blame matches an ambiguous label.
 func matches(label *city.Label, found *caseFinding) bool {
+	// A label or finding about an office has no case, so its district identifies it.
 	isSameCase := label.Case == found.Case && (label.Case != "" || label.District == found.District)
 	if label.Control || label.Indicator != found.Indicator || !isSameCase {
 		return false
 	}
 
+	// The period of the finding is extended to include At, the instant at which the finding arose.
 	endsBeforeLabel := found.At.Before(label.From) && found.To.Before(label.From)
 	startsAfterLabel := label.To.Before(found.At) && label.To.Before(found.From)
 	if endsBeforeLabel || startsAfterLabel {
@@ -125,6 +127,7 @@ func matches(label *city.Label, found *caseFinding) bool {
 
 	blamesNobody := true
 	for _, party := range found.Parties {
+		// A hub through which the procedure itself sends the case is named in the finding, but not blamed.
 		if party.Part == finding.Routed {
 			continue
 		}

@@ -135,6 +135,7 @@ func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 			Count:      office.Count,
 			Parameters: office.Parameters,
 		}
+		// A finding about the whole district has no unit, and so blames nobody.
 		if office.Unit != "" {
 			found.Parties = []finding.Party{{Part: finding.Held, Unit: office.Unit, Officer: office.Officer}}
 		}

@@ -36,6 +36,7 @@ func caseListCmd(app *app) *cobra.Command {
 			if flags.Text != "" && !cmd.Flags().Changed("limit") {
 				flags.Limit = searchLimit
 			}
+			// A list of cases that still need work shows the most urgent first, unless --order is given.
 			if flags.Order == "" && (flags.Open || flags.Overdue || flags.Circulating) {
 				flags.Order = view.ByUrgency
 			}
@@ -89,6 +90,7 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 	if err != nil {
 		return err
 	}
+	// Advice is printed only with the text output, so its query is skipped for JSON.
 	if f.isMine && !sess.app.JSON {
 		if err := f.adviseHead(ctx, sess); err != nil {
 			return err
@@ -109,7 +111,8 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 	return err
 }
 
-// adviseHead names, above a head's work list, the open cases whose findings go to that head.
+// adviseHead names, above a head's work list, the open cases whose findings go to that head. The session asks as that
+// officer from then on.
 func (f *listFlags) adviseHead(ctx context.Context, s *session) error {
 	if err := s.viewAs(ctx, f.district, f.viewer); err != nil {
 		return err

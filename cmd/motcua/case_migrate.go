@@ -60,6 +60,7 @@ keeps its version. It is safe to run the command again, including after an inter
 // migrateCases runs a migration and prints it. Cases that keep their version are no failure, but districts that did not
 // answer are.
 func (s *session) migrateCases(ctx context.Context, migration engine.Migration, district, at string) error {
+	// --at moves the virtual clock, and without --apply the database is opened read-only.
 	if at != "" && !migration.Apply {
 		return cli.BadInput("--at needs --apply")
 	}

@@ -12,7 +12,7 @@ import (
 func caseOptionsCmd(app *app) *cobra.Command {
 	var at, procedure, received string
 	flags := newCommandFlags("")
-	flags.isDraft = true
+	flags.isDraft = true // the command is never sent, so files named in the flags are not stored
 
 	cmd := &cobra.Command{
 		Use:   "options CASE [EVENT] | options --open PROCEDURE",

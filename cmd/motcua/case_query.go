@@ -22,6 +22,7 @@ func caseShowCmd(app *app) *cobra.Command {
   motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
 		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
+			// The applicant is not an officer to ask as. The case is read as the operator, and reduced below.
 			isApplicant := person == engine.Applicant
 			if !isApplicant {
 				query.viewer = person
@@ -36,6 +37,7 @@ func caseShowCmd(app *app) *cobra.Command {
 				return err
 			}
 
+			// Another system manages an external case, so the applicant has no moves to look up here.
 			if isApplicant && doc.External == nil {
 				theirs, err := s.Options(ctx, ref, engine.Opening{Command: engine.Command{Actor: engine.Applicant}})
 				if err != nil {
@@ -164,7 +166,9 @@ func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string
 	if err := s.viewAs(ctx, district, q.viewer); err != nil {
 		return "", err
 	}
-	if strings.Contains(q.viewer, ":") { // another district's desk cannot look up the end of a number
+	// A viewer written as district:officer may be at another district's desk, which cannot look up a case by the end
+	// of its number.
+	if strings.Contains(q.viewer, ":") {
 		return id, nil
 	}
 	return typed, nil

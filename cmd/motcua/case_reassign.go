@@ -34,6 +34,7 @@ safe to run the command again.`),
 			if err := app.PrintResult(doc, err); err != nil {
 				return err
 			}
+			// A dry run only reports the refusals, and still exits with status 0.
 			if len(doc.Refused) > 0 && !reassignment.DryRun {
 				return cli.ErrRejected
 			}

@@ -89,6 +89,7 @@ func (o *catalogueAdopt) complete(ctx context.Context, s *session, args []string
 		}
 	}
 
+	// --on is read in the date format of the first district named, or else in that of the session.
 	home := s.home
 	if len(o.Districts) > 0 {
 		home = o.Districts[0]
@@ -104,6 +105,7 @@ func (o *catalogueAdopt) complete(ctx context.Context, s *session, args []string
 	if len(args) == 0 {
 		return nil // without --decision, Adopt asks what to adopt
 	}
+	// isPath does not recognise a bare folder name such as "imported", so the folder's files are looked for too.
 	if isName := len(args) == 1 && !isPath(args[0]) && len(yamlFiles(args[0])) == 0; isName {
 		return o.readName(ctx, s, args[0])
 	}
@@ -122,6 +124,7 @@ func (o *catalogueAdopt) readFiles(args []string) error {
 		if err != nil {
 			return err
 		}
+		// An adoption is of one calendar or of procedures, so among several files each is taken for a procedure.
 		if len(paths) == 1 && source.KindOf(text) == source.KindCalendar {
 			o.Calendar, err = source.Calendar(path, text)
 			return err
@@ -158,6 +161,7 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 		o.Version, err = parseVersion(version)
 		return err
 	}
+	// Without a version, --cancel and --withdraw apply to every version of the procedure.
 	if !o.Cancel && !o.Withdraw {
 		return cli.BadInput("name the version, as in %s@2; see motcua catalogue list", name)
 	}

@@ -69,6 +69,7 @@ func (d *catalogueDiff) run(ctx context.Context, sess *session, args []string) e
 	if err != nil {
 		return err
 	}
+	// From is nil if there is no earlier version. A change of texts alone cannot make a case late.
 	if rulesDiffer := doc.From != nil && !doc.SameRules; rulesDiffer {
 		if doc.LookBack, err = sess.lookBack(ctx, toArg, to.File, options); err != nil {
 			return err
@@ -153,6 +154,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		if err == nil {
 			return published, nil
 		}
+		// For the name of a shipped procedure, any error falls back to the shipped version, which readProcedure finds.
 		if !slices.Contains(procedures.Names(), name) {
 			return view.Procedure{}, err
 		}

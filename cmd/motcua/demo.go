@@ -89,6 +89,7 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 		return err
 	}
 
+	// This plants one case that is overdue and in a loop at the end, for the summary to begin with.
 	town.StoryAt = town.End()
 	stats, err := town.Run(ctx)
 	bar.Done()

@@ -18,6 +18,7 @@ const maxCensusCases = 50_000
 // addCensus adds to an overview what only the cases themselves tell: the counts by state, and all overdue
 // cases. It lists every case of the overview's districts, so it leaves a large city as it is.
 func addCensus(ctx context.Context, operator *engine.Client, city *report.City) error {
+	// Behind counts the latest entries that the overview does not include yet. Each may have opened a case.
 	if city.Cases+city.Behind > maxCensusCases {
 		return nil
 	}
@@ -44,6 +45,7 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 			}
 		}
 
+		// Details fills in Delay. Own leaves out external cases, for which Delay would be nil.
 		overdue, err := client.Cases(ctx, engine.Query{Own: true, Open: true, Overdue: true, Details: true})
 		if err != nil {
 			return err

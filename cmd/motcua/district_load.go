@@ -167,6 +167,7 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 		doc.Districts = append(doc.Districts, result.Districts...)
 	}
 
+	// IsEarly means that a file names a procedure which takes effect only later.
 	if slices.ContainsFunc(doc.Districts, func(d admin.LoadedDistrict) bool { return d.IsEarly }) {
 		defer sess.advise("To load a file for a later date, use --on DATE.")
 	}

@@ -125,7 +125,8 @@ func existingPaths(c *cobra.Command, names []string) error {
 	return nil
 }
 
-// showInBrowser opens the daily report for the lists, or a page that explains why they cannot be read.
+// showInBrowser opens the daily report for the lists, or for the sample if there are no names. If a file is not a
+// readable list, it opens a page that explains why, and also returns the error. Other errors open no page.
 func (a *app) showInBrowser(names []string) error {
 	reader := &listReader{app: a}
 	daily, readErr := reader.readDailyReport(names, "")

@@ -16,7 +16,8 @@ func eventLogCmd(app *app) *cobra.Command {
 		logAnalyseCmd(app), logCheckCmd(app))
 }
 
-// readLog calls read with the content of a log while a bar shows the progress. It adds the file's name to errors.
+// readLog calls read with the content of a log while a bar shows the progress. It adds the file's name to an error of
+// read, unless that is a [cli.ExitError], which has its own message and exit status.
 func (a *app) readLog(file, activity string, read func(io.Reader) error) error {
 	in, size, err := a.OpenInput(file)
 	if err != nil {

@@ -133,6 +133,7 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 		return err
 	}
 
+	// Times that cannot be parsed do not stop the analysis. The first one is shown as a warning.
 	if unreadable := page.Times.First; unreadable != nil {
 		fmt.Fprintln(l.Err, l.File+": "+unreadable.Text().In(l.Lang))
 	}

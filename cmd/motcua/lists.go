@@ -55,7 +55,7 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 }
 
 // read reads the lists up to a day, or all of them if day is 0, and prints notes about unreadable parts on standard
-// error. Without names it reads the sample.
+// error. Without names it reads the sample. After a successful read it saves any --column settings next to the lists.
 func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.Folder, err error) {
 	corrections := listfile.Corrections{}
 	for _, column := range r.columns {

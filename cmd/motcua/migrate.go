@@ -36,7 +36,7 @@ If the URL contains a password, put it in MOTCUA_DB. Other users of the machine 
 
 // migrate creates or upgrades --db, and describes it. With virtual, a new database gets a virtual clock.
 func (a *app) migrate(ctx context.Context, virtual bool) error {
-	created := a.IsStoreMissing(ctx)
+	created := a.IsStoreMissing(ctx) // asked first, because opening creates the database
 	st, err := a.OpenStore(ctx, a.DB, cli.Migrate, virtual)
 	if err != nil {
 		return err

@@ -47,7 +47,7 @@ func procedureSchemaCmd(app *app) *cobra.Command {
 	}
 }
 
-// findProcedure is [session.findVersion] for a command that needs no database, so one that cannot be read counts as
+// findProcedure is [session.findVersion] for a command that needs no database, so one that cannot be opened counts as
 // none. The note is that of [session.versionNote].
 func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedure, note string, err error) {
 	if !isPath(arg) {
@@ -89,6 +89,7 @@ func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note s
 	if listed.IsWithdrawn {
 		note = s.app.Say("Version %d is withdrawn.\n", shown.Version)
 	}
+	// Usual is the version that most districts run. It has no districts if the procedure is in force nowhere.
 	if usual := all.Usual()[shown.Procedure]; len(usual.Districts) > 0 {
 		note += s.app.Say("This is version %d; the version in force is %s@%d.\n",
 			shown.Version, shown.Procedure, usual.Version)
@@ -170,7 +171,8 @@ func procedureLintCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// lintProcedures checks the procedures in some files and folders. An unreadable file does not stop the others.
+// lintProcedures checks the procedures in some files and folders. An unreadable file that is named in args does not
+// stop the others, but one inside a folder does.
 func (a *app) lintProcedures(args []string, strict bool) error {
 	files, err := procedurePaths(args)
 	if err != nil {

@@ -102,6 +102,7 @@ func (r *reportFindings) run(ctx context.Context, sess *session, _ []string) err
 	defer sess.warnUnsettled(doc.AsOf.Unsettled)
 
 	if r.format == "csv" {
+		// Districts that could not be read are named on standard error, so that the output stays pure CSV.
 		fmt.Fprint(app.Err, render.Text(doc.AsOf.Missing, app.Lang))
 		err = render.ReportCSV(app.Out, doc)
 	} else {

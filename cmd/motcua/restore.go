@@ -59,7 +59,7 @@ func checkBackupFile(file string) error {
 
 	switch {
 	case !info.Mode().IsRegular():
-		return nil
+		return nil // only the size of a regular file says anything about its content
 	case info.Size() == 0:
 		return cli.BadInput("the backup %q is an empty file; copy it again, or use an earlier one", file)
 	case info.Size()%backupPage != 0:
@@ -138,6 +138,8 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 
 	// The data is restored even if the result could not be printed, so the advice still applies.
 	to.adviseAfterRestore(district, result, epochs)
+	// These warnings are about a restore of the whole database. A restore without epochs repeats an earlier one, and
+	// only copies missing attachments.
 	if district == "" {
 		to.warnOfRescuedWork(health.Backup.At)
 		if mayShare && len(epochs) > 0 {

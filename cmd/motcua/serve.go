@@ -129,6 +129,7 @@ func (s *serve) run(cmd *cobra.Command, _ []string) error {
 	}
 	log := slog.New(slog.NewJSONHandler(s.Err, &slog.HandlerOptions{Level: level}))
 
+	// listenHTTPS may set s.PublicURL, so it comes before the addresses below are derived from that.
 	https, err := s.listenHTTPS(ctx, cmd.Flags().Changed("listen"), log)
 	if err != nil {
 		return err

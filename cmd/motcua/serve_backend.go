@@ -156,13 +156,14 @@ const attachmentsWait = 5 * time.Second
 
 // checkAttachments refuses to serve with attachments that are not those of the other servers. A SQLite file has no
 // other servers, and may be copied without its attachments. If the place does not answer, the server starts, and raises
-// an alert.
+// an alert. With --adopt-attachments the place must answer, and it becomes the valid one for all servers.
 func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
 	if !cli.IsPostgres(s.DB) {
 		return nil
 	}
 
 	place := s.AttachmentPlace(s.DB)
+	// ErrInvalid means that the place lacks the database's mark. This is asked first, because adopting marks the place.
 	isNewPlace := s.adoptAttachments && errors.Is(admin.CheckAttachments(ctx, eng), engine.ErrInvalid)
 
 	err := s.markAttachments(ctx, eng)

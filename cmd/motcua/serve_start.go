@@ -14,7 +14,7 @@ import (
 )
 
 // listenHTTPS opens the address of --https, or returns nil. A server of which no address is given serves the
-// office's network if it can.
+// office's network if it can. It fills in the defaults of s.HTTPS, s.Certificates and s.PublicURL.
 func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logger) (*server.HTTPSListener, error) {
 	if s.HTTPS == server.Off {
 		return nil, nil
@@ -23,6 +23,8 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 	isDefault := s.HTTPS == "" && s.ACME == ""
 	switch {
 	case isDefault:
+		// Other machines are not served unasked if the operator has chosen how to serve, if this is a demo, in which
+		// anyone can sign in, or if the machine's address is not on a private network.
 		isConfigured := hasListen || s.PublicURL != "" || s.Certificate != ""
 		if isConfigured || s.Demo || !server.OwnAddress().IsPrivate() {
 			return nil, nil
@@ -34,6 +36,7 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 
 	if s.Certificates == "" {
 		s.Certificates = "motcua-certificates"
+		// They are kept next to a SQLite file. With PostgreSQL there is no such file, so the current folder is used.
 		if !cli.IsPostgres(s.DB) {
 			s.Certificates = filepath.Join(filepath.Dir(s.DB), s.Certificates)
 		}
@@ -51,8 +54,9 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 	return listener, nil
 }
 
-// announce says where the server is, and opens its set-up on a desktop. With --json it prints addresses, to which it
-// adds that of the set-up. A script can wait for the first line. The server runs even if nobody reads it.
+// announce says where the server is. It opens the browser after a double click, or for the set-up on a desktop. With
+// --json it prints addresses, to which it adds that of the set-up. A script can wait for the first line. The server
+// runs even if nobody reads it.
 func (s *serve) announce(addresses map[string]string, setupLink string) {
 	local := addresses["url"]
 	remote := addresses["https_url"]
@@ -72,6 +76,7 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 		page += path
 		addresses["setup_url"] = page
 		lines = append(lines, "", s.Say("There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
+		// Without a desktop, the link must be opened on another machine. It is not repeated if it is the same.
 		if remote != "" && remote+path != page && !s.HasDesktop() {
 			lines = append(lines, s.Say("or from another machine:"), "  "+remote+path)
 		}

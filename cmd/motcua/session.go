@@ -175,7 +175,8 @@ func (a *app) openInMemory(ctx context.Context) (*session, error) {
 	return a.newSession(ctx, memory.New(memory.Config{}), nil)
 }
 
-// openForUpdate opens --db and does the work that is due, so that no command sees a stale case.
+// openForUpdate opens --db and does the work that is due, so that the command sees current cases. A failure of that
+// work is only a warning, and none is done while the clock is not trusted.
 func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, error) {
 	s, err := a.open(ctx, a.DB, mode)
 	if err != nil {
@@ -203,6 +204,7 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 	}
 
 	s.asOf = asOf
+	// A backup stands still at the time when it was made, so a query of it is about the past even without --at.
 	s.isPast = asOf != "" || !health.Backup.At.IsZero()
 	if err := s.setHome(ctx, ""); err != nil {
 		s.close()

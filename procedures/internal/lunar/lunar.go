@@ -3,8 +3,8 @@
 // Package lunar computes the Vietnamese lunar calendar at UTC+7, and from it proposes the
 // days off for years that the Government has not decided yet.
 //
-// No due is ever computed from it. A proposal enters a calendar only as reviewed data that
-// is marked provisional, which is why this package alone under engine/calendar may use floats.
+// No due date is computed from it directly. A proposal enters a calendar only as data that is
+// marked provisional, which is why this package may use floats, unlike engine/calendar.
 //
 // The method is the one published by Hồ Ngọc Đức ("Thuật toán tính âm lịch"), after Meeus,
 // Astronomical Algorithms (1998). A month begins on the day of the new moon at 105° East.
@@ -133,6 +133,7 @@ func newMoon(k int) float64 {
 	c += 0.0010*sin(2*f-mpr) + 0.0005*sin(2*mpr+m)
 
 	deltaT := -0.000278 + 0.000265*t + 0.000262*t2 // dynamical time to UTC
+	// The published method has another formula for the years before 800, which lie outside this package's range.
 	if t < -11 {
 		deltaT = 0.001 + 0.000839*t + 0.0002261*t2 - 0.00000845*t3 - 0.000000081*t*t3
 	}
@@ -163,6 +164,7 @@ func sin(degrees float64) float64 { return math.Sin(degrees * math.Pi / 180) }
 func Propose(year int) ([]calendar.Closure, bool) {
 	tet, hasTet := Find(year, 1, 1)
 	kingsDay, hasKingsDay := Find(year, 3, 10)
+	// The Labour Code 2019 applies from 2021, and the lunar method is valid until 2100.
 	if !hasTet || !hasKingsDay || year < 2021 || year > 2100 {
 		return nil, false
 	}
@@ -172,7 +174,7 @@ func Propose(year int) ([]calendar.Closure, bool) {
 
 	before := calendar.Date(2) // days of Tết before lunar 1/1
 	if tet.Weekday() == time.Tuesday {
-		before = 1
+		before = 1 // the five days then run from Monday to Friday
 	}
 	for d := tet - before; d < tet-before+5; d++ {
 		days.add(d, lunarNewYear)

@@ -252,7 +252,7 @@ func writeFiller(ctx context.Context, db database, size int64) error {
 	}
 	ward := found[0]
 	if ward.Log >= size {
-		return nil
+		return nil // the audited entries already make the log long enough
 	}
 
 	for position := ward.Log; position < size; {

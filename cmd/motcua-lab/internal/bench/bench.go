@@ -263,6 +263,7 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 			if err := next.measureMoves(ctx, db, opts.Time); err != nil {
 				return nil, err
 			}
+			// The ceiling writes only to copies of the tables, so its moves leave nothing to summarise.
 			if next != baseline {
 				if err := next.measureSummaries(ctx, fix); err != nil {
 					return nil, err
@@ -331,6 +332,7 @@ func (k *contender) summarise(ceiling []sample) Row {
 		updates += round.updates
 		hotUpdates += round.hotUpdates
 	}
+	// Only PostgreSQL reports updates, so HOT stays null for SQLite.
 	if updates > 0 {
 		row.HOT = new(float64(hotUpdates) / float64(updates))
 	}

@@ -25,7 +25,7 @@ func (a *average) add(v int) {
 	a.n++
 }
 
-// commit records a commit. The ceiling passes no changes.
+// commit counts a commit, and samples its moves for typicalMove. The ceiling passes no changes.
 func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -35,6 +35,7 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	var latest [2]*store.Change // with an even and an odd sequence number
 	for i := range changes {
 		change := &changes[i]
+		// Expect is 0 for an opening, and a case without a wake time has no timer left. The ceiling imitates neither.
 		isMoveOfOpenCase := change.Expect != 0 && !change.Row.Wake.IsZero()
 		if !isMoveOfOpenCase {
 			continue
@@ -58,7 +59,7 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	}
 }
 
-// reset resets the totals.
+// reset sets the counts of commits and rows to zero. It keeps the samples for typicalMove.
 func (t *writeCounter) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

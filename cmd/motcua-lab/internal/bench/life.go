@@ -101,8 +101,10 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 		return nil, errors.Join(err, l.store.Close())
 	}
 
-	// The store is closed before the counters are read, because PostgreSQL counts a session's work at its end.
+	// passQuarters starts a week before the end, and sets l.before on its first quarter.
 	l.next = l.town.End().Add(-7 * day)
+
+	// The store is closed before the counters are read, because PostgreSQL counts a session's work at its end.
 	_, runErr := l.town.Run(ctx)
 	if err := errors.Join(runErr, l.store.Close()); err != nil {
 		return nil, err

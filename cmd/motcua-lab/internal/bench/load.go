@@ -90,7 +90,7 @@ func runLoad(
 	running.Wait()
 	result.measured = len(result.latencies)
 	if failed == nil && result.measured == 0 {
-		failed = context.Cause(ctx) // the caller cancelled
+		failed = context.Cause(ctx) // ctx was cancelled from outside before any action was measured
 	}
 	return result, failed
 }

@@ -79,6 +79,7 @@ func serverCPU(session int) time.Duration {
 			continue
 		}
 
+		// The time of a child that has ended is added to its parent's, so the postmaster accounts for past sessions.
 		parent, used := readProcess(pid)
 		if pid == postmaster {
 			ticks += used.own + used.ended

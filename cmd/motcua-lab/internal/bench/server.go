@@ -66,7 +66,7 @@ func measureServer(ctx context.Context, opts Options, db database, steps *progre
 		return result, err
 	}
 	defer st.Close()
-	reconnect(fix.store, st)
+	reconnect(fix.store, st) // newFixture has closed the connections that it used
 
 	result.Cases = len(fix.cases)
 	if result.Summaries, err = fix.growToCity(ctx, opts.City); err != nil {
@@ -196,6 +196,7 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 		for i := range page {
 			page[i] = pastSummary(done+i, made[0].Edition)
 		}
+		// With equal log positions, Summarise writes the rows without moving any reader's cursor.
 		if err := c.store.Summarise(ctx, last, "", 0, 0, page); err != nil {
 			return 0, err
 		}
@@ -212,6 +213,7 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 	}
 
 	for i, name := range names {
+		// The other districts bind their role auditor to the first district's unit, written as district:unit.
 		auditUnit := `"` + names[0] + `:audit"`
 		units := "units:\n"
 		if i == 0 {
@@ -249,6 +251,7 @@ func pastSummary(n int, edition int64) store.Summary {
 		Found:       []string{"", "", "", "", "idle", "idle overdue", "ping-pong"}[n%7],
 		Month:       fmt.Sprint(ended.Format("2006-01"), " unit-", kind%8), // a procedure has its unit
 	}
+	// Kind 0 keeps the procedure that the districts really run. The other names exist only in summaries.
 	if kind > 0 {
 		summary.Procedure = fmt.Sprint("bench-", kind)
 	}

@@ -155,6 +155,7 @@ func (w *sqliteWriter) prepare(ctx context.Context, districts []string) error {
 
 // createStatements derives the schema of the copies from the schema of the real tables.
 func (w *sqliteWriter) createStatements(ctx context.Context) ([]string, error) {
+	// The order puts the tables before their indexes. An index that SQLite creates by itself has no statement.
 	rows, err := w.db.QueryContext(ctx,
 		`select sql from sqlite_master where tbl_name in ('cases', 'journal') and sql is not null order by type desc`)
 	if err != nil {

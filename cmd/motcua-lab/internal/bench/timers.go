@@ -206,13 +206,15 @@ func seedCases(
 	}
 
 	var batch []store.Change
+	// The originals count towards the total.
 	for i := len(districts); i < total; i++ {
 		original := &originals[i%len(originals)]
 		clone, err := enginetest.CloneCase(original)
 		if err != nil {
 			return err
 		}
-		if i/len(originals) < store.MaxPerSeries { // the limit of case numbers per day
+		// A day's series of case numbers is limited, so the clones beyond that limit are stored without a series.
+		if i/len(originals) < store.MaxPerSeries {
 			clone.Row.Number.Series = original.Row.Number.Series
 		}
 
