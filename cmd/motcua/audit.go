@@ -113,6 +113,7 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	}
 	defer st.Close()
 
+	// PaceCollector tunes the garbage collector for as long as the audit runs.
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go server.PaceCollector(ctx)
@@ -130,6 +131,7 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 // report applies --accept to the result of an audit and prints it. The error sets the exit status.
 func (r *auditReplay) report(result view.Audit, hasSeals bool) error {
 	result, unknownCodes := result.Accept(r.accepted...)
+	// Any other discrepancy may have stopped the audit before it listed all losses, so a code may only seem unknown.
 	if len(unknownCodes) > 0 && (result.OK || result.IsLost()) {
 		fmt.Fprint(r.Err, r.Say("No restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
 	}

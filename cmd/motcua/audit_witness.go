@@ -147,7 +147,8 @@ func (w *witness) takeFromDatabase(ctx context.Context) error {
 }
 
 // take takes the seal of every district that the source lists, or that has a seal already. A district whose seal cannot
-// be taken is reported as missing, and does not stop the others.
+// be taken is reported as missing, and does not stop the others. If the source no longer has a district that was
+// sealed, that also counts as a contradiction.
 func (w *witness) take(ctx context.Context, from sealSource) error {
 	listed, err := from.Logs(ctx)
 	if err != nil {
@@ -155,7 +156,7 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 	}
 	archive := folder.Seals(w.folder)
 	known, err := archive.Districts()
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the folder may not exist before the first seal
 		return cli.ReadError(w.folder, err)
 	}
 

@@ -13,7 +13,7 @@ import (
 func backupCmd(app *app) *cobra.Command {
 	var options backup.Options
 	open := func(ctx context.Context) (*session, error) {
-		if options.Leave {
+		if options.Leave { // making the district read-only is a write
 			return app.openForUpdate(ctx, cli.Existing)
 		}
 		return app.open(ctx, app.DB, cli.ReadOnly)
@@ -63,6 +63,7 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 		return err
 	}
 
+	// A copy for audit has no attachments or secrets. It thus gets neither this warning nor the advice to move.
 	if !doc.ForAudit && s.app.SharesAttachments(file) {
 		fmt.Fprintln(s.app.Err, s.app.Say("Warning: the backup shares its folder of attachments with the original, so an attachment that is lost or erased disappears from both. Back up to another folder."))
 	}

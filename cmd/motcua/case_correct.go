@@ -89,7 +89,8 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 		return s.printRefusal(err)
 	}
 
-	// The preview must see what falls due until --at. A real clock cannot be moved, which Do reports.
+	// The preview must see what falls due until --at. A real clock cannot be moved, which Do reports. A dry run
+	// (isDraft) must not advance the virtual clock.
 	if s.isInFuture(ctx, f.At) && !f.isDraft {
 		_ = s.engine.Advance(ctx, f.At)
 	}

@@ -40,6 +40,7 @@ safe to run the same command again after an interruption.`),
   motcua case do 0001 accept_answer --as minh --answer 7`,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			// Two arguments are one case and the event. More arguments name several cases.
 			if len(args) == 2 {
 				return app.update(flags.do)(cmd, args)
 			}

@@ -30,6 +30,7 @@ func (f *commandFlags) doEach(ctx context.Context, sess *session, args []string)
 	}
 	results, failure := sess.DoEach(ctx, batch)
 	bar.Done()
+	// Without results there is nothing to print: DoEach has refused the whole batch, or has stopped at its first case.
 	if failure != nil && len(results) == 0 {
 		return failure
 	}
@@ -48,6 +49,7 @@ func (f *commandFlags) doEach(ctx context.Context, sess *session, args []string)
 
 	sess.warnIfBatchIsPast(ctx, results)
 	sess.warnUnsettled(sess.engine.RunOnce(ctx))
+	// The details appear only in the text, and need further reads.
 	if !sess.app.JSON {
 		for i, result := range results {
 			sess.addDetails(ctx, &doc.Cases[i], result)
@@ -89,6 +91,8 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 	scope := engine.Scope{Actor: f.Actor}
 	for _, ref := range typed[1:] {
 		id, err := sess.Resolve(ctx, errs.NounCase, scope, ref)
+		// Without --district, the user did not choose this district. If the case is in another one, say so instead of
+		// "not found".
 		if errors.Is(err, engine.ErrNotFound) && !isDistrictTyped {
 			if _, err := everywhere.Resolve(ctx, errs.NounCase, scope, ref); err == nil {
 				return cli.BadInput("cases «%s» and «%s» are in different districts; run the command for each district separately", first, ref)

@@ -100,6 +100,8 @@ func (f *commandFlags) checkEvent() error {
 		return nil
 	}
 
+	// A move of the procedure may use --officer and --unit to name who gets the next step, so those two flags are
+	// checked only for built-in events.
 	isBuiltin := !casefile.BuiltinTitle(f.Event).IsZero()
 	hasNeedlessUnit := f.Unit != "" && f.Event != engine.Forward
 
@@ -231,6 +233,7 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 	if err != nil {
 		return err
 	}
+	// A district that was merged into the typed one, or that continues it, is not another district in this sense.
 	if isSameLineage := slices.Contains(typed.Continues, f.district) || typed.ContinuedBy == f.district; isSameLineage {
 		return nil
 	}
@@ -257,6 +260,7 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 	f.For = resolve(errs.NounOfficer, f.For)
 	f.Unit = resolve(errs.NounUnit, f.Unit)
 	for child, unit := range f.ChildUnits {
+		// Names are resolved within the session's district, so "district:unit" is passed on as it was typed.
 		if isOfOtherDistrict := strings.Contains(unit, ":"); !isOfOtherDistrict {
 			f.ChildUnits[child] = resolve(errs.NounUnit, unit)
 		}
@@ -276,6 +280,7 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 // resolveName returns the id for a name. An unknown officer, move or finding stays as it is, because the command may
 // still be a retry, and its refusal may explain more. The nearest names are printed before that refusal.
 func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs.Noun, typed string) (string, error) {
+	// The applicant is no officer, and "district:id" is not in the session's district, so neither can be resolved here.
 	isOfficer := noun == errs.NounOfficer
 	isOfOtherDistrict := strings.Contains(typed, ":")
 	if isOfficer && (typed == engine.Applicant || isOfOtherDistrict) {
@@ -299,6 +304,8 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 		return typed, nil
 	}
 
+	// With isActorUnknown, printRefusal omits the refusal that the actor may not do this, because the message below
+	// gives the real reason. The built-in actors are valid although no officer has their names.
 	isActor := isOfficer && (typed == f.Actor || typed == f.For)
 	isBuiltinActor := typed == casefile.Parent || typed == casefile.Program
 	if isActor && !isBuiltinActor {

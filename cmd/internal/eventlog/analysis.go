@@ -94,6 +94,7 @@ func (a *Analysis) Add(trace *Trace) error {
 		a.f.Details = append(a.f.Details, *detail)
 	}
 
+	// A counter has a finder only if findings were asked for. Flushing a nil finder does nothing.
 	for _, counter := range a.units {
 		if err := counter.finder.flush(a.o.Finding); err != nil {
 			return err
@@ -299,6 +300,8 @@ func (r *repeats) add(events []timedEvent, transition string) {
 	previous := ""
 	for i := range events {
 		event := &events[i]
+		// A start that was read from a start column has its completion in the list too. Counting both would make every
+		// such activity a repeat.
 		if event.isStart || !event.is(transition) {
 			continue
 		}

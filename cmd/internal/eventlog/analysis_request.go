@@ -96,6 +96,8 @@ func (r *AnalysisRequest) readOptions() Options {
 		SkipTimes: true, Only: o.Attributes(), Start: o.Start, Deadline: o.Deadline,
 		Case: cmp.Or(r.CaseColumn, m.Case), Dates: cmp.Or(r.Dates, m.Dates),
 	}
+	// The reader refuses a CSV file that lacks a time column named here. A mapping has time:timestamp by default, so
+	// that name is not passed on.
 	if r.TimeColumn != nil {
 		read.Instant = *r.TimeColumn
 	} else if m.Instant != "time:timestamp" {
@@ -160,6 +162,7 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		Assumed:   opts.Local,
 		Office:    opts.Calendar.Zone(),
 	}
+	// If no start column was named, a column of times that was not read may be one, so the page lists such columns.
 	if file, isCSV := log.(*csvReader); isCSV && opts.Start == "" {
 		page.UnusedTimes = file.unusedTimes()
 	}
@@ -180,7 +183,7 @@ func (r *AnalysisRequest) isDefault(rule UnitRule) bool {
 	return len(r.UnitNames) == 0 && rule.Name == defaultUnitKey
 }
 
-// checkKeys refuses requested attributes that no event of the log has.
+// checkKeys refuses requested attributes that no event of the log has. A unit rule needs only one of its attributes.
 func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Format) error {
 	has := func(key string) bool {
 		// A mapping file may name attributes of the case, and a Log tracks only those of events.

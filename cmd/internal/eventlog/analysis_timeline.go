@@ -32,7 +32,8 @@ type timeline struct {
 	times      TimeStats
 }
 
-// read loads the events of a trace in file order.
+// read loads the events of a trace in file order. It leaves out those with a transition that opts does not select; an
+// event without a transition is kept. l.times goes on counting across cases.
 func (l *timeline) read(trace *Trace, opts *AnalysisOptions) {
 	*l = timeline{events: l.events[:0], times: l.times}
 
@@ -75,6 +76,7 @@ func (l *timeline) addStarts(trace *Trace, opts *AnalysisOptions) error {
 
 	activities := make([][]timedEvent, len(l.events)) // each is an end, or a start and an end
 	for i, end := range l.events {
+		// A row without a transition counts as a completion, for the unit rules and for opts.Repeats.
 		end.transition = cmp.Or(end.transition, "complete")
 		text, _ := lastText(end.event.Attrs, opts.Start)
 		startedAt, hasStart := parseInstant(text, opts.Local)

@@ -108,6 +108,7 @@ func (k *checker) checkEvent() error {
 	k.tally.checked = true
 
 	stateBefore := k.c.State
+	// The time of a case must not go back, so an event that precedes the latest entry gets the time of that entry.
 	k.at = calendar.Later(calendar.Truncate(event.At), k.c.At)
 	if err := k.fireTimers(); err != nil {
 		return err
@@ -227,7 +228,8 @@ func (k *checker) apply(d *casefile.Decision) error {
 	return nil
 }
 
-// force puts the case in the state where the log has it after event, by an observed entry.
+// force puts the case in the state where the log has it after event, by an observed entry. If that state is unknown,
+// the case stays where it is. If the case cannot be opened, force does nothing and returns nil.
 func (k *checker) force(event string) error {
 	// ForceState needs a case that has been opened.
 	if !k.c.Started() {
@@ -258,7 +260,8 @@ func (k *checker) force(event string) error {
 	return k.apply(&k.buf)
 }
 
-// recordStay records that the event happened, without starting a new visit.
+// recordStay records that the event happened, and keeps the state and the holder. It bypasses k.apply, so the report
+// counts no new visit.
 func (k *checker) recordStay(cmd *casefile.Command) error {
 	return casefile.Apply(&k.c, &casefile.Entry{
 		Seq: k.c.Seq + 1, At: k.at, Kind: casefile.Observed, Event: cmd.Event, Actor: cmd.Actor,
@@ -285,7 +288,7 @@ func (k *checker) openAnyway() (opened bool, err error) {
 }
 
 // destination returns the state of the case after event according to the log, or "" if that is
-// unknown.
+// unknown. event is "" if the log names only a state.
 //
 // A state named by the mapping takes precedence. Otherwise the event is taken to start from
 // the current state if that has it, or else from any state that has it. If it can lead to only

@@ -39,6 +39,7 @@ func (k *checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 	if err := k.apply(&k.scratch); err != nil {
 		return "", reason, err
 	}
+	// The procedure allows the move, but the log says that it led to another state. The case follows the log.
 	if logged := k.event.State; logged != "" && k.c.State != logged {
 		reason = leadsTo(k.c.State)
 		return DeviationGuard, reason, k.force(event)
@@ -103,6 +104,7 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		if !canLeadThere {
 			continue
 		}
+		// An automatic move counts only if it is a timed move that has fallen due. No other is attempted.
 		if k.catchUp(move.Event) {
 			return "", reason, k.force(move.Event)
 		}
@@ -153,6 +155,7 @@ func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 		if err != nil {
 			return "", i18n.Text{}, err
 		}
+		// Any other refusal is left to the second decision.
 		if refused != nil && refused.Code == casefile.CodeNotYours {
 			return DeviationNotYours, refused.Reason, nil
 		}

@@ -138,6 +138,7 @@ func (s *csvReader) start() error {
 		separator = guessSeparator(string(head))
 	}
 
+	// If the beginning of the file has no \n at all, its lines are taken to end in \r alone.
 	s.limiter = &recordLimiter{r: in, limit: s.o.Limits.Token}
 	s.csv = csv.NewReader(&crEscaper{r: s.limiter, bareCR: !bytes.Contains(head, []byte("\n"))})
 	s.csv.Comma = separator
@@ -258,8 +259,8 @@ func (s *csvReader) unusedTimes() (names []string) {
 // Dates returns the date order that was given or detected.
 func (s *csvReader) Dates() DateOrder { return s.order }
 
-// guessSeparator returns a comma if the header has one. Otherwise it returns the first
-// semicolon or tab, which spreadsheets use in locales with a decimal comma.
+// guessSeparator returns a comma if the header has one outside quotes. Otherwise it returns the first
+// semicolon or tab, which spreadsheets use in locales with a decimal comma, or else a comma.
 func guessSeparator(head string) rune {
 	found, quoted := ',', false
 	for _, c := range head {

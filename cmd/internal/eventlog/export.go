@@ -59,7 +59,7 @@ func readError(err error) error {
 	return &ReadError{err}
 }
 
-// eachTrace calls do with every case and its related cases. The trace is valid only
+// eachTrace calls do with every case that the export covers, and with its related cases. The trace is valid only
 // during the call.
 func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []relation) error) error {
 	districts, err := j.Store.Districts(ctx)
@@ -113,7 +113,7 @@ func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row,
 }
 
 // readTrace fills trace with a case's entries up to a position in the district's log, and
-// returns the case's relatives.
+// returns the case's relatives. Unless the trace is empty, it counts the case in j.Cases and j.Entries.
 func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, trace *Trace) ([]relation, error) {
 	trace.Attrs = trace.Attrs[:0]
 	trace.Events = trace.Events[:0]
@@ -266,6 +266,7 @@ func (j *Export) eventAttributes(
 	attrs = appendString(attrs, "motcua:state", after.State)
 	attrs = append(attrs, Attribute{Key: "motcua:seq", Kind: Int, Text: strconv.FormatInt(entry.Seq, 10)})
 
+	// motcua:stated is a time that the actor has stated, in a correction or as the time at which the applicant came.
 	if entry.Correction != nil {
 		attrs = appendDate(attrs, "motcua:stated", entry.Correction.Stated)
 	}
@@ -288,6 +289,7 @@ func appendActorAttributes(attrs []Attribute, entry *casefile.Entry, district st
 	case casefile.Applicant, casefile.Parent, casefile.Program:
 		by = entry.Actor
 	default:
+		// An officer who acts from the desk of another district is recorded as "district:id".
 		resource := qualify(district, entry.Actor)
 		if otherDistrict, officer, isElsewhere := strings.Cut(entry.Actor, ":"); isElsewhere {
 			resource = qualify(otherDistrict, officer)

@@ -57,6 +57,7 @@ func parseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
 		return 0, false
 	}
 
+	// An offset written +0100 gets its colon.
 	if len(s) == offsetStart+len("+0100") {
 		colon := offsetStart + len("+01")
 		s = s[:colon] + ":" + s[colon:]

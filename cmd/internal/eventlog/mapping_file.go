@@ -95,7 +95,8 @@ func parseYAML(b []byte) (file *ast.File, err error) {
 }
 
 // isTooDeep reports whether brackets nest deeper than any mapping needs. It counts those
-// inside quotes too: no name has that many.
+// inside quotes too: no name has that many. A line end counts as a closing bracket, so nesting that opens one
+// bracket on each line is not detected.
 func isTooDeep(b []byte) bool {
 	depth := 0
 	for _, c := range b {
@@ -234,6 +235,7 @@ func (r *mappingReader) meaning(n ast.Node, path string) Meaning {
 			r.unknown(path + "." + key)
 		}
 	})
+	// An activity is either ignored or has a meaning. Both together are a fault, and so is neither.
 	if m.Ignore == (len(m.Events) > 0 || m.State != "") {
 		r.fault(path, "specify event, state, or ignore: true")
 	}

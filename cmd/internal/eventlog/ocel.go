@@ -129,7 +129,7 @@ func (s *ocelReader) read() (kind string, err error) {
 			err = s.readArray(s.readObject)
 		case strings.HasPrefix(name, "ocel:"):
 			return "", newError("this is OCEL 1.0; only OCEL 2.0 is supported")
-		default: // type declarations, which hold no values
+		default: // type declarations, which hold no values, or an unknown key
 			var skipped json.RawMessage
 			err = s.decode(&skipped)
 		}
@@ -305,7 +305,8 @@ func (s *ocelReader) assemble(id string) error {
 	return nil
 }
 
-// attributes flattens an event to its wanted attributes.
+// attributes flattens an event to its wanted attributes. It records the keys of the unwanted ones too, for Keys and
+// Has.
 func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 	var attrs []Attribute
 	add := func(attr Attribute) {

@@ -82,6 +82,7 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 			row.WithUnit++
 		}
 
+		// The finder also gets the events that name no unit. They leave the holder as it is, and begin no visit.
 		r.finder.observe(i, event, r.holder(unit))
 		if unit == noUnit {
 			continue
@@ -148,6 +149,7 @@ func (r *unitCounter) countCase(row *CaseRow) {
 	totals.WithUnit += row.WithUnit
 	totals.Handovers += stats.Handovers
 	totals.PerCase[stats.Handovers]++
+	// The first case sets the maximum even without handovers, so that MaxHandoversCase names a case.
 	if r.cases == 0 || stats.Handovers > totals.MaxHandovers {
 		totals.MaxHandovers = stats.Handovers
 		totals.MaxHandoversCase = row.Case

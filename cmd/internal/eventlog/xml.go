@@ -131,6 +131,7 @@ func (s *scanner) skipText() (atEnd bool, err error) {
 		if !s.begun && len(chunk) > 0 {
 			s.begun = true
 			chunk, err = s.checkStart(chunk, err)
+			// The end of the file and a full buffer are handled below, once the chunk has been checked.
 			if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
 				return false, err
 			}

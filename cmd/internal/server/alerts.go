@@ -96,13 +96,13 @@ func (s *Server) addSources() {
 }
 
 // rescueFile returns an alert if the SQLite file is damaged. It does so too if the file is no longer in its place, and
-// then saves what the open file has.
+// then tries to save what the open file has.
 func (s *Server) rescueFile(ctx context.Context) ([]view.Alert, error) {
 	file, err := s.backend.SQLite.Rescue(ctx)
 	if !errors.Is(err, sqlite.ErrDisplaced) { // other failures have alerts of their own
 		return nil, nil
 	}
-	if errors.Is(err, sqlite.ErrDamaged) {
+	if errors.Is(err, sqlite.ErrDamaged) { // a kind of ErrDisplaced
 		return []view.Alert{s.damageAlert(err)}, nil
 	}
 
@@ -182,7 +182,8 @@ func (a *alertSource) failing() (_ view.Alert, isFailing bool) {
 // Alerts returns everything that can expire or has stalled, the most urgent first. It waits until ctx ends or for a few
 // seconds, and uses the previous reading of whatever takes longer.
 func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
-	// Start every reading before waiting for any, so that they run at the same time.
+	// Start every reading before waiting for any, so that they run at the same time. Once the server runs, a source
+	// that was read very recently is not read again, so that frequent callers share a costly reading.
 	var readings []func(context.Context) []view.Alert
 	for _, source := range s.sources {
 		readings = append(readings, source.survey.start(source.refresh, s.isServing.Load()))
@@ -260,7 +261,7 @@ func (s *Server) checkAndMarkAttachments(ctx context.Context) error {
 }
 
 // diskAlerts returns an alert for each of the backend's folders whose disk is nearly full. For a folder that is not
-// created yet, that is the disk of its parent.
+// created yet, that is the disk of its parent. A disk that cannot be measured gives neither an alert nor an error.
 func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 	for _, use := range slices.Sorted(maps.Keys(s.backend.Folders)) {
 		folder := s.backend.Folders[use]

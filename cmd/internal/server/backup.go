@@ -87,8 +87,8 @@ type Rescued struct {
 	At   time.Time // when it was saved
 }
 
-// FindRescued returns the newest rescued file beside db. It reports false if there is none that is newer than the
-// nightly backups in folder.
+// FindRescued returns the newest rescued file beside db. It reports false if there is none that is at least as new as
+// the nightly backups in folder, or if db is on PostgreSQL, where nothing is rescued.
 func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	if cli.IsPostgres(db) {
 		return newest, false
@@ -127,7 +127,7 @@ func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) e
 	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, _ error) (isOfOtherSetup bool) {
 		for district, theirs := range backup.Secrets {
 			ours, err := st.Secret(ctx, district)
-			if err != nil {
+			if err != nil { // such as for a district that the database does not have
 				continue
 			}
 			if bytes.Equal(ours, theirs) {
@@ -162,6 +162,7 @@ func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 	if rescued, ok := FindRescued(folder, db); ok {
 		return rescued.Advice(db)
 	}
+	// A backup was copied over the database while the -wal of the old one was still there, and SQLite mixes the two.
 	if cli.HasForeignWAL(db) {
 		return i18n.T("The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
 	}
@@ -236,8 +237,8 @@ func (b *Backups) run(ctx context.Context) {
 	}
 }
 
-// Ensure makes the backup that is due at now, unless it exists, and then removes the database's oldest ones beyond 14.
-// An empty database gets no backup. One that awaits approval removes none.
+// Ensure makes the backup that is due at now, unless it exists. After making one, it removes the database's oldest
+// backups beyond 14. An empty database gets no backup. One that awaits approval removes none.
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	stem := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupStem))
 	isOfToday := func(file string) bool { return strings.HasPrefix(file, stem) && exists(file) }
@@ -311,6 +312,7 @@ func removeBackups(files []string) error {
 }
 
 // ownFiles returns the nightly backups of the database, the oldest first, and logs the other files with such a name.
+// It stores those of other databases in b.others, for the alerts.
 func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 	var others []string
 	defer b.others.Store(&others)
@@ -327,6 +329,7 @@ func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 		if isReadable && backup.HasData {
 			others = append(others, file)
 		}
+		// After a cancellation, the database's own backups cannot be read either, and the warning would mislead.
 		if b.Log != nil && ctx.Err() == nil {
 			b.Log.Warn("the backup folder has a file that may belong to another database, so the file is never deleted", "file", file, "error", err)
 		}

@@ -252,6 +252,8 @@ func (l *HTTPSListener) guard(s *http.Server) {
 			return
 		}
 
+		// A browser needs the server's own root before it can use HTTPS, so the page that offers the root, the root
+		// itself and the page's assets are served in plain HTTP. With a public authority, every request is redirected.
 		hasOwnRoot := l.root != nil
 		path := r.URL.Path
 		isForTrustPage := path == "/trust" || path == "/trust/motcua.crt" || strings.HasPrefix(path, "/assets/")

@@ -69,7 +69,8 @@ func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logg
 		return nil, err
 	}
 
-	if isEmpty, _ := admin.IsEmpty(ctx, backend.Engine); isEmpty { // the set-up link reports a failure
+	// If IsEmpty fails, the check is skipped. NewSetupLink below reads the database again, and its failure is logged.
+	if isEmpty, _ := admin.IsEmpty(ctx, backend.Engine); isEmpty {
 		if err := CheckNoBackups(ctx, settings.Backups, backend.Database); err != nil {
 			return nil, err
 		}
@@ -191,8 +192,9 @@ const (
 const shutdownTimeout = 20 * time.Second
 
 // Run serves until ctx ends. It then finishes the running requests, closes listener and releases the engine's leases.
+// If listener fails, Run stops the background work and returns the error without waiting for requests.
 func (s *Server) Run(ctx context.Context, listener net.Listener) error {
-	if s.durations == nil {
+	if s.durations == nil { // the Server was not made by New
 		s.durations = metrics.NewSet()
 	}
 	s.isServing.Store(true)
