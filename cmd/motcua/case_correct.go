@@ -89,8 +89,7 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 		return s.printRefusal(err)
 	}
 
-	// The preview must see what falls due until --at. A real clock cannot be moved, which Do reports. A dry run
-	// (isDraft) must not advance the virtual clock.
+	// The preview must see what falls due until --at, but a dry run moves no clock. Do reports if the clock is real.
 	if s.isInFuture(ctx, f.At) && !f.isDraft {
 		_ = s.engine.Advance(ctx, f.At)
 	}
