@@ -53,7 +53,7 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) ([]view.Alert, e
 	for key, stored := range nf.failedAt.Range {
 		who := key.(officerKey)
 		failed := stored.(failures)
-		// A notification that is still owed is tried again. After so long without a failure, it is no longer owed.
+		// A notification that is still owed is tried again. After so long without a failure, it counts as no longer owed.
 		if now.Sub(failed.last) >= notificationGrace {
 			continue
 		}

@@ -131,7 +131,7 @@ func (ca *caseAudit) liftingActs() []act {
 
 		rec := ca.calendarRecordOf(run.Entry)
 		what := i18n.T("corrected the calendar")
-		// changes has only the calendars that changed the hours of an open day. Any other keeps the general text.
+		// changes has only the calendars that changed an open day; see changedDates. Any other keeps the general text.
 		if i := slices.IndexFunc(changes, func(change calendarChange) bool { return change.record == rec }); i >= 0 {
 			what = changes[i].text
 		}
