@@ -82,7 +82,7 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return names.Timer(f.Timer)
 	}
 
-	// The other placeholders name parties. OtherActor is set if no officer of the district did what is reported.
+	// The other placeholders name parties. OtherActor is set for an act of the operator or of another district's officer.
 	if name == "holder" && !f.OtherActor.IsZero() {
 		return f.OtherActor
 	}

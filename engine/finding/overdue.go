@@ -142,9 +142,9 @@ func (overdue) condition(s *search, timer string, due time.Time, cause delay) i1
 	switch {
 	case cause.debt == owedInGap:
 		return s.gapCondition(cause.stints)
+	case s.isRequest() && (timer == procedure.VisitClock || ranOutTogether):
 		// A request is a case that another case opened, and the limit of its step is the time to answer. A clock that runs
 		// out together with that limit marks the same deadline.
-	case s.isRequest() && (timer == procedure.VisitClock || ranOutTogether):
 		return overdueRequest
 	case ranOutTogether:
 		return overdueAtLimit

@@ -171,9 +171,9 @@ func (d improperSupplement) findLate(search *search, request *history.Entry) {
 	case isMostlyBeforeOpening:
 		f.Condition = askedAfterLateEntry
 		f.Parties = []Party{holderBeforeOpening}
-		// The message says so if the case reached the asking unit only after the limit. Holding periods can show that only
-		// for a unit that held the case when it asked.
 	case isHoldingUnit && !slices.ContainsFunc(search.HoldingPeriods[history.Units], hadItInTime):
+		// The case reached the asking unit only after the limit. Holding periods can show that only for a unit that held
+		// the case when it asked.
 		f.Condition = askedAfterLateArrival
 	}
 

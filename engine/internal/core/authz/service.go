@@ -37,8 +37,8 @@ func (c *Checker) checkService(ctx context.Context) error {
 	case who.Applicant == "" && len(service.Tasks) == 0:
 		return errs.New(errs.ErrDenied, "this service has no task of its own").
 			WithHint("specify whom it acts for")
-		// Only some methods admit a service without an officer, and none does so for a query about the past.
 	case !c.AdmitsOutsiders || c.IsRewound():
+		// Only some methods admit a service without an officer, and none does so for a query about the past.
 		return errs.New(errs.ErrDenied, "a service may do this only for an officer")
 	}
 	return nil

@@ -98,7 +98,7 @@ func (f *Finder) casesByTypedKey(ctx context.Context, ref string, logs logLister
 	if err != nil {
 		return nil, err
 	}
-	// If no case has the key, a later finder tries ref as the end of a number.
+	// If no case has the key, a later finder may try ref as the end of a number.
 	if len(byKey) == 0 || !f.isTyped() {
 		return byKey, nil
 	}

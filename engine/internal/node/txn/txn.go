@@ -185,8 +185,7 @@ func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done b
 // tryCommit makes one attempt to store the decision of the last Decide, and completes tx.Result. It ends in one of
 // these ways:
 //
-//   - stale: the decision may rest on an outdated case or register, and nothing was stored. The caller must reload the
-//     case and decide again.
+//   - stale: the decision may rest on an outdated case or register. The caller must reload the case and decide again.
 //   - A retry: the command's id was accepted before. Nothing is stored, and Result has only First.
 //   - A refusal: Result.Refusal is set, and the decision's other entries, if any, are stored.
 //   - A success: the entries are stored, or the decision has none, as when a sweep finds nothing due.
