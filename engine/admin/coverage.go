@@ -260,8 +260,9 @@ func (c *call) addOpenCases(
 		return nil
 	}
 
-	// Cases that were opened after the adoption have the version in force, so they need not be read. All open cases
-	// are read if no version is in force, or if the district has predecessors.
+	// Cases that were opened after the adoption are not read, and count under the version in force, although an earlier
+	// receipt may have given them another. All open cases are read if no version is in force, or if the district has
+	// predecessors.
 	run := d.Run(name)
 	var openedBefore time.Time
 	if run.Version != 0 && len(d.Continues) == 0 {

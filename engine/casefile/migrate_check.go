@@ -9,7 +9,7 @@ import (
 
 // obstacle returns the code and the text of why the case must stay on its version, whatever its timers, or "".
 func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
-	// The first readers of a confidential case come from the roles that may open it, so those roles must not change.
+	// The first readers of a confidential case depend on the roles that may open it, so those roles must not change.
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
 	isAwaited := func(child Child) bool { return child.Open() && !child.IsDropped }
 	switch {
