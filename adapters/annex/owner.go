@@ -98,12 +98,12 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 		case decides.is(communeCommittee), level == commune && decides.is(body{kind: "ubnd"}):
 			// The commune decides, so a body such as the land registry is only asked.
 			level = commune
-			// The province's own offices, its departments and the land registry settle the level. Its police do not.
+		// The province's own offices, its departments and the land registry settle the level. Its police do not.
 		case s.agency.name == "tinh" && kind != "cong_an",
 			slices.Contains([]string{"so", "chi_cuc", "van_phong_dang_ky", "chi_nhanh"}, kind):
 			return province, true
-			// The remaining cases are only hints, of which the first counts: a division that communes have, and then any
-			// other division or a kind of agency that suggests the province.
+		// The remaining cases are only hints, of which the first counts: a division that communes have, and then any
+		// other division or a kind of agency that suggests the province.
 		case isInCommune:
 			level = cmp.Or(level, commune)
 		case !s.division.isZero(), slices.Contains([]string{"co_so", "truong", "ban"}, kind), s.agency.is(anyAgency),
@@ -425,7 +425,7 @@ func (t *table) checkOwners() (needsBody bool) {
 			hasNotedVague = true
 			t.note("line %d: «%s» does not say which agency it belongs to, so it is %s for now; name the table's own body", current.line, written, current.Owner)
 		}
-		// A plain rank has no body yet. It gets no note, but naming the table's body would change it.
+		// A plain rank has no body yet. It gets no note, but naming the table's body may change it.
 		if isVague || current.Owner == procedure.RankOfficer || current.Owner == procedure.RankHead {
 			needsBody = true
 		}

@@ -218,8 +218,8 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 		switch subs := steps[i+1 : end]; {
 		case len(subs) > 0 && s.Role == "" && s.Time == "":
 			t.note("line %d is not a step and is kept only as a comment: «%s»", s.line, shorten(s.duty, 200))
-			// A row with an actor may be a step whose time equals that of its sub-steps by chance. It is dropped only
-			// if the steps exceed the total, or if it says "trong đó" (of which).
+		// A row with an actor may be a step whose time equals that of its sub-steps by chance. It is dropped only
+		// if the steps exceed the total, or if it says "trong đó" (of which).
 		case s.hasTimeOf(subs) && (s.Role == "" || exceeds || has(words(s.duty)+" "+words(s.Time), "trong do")):
 			t.noteSubtotal(s.line, s.label+" "+s.Time)
 		default:

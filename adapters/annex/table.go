@@ -91,16 +91,15 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 			found.duties = slices.Insert(found.duties, 0, column)
 		case begins(plain, "trinh tu", "cong viec", "nhiem vu", "quy trinh", "ten cong viec"):
 			found.duties = append(found.duties, column)
-			// A heading that names a person comes before one that names only an agency. An agency that is consulted
-			// ("phối hợp") does not do the step.
+		// A heading that names a person comes before one that names only an agency. An agency that is consulted
+		// ("phối hợp") does not do the step.
 		case begins(plain, "trach nhiem", "nguoi", "phan cong", "can bo", "cong chuc", "chuc danh"),
 			begins(plain, "don vi", "co quan", "bo phan") && has(plain, "nguoi", "ca nhan", "can bo"):
 			found.roles = slices.Insert(found.roles, 0, column)
 		case begins(plain, "don vi", "co quan", "bo phan", "chu the", "doi tuong thuc hien", "tham quyen") &&
 			!has(plain, "phoi hop", "tinh"):
 			found.roles = append(found.roles, column)
-			// The rest go to searchOtherHeadings, except texts with a number and columns like results, forms or
-			// remarks.
+		// The rest go to searchOtherHeadings, except texts with a number and columns like results, forms or remarks.
 		case !strings.ContainsAny(plain, "0123456789") &&
 			!begins(plain, "khong", "ket qua", "san pham", "bieu mau", "ho so", "ghi chu", "cach"):
 			found.others = append(found.others, column)

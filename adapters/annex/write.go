@@ -137,9 +137,9 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 		}
 	}
 
-	// A procedure stands if a district has adopted it. One of the province needs no district for that, but its own
-	// decision may still give it another date. A procedure that does not stand gets a new version to adopt, unless this
-	// import only repeats the decision and the date.
+	// A procedure stands if a district has adopted it. One of the province needs no district for that unless it is
+	// withdrawn, but its own decision may still give it another date. A procedure that does not stand gets a new
+	// version to adopt, unless this import only repeats the decision and the date.
 	stands := old.isAdopted || (old.Level == province && !old.isWithdrawn && !isSameDecision)
 	isSameImport := isSameDecision && old.From == opts.From
 	result.IsUnchanged = !amended.IsChanged && (stands || isSameImport)

@@ -231,7 +231,8 @@ func listFolder(dir string, today calendar.Date) ([]file, error) {
 
 		name := filepath.Join(dir, entry.Name())
 		info, err := os.Stat(name) // unlike entry.Info, it follows a link
-		if err != nil {            // a broken link, for example, must not keep the other files from being read
+		if err != nil {
+			// A broken link, for example, must not keep the other files from being read.
 			continue
 		}
 		if info.Mode().IsRegular() {

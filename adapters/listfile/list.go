@@ -189,7 +189,7 @@ func (r *parser) checkMissedCase(sheet *officefile.Sheet, row officefile.Row) {
 		return
 	}
 
-	// A row with a due date is a case. It is counted, because the total that the file states includes it.
+	// A row with some code and a due date is a case. It is counted, because a total that the file states includes it.
 	due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch)
 	if ok && code != "" && !due.IsZero() {
 		r.seen.rows++

@@ -31,7 +31,7 @@ func readBook(b []byte) (*officefile.Book, error) {
 	switch {
 	case strings.ContainsRune(start, 0): // some other binary format
 		return nil, i18n.NewError("the file is not a list; export it again as .xlsx or .csv")
-		// A web page that Excel has saved may name the namespace of its XML format too.
+	// A web page that Excel has saved may name the namespace of its XML format too.
 	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
 		!strings.Contains(start, "<html"):
 		return officefile.ReadXML(text)

@@ -269,7 +269,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 	var drastic []moveButton
 	for i := range detail.Next {
 		option := &detail.Next[i]
-		// A move towards the result that only has to wait for a time limit is listed, although it is not possible yet.
+		// A move towards the result that is refused because of a time limit is listed, although it is not possible yet.
 		if option.Onward && deref(option.Refusal).Code == casefile.CodeClock {
 			page.NotYet = append(page.NotYet, *option)
 		}

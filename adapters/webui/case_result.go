@@ -14,7 +14,8 @@ var resultFields = []string{procedure.ResultNumber, procedure.CollectedBy, proce
 
 // addResult moves what belongs to the result, or to its draft, into a section of its own, and adds the dates.
 func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
-	// Ending.Draft is nil once the case is decided or was sent back. Such a draft stays among the other documents.
+	// Ending.Draft is nil once the case is decided or was sent back, and for a user who may not read the draft. Such a
+	// draft stays among the other documents.
 	isOfResult := func(row documentRow) bool {
 		return row.name == procedure.Signed || (row.name == procedure.Draft && detail.Ending.Draft != nil)
 	}

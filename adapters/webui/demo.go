@@ -33,7 +33,7 @@ func (req *request) showDemo() error {
 	if err != nil {
 		return err
 	}
-	if story == nil { // DemoStory has no case to show
+	if story == nil {
 		return req.redirect("/sign-in")
 	}
 	district, err := operator.Within(story.District).District(req.ctx())
