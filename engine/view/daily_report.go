@@ -105,8 +105,8 @@ func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
 		place = inherited.From.Officer
 	}
 
-	// For a case that was not in progress, its status is named instead of a place. The place is empty if that day's list
-	// did not name one.
+	// For a case that was not in progress, its status is named instead of a place. The place is empty if that day's
+	// list did not name one.
 	switch {
 	case inherited.From.Condition != externallist.InProgress:
 		return i18n.T("%s, the due date passed while it was «%s»", received, inherited.From.Status)
