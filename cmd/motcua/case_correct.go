@@ -89,7 +89,7 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 		return s.printRefusal(err)
 	}
 
-	// The preview must see what falls due until --at, but a dry run moves no clock. Do reports if the clock is real.
+	// The preview must see what falls due until --at, but a dry run skips this. Do reports if the clock is real.
 	if s.isInFuture(ctx, f.At) && !f.isDraft {
 		_ = s.engine.Advance(ctx, f.At)
 	}

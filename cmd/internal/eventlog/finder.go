@@ -81,7 +81,7 @@ func (f *finder) observe(position int, event *timedEvent, unit string) {
 	if f == nil || !event.timed || f.err != nil {
 		return
 	}
-	// While no unit holds the case, no earlier event has named one, so the event is its own evidence.
+	// While no unit holds the case, there is no earlier event to cite for the holder, so the event cites itself.
 	if unit != "" || f.holder == "" {
 		f.holder = unit
 		f.named = position

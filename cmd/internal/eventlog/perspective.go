@@ -82,7 +82,8 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 			row.WithUnit++
 		}
 
-		// The finder also gets the events that name no unit. They leave the holder as it is, and begin no visit.
+		// The finder also gets events without a unit. They begin no visit, and keep the holder unless BreakAtMissing
+		// has cleared it.
 		r.finder.observe(i, event, r.holder(unit))
 		if unit == noUnit {
 			continue
