@@ -140,7 +140,7 @@ func (p *Printer) rolloutOutcome(r admin.Rollout, d *admin.RolloutDistrict) stri
 	switch {
 	case !r.IsWithdrawal:
 		return p.Say("in force ") + when
-	case r.Versions != nil: // several procedures are withdrawn, so there is no single version to go back to
+	case r.Versions != nil: // a decision or several files, which may have no single version to go back to
 		return p.Say("withdrawn ") + when
 	case d.To == 0: // the district is left with no version
 		return p.Say("withdrawn, with no new cases ") + when

@@ -88,7 +88,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 		}
 		axis.segments = append(axis.segments, s)
 	}
-	// Extend the axis to the present and to a due date that lies ahead. A zero time, as for an ended case, adds nothing.
+	// Extend the axis to the present and to a due date that lies ahead. A zero time adds nothing.
 	skipTo(timeline.Now)
 	skipTo(timeline.Due)
 	axis.distribute()

@@ -149,7 +149,7 @@ func (d *drawing) drawAxis() {
 			shortest := t.labels[len(t.labels)-1]
 			d.labelAxis(label{{"t-note", shortest.In(d.lang)}}, around(t.middle(), 0))
 		}
-		// A day always gets its line. A point in time gets one only with its label, without which it would mean nothing.
+		// A day always gets its line. A point in time gets one only with its label, which gives it its meaning.
 		if isLabelled || t.length() > 0 {
 			d.line("t-grid", d.box(around(t.start, 0), d.across))
 		}

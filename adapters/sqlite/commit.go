@@ -74,7 +74,8 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 		return store.Outcome{Kind: store.Replayed, First: *first}, nil
 	}
 
-	// Background work carries the fence of its lease, which changes when another owner takes over. Fence 0 needs no lease.
+	// Background work carries the fence of its lease, which changes when another owner takes over.
+	// Fence 0 needs no lease.
 	if lostLease := change.Fence != 0 && change.Fence != district.Fence; lostLease {
 		reason := fmt.Errorf("district %q, fence %d: %w", district.Name, change.Fence, store.ErrFenced)
 		return store.Outcome{Kind: store.Failed, Err: reason}, nil

@@ -99,7 +99,7 @@ func (req *request) editedFile() (engine.File, error) {
 	case query.Get("from") != "":
 		version, _ := strconv.Atoi(query.Get("version")) // 0 means the usual one
 		return req.nextVersion(query.Get("from"), version)
-		// The usual skeleton is written for Viet Nam, so a user abroad who does not read Vietnamese gets the plain one.
+	// The usual skeleton is written for Viet Nam, so a user abroad who does not read Vietnamese gets the plain one.
 	case req.lang.Known() != i18n.VI && !req.cal.Zone().IsVietnam():
 		return newProcedureFile(procedures.PlainSkeleton(plainPlaceholderName)), nil
 	default:

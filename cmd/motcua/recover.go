@@ -74,7 +74,7 @@ motcua recover approve.`),
 			if err == nil {
 				defer s.adviseOfApproval(ctx)
 			}
-			// An epoch that reopens a district has cancelled its move to another database, where it may still be active.
+			// Reopening a district cancels its move to another database, where it may still be active.
 			if slices.ContainsFunc(doc.Epochs, view.Epoch.IsReopened) {
 				defer s.adviseOfReopening()
 			}

@@ -286,7 +286,7 @@ func bounceBetweenDivisions(p *process) {
 		case u.Level != here.Level: // the case stays at one level
 		case u.Division == here.Division:
 			ours = append(ours, u.ID)
-			// All units of the other side must belong to one division: the first that is found.
+		// All units of the other side must belong to one division: the first that is found.
 		case len(theirs) == 0 || p.unit(theirs[0]).Division == u.Division:
 			theirs = append(theirs, u.ID)
 		}

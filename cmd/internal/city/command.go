@@ -183,7 +183,7 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 		return countInputs() > before
 
 	case casefile.CodeNameTheUnit:
-		// The refusal lists the units among which the command must choose.
+		// The refusal may list the units among which the command must choose.
 		if cmd.Unit == "" && len(refusal.Names) > 0 {
 			cmd.Unit = pick(c, refusal.Names)
 			return true

@@ -31,8 +31,8 @@ func (p *process) step() {
 		}
 	case len(p.availableOfficers(v.Holder.Unit, v.Holder.Role)) == 0:
 		p.wait(60) // no officer is available
-		// The first three calls report false if the visit has ended, and an intervention replaces the holder's move.
-		// In both cases the caller's next step starts from the case as it is then.
+	// The first three calls report false if the visit has ended, and an intervention replaces the holder's move.
+	// In both cases the caller's next step starts from the case as it is then.
 	case p.takeOn() && p.wait(p.shareOfTimeLeft(10, 50)) && p.ensureOfficer() && !p.tryIntervention():
 		p.work()
 	}
@@ -398,7 +398,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 			return 0 // a second or a late request would be misconduct
 		}
 		return p.ifEarly(18)
-		// In routine work, only the applicant withdraws a case, and nobody voids one.
+	// In routine work, only the applicant withdraws a case, and nobody voids one.
 	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), mv):
 		return 0
 	case p.direction(to, from) == toFailure:
