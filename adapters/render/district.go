@@ -13,10 +13,10 @@ import (
 // districtsText describes each district in turn.
 func districtsText(l view.Districts, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	if len(l.Districts) == 0 {
-		return p.Say("No district is loaded.\n")
-	}
 	p.WriteString(missingText(l.AsOf.Missing, lang))
+	if len(l.Districts) == 0 {
+		return p.String() + p.Say("No district is loaded.\n")
+	}
 	for i := range l.Districts {
 		p.writeDistrict(&l.Districts[i])
 	}

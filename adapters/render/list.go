@@ -17,7 +17,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	var rows [][]string
 	switch {
 	case len(l.Cases) == 0 && l.IsWorklist:
-		return p.Say("There is nothing to do.\n")
+		return p.String() + p.Say("There is nothing to do.\n")
 	case len(l.Cases) == 0:
 		return p.String() + p.Say("There are no cases.\n")
 	case l.IsWorklist:
