@@ -167,7 +167,11 @@ func (c *Case) withoutNames(words string) string {
 		if err != nil {
 			continue
 		}
-		words = wholeWord.ReplaceAllString(words, "${1}…${2}")
+
+		// A match consumes the separator after it, so one pass skips every other name of "Lan,Lan,Lan".
+		for range 2 {
+			words = wholeWord.ReplaceAllString(words, "${1}…${2}")
+		}
 	}
 	return words
 }
