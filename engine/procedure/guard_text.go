@@ -317,12 +317,13 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 func (d *describer) literal(e, other ast.Expr) i18n.Text {
 	value := e.AsLiteral().Value()
 	written := fmt.Sprint(value)
-	// Only a field gives a literal a special form, and a field is written as a selection: data.F.
-	if other.Kind() != ast.SelectKind {
+	// Only a field gives a literal a special form. An event or a state may have the same name as a field.
+	name, isField := selectedField(other, "data")
+	if !isField {
 		return i18n.Verbatim(written)
 	}
 
-	field := d.def.field(other.AsSelect().FieldName())
+	field := d.def.field(name)
 	number, isNumber := value.(int64)
 	switch {
 	case field == nil:

@@ -1,0 +1,25 @@
+package procedure
+
+import "testing"
+
+// An event or a state may have the name of a field, whose type says nothing about their counts.
+func TestACountIsNotWordedAsAFieldOfItsName(t *testing.T) {
+	def := permit()
+	def.Data = append(def.Data, Field{Name: "sign", Title: t2("Size of the sign"), Type: Decimal})
+	c := &compiler{def: def, children: func(string) *Definition { return consultation() }}
+	c.guards = newGuardEnv(def, c.children)
+
+	for source, want := range map[string]string{
+		"count.sign > 2":  "the number of “Sign” is over 2",
+		"visits.sign > 2": "the number of “Sign” is over 2",
+		"data.sign > 2":   "size of the sign is over 2",
+	} {
+		guard := c.buildGuard("at", source)
+		if len(c.faults) > 0 {
+			t.Fatalf("%s: %v", source, c.faults)
+		}
+		if got := guard.Text().EN; got != want {
+			t.Errorf("%s: %q, want %q", source, got, want)
+		}
+	}
+}
