@@ -185,7 +185,7 @@ func receivedAt(name string) (time.Time, error) {
 	return time.Parse(timeLayout, strings.TrimSuffix(strings.TrimSuffix(name, contradicting), ending))
 }
 
-// writeSeal writes a file completely or not at all. It flushes the content to disk, but not the folder's entry.
+// writeSeal writes a file durably, and completely or not at all.
 func writeSeal(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
@@ -200,5 +200,24 @@ func writeSeal(path, text string) error {
 	if err := errors.Join(err, draft.Chmod(0o644), draft.Sync(), draft.Close()); err != nil {
 		return err
 	}
-	return os.Rename(draft.Name(), path)
+	if err := os.Rename(draft.Name(), path); err != nil {
+		return err
+	}
+
+	// The district's folder may be new, so its own entry is flushed too.
+	districtDir := filepath.Dir(path)
+	if err := syncDirAt(districtDir); err != nil {
+		return err
+	}
+	return syncDirAt(filepath.Dir(districtDir))
+}
+
+// syncDirAt is [syncDir] for a folder that is given by its path.
+func syncDirAt(path string) error {
+	root, err := os.OpenRoot(path)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	return syncDir(root, ".")
 }
