@@ -36,21 +36,21 @@ func Redact(db string) string {
 }
 
 // RedactError wraps err so that its message does not contain the password of db. It returns err unchanged unless db is
-// a PostgreSQL address that can be parsed.
+// a PostgreSQL address. If the address cannot be parsed, its password is unknown, so the whole address is hidden.
 func RedactError(db string, err error) error {
 	if !IsPostgres(db) {
 		return err
 	}
+
+	text := strings.ReplaceAll(err.Error(), db, Redact(db))
 	address, parseErr := url.Parse(db)
 	if parseErr != nil {
-		return err
+		return &redactedError{text, err}
 	}
 
 	password, _ := address.User.Password()
 	query := address.Query()
 	secrets := []string{password, query.Get("password"), query.Get("sslpassword"), os.Getenv("PGPASSWORD")}
-
-	text := strings.ReplaceAll(err.Error(), db, Redact(db))
 	for _, secret := range secrets {
 		if secret != "" {
 			text = strings.ReplaceAll(text, secret, redacted)
