@@ -287,12 +287,11 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 		return isComplete, nil
 	}
 
-	if !isComplete {
+	if applied == 0 { // the first migration creates the table of the mark
 		return false, nil
 	}
 
-	// An audit copy lacks data that an engine needs, so it is refused for writing. A copy with pending migrations has
-	// returned above, and is not refused.
+	// An audit copy lacks data that an engine needs, so it is refused for writing, before any migration changes it.
 	mark, err := readCopyMark(ctx, db)
 	if err != nil {
 		return false, err
@@ -300,7 +299,7 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 	if mark.ForAudit {
 		return false, ErrForAudit
 	}
-	return true, nil
+	return isComplete, nil
 }
 
 // onlyBookkeeping reports whether the tables are just those that exist before the first migration.
