@@ -75,6 +75,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		return doc, err
 	}
 
+	// An error of Logs is returned only if none of the logs that it did give has the list.
 	logs, logsErr := call.Districts.Logs(ctx, district)
 	for _, log := range logs {
 		items, err := kv.List.Items(ctx, call.Store, log)
@@ -113,7 +114,8 @@ func unpackList(item store.Item) (districts.List, error) {
 	return districts.DecodePublic(stored)
 }
 
-// load checks lists, and stores them if stores is set.
+// load checks lists, and stores them if stores is set. The counts of systems and the unmatched names in the result are
+// those of the stored lists, so they cover the new lists only then.
 func (c *call) load(
 	ctx context.Context, system string, lists []externallist.List, stores bool,
 ) (doc ExternalLists, err error) {

@@ -393,8 +393,9 @@ type Inherited struct {
 	After calendar.Date
 }
 
-// Inherited returns where an overdue case was when its due date passed. The result is false if it was in progress with
-// its present holder, if the lists show no other, or if the case is doubted, because a doubt lets nobody be named.
+// Inherited returns where an overdue case was when its due date passed or, if no list is that old, on its first list.
+// The result is false if it was then in progress with its present holder, or if no list has the case. It is also false
+// if the case is doubted, because a doubt lets nobody be named.
 func (m *DailyReport) Inherited(owed Owed) (Inherited, bool) {
 	snapshots := m.Snapshots(owed.Code)
 	if owed.Doubted || len(snapshots) == 0 {
@@ -452,7 +453,7 @@ func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 		return
 	}
 
-	// A move is a change since the previous list, so a case that this list lacks has none.
+	// A move is a change since the previous list, so a case that was not on that list has none.
 	if !isNew && m.isPreviousDay(before[len(before)-1].Day) {
 		m.classifyMove(now, before[len(before)-1], before[:len(before)-1])
 	}

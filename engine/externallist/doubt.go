@@ -194,8 +194,9 @@ func (l *List) checkDay() []Doubt {
 	return nil
 }
 
-// checkDues doubts due dates that lie before the receipt. If exchanging day and month would fix several of them, it
-// also doubts every other due date that can be read both ways.
+// checkDues doubts the due dates of cases in progress that lie before the filing or the receipt. If exchanging day and
+// month would fix several of them, it also doubts those that are plausible both ways. It skips the cases that the
+// list's own doubts about due dates already name.
 func (l *List) checkDues() []Doubt {
 	alreadyDoubted := map[string]bool{}
 	for _, doubt := range l.Doubts {
@@ -278,7 +279,8 @@ func (m *DailyReport) checkRepeated() {
 	}
 }
 
-// checkLost doubts a list that lacks most of the cases that were open on the previous list.
+// checkLost doubts a list that lacks most of the cases that were open on the previous list. A few cases, or cases lost
+// over more than maxLostDays working days, raise no doubt, because they may simply have ended.
 func (m *DailyReport) checkLost() {
 	previous := m.Days[len(m.Days)-2]
 	var open, lost int
@@ -303,8 +305,8 @@ func (m *DailyReport) checkLost() {
 	}
 }
 
-// checkChanges doubts the due dates of cases in progress: a past one if the case seems to have ended, and any that has
-// jumped since the case was last listed.
+// checkChanges doubts the due dates of today's cases in progress, unless they are doubted already: a past one if the
+// case seems to have ended, and one that has jumped since the case was last listed.
 func (m *DailyReport) checkChanges() {
 	var jumped, reopened []string
 	for _, snapshots := range m.cases {
@@ -337,8 +339,8 @@ func (m *DailyReport) checkChanges() {
 
 func isAboutDue(d Doubt) bool { return d.Kind == DoubtDue }
 
-// hasDueJumped reports whether a due date has changed as no extension would change it: into the past, by half a year,
-// or by an exchange of day and month. A due date that an earlier list confirms has not jumped.
+// hasDueJumped reports whether a due date has changed as no extension would change it: into the past, by more than
+// maxDueJump days forward, or by an exchange of day and month. A due date that an earlier list confirms has not jumped.
 func (m *DailyReport) hasDueJumped(snapshots []Snapshot) bool {
 	now := snapshots[len(snapshots)-1]
 	earlier := snapshots[:len(snapshots)-1]

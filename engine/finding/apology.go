@@ -128,9 +128,10 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *casefile.Timer
 	}
 }
 
-// owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. That is
-// whoever could have done so for longest on the last day or, if no holder owed work then, the holder at the deadline.
-// While the case had ended by mistake, it is whoever is charged with that time. An absent officer is not named.
+// owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. As a rule
+// that is whoever could have done so for longest on the last day or, if no holder owed work then, the holder at the
+// deadline, whose officer is not named if absent. For a deadline in a gap, as while the case had ended by mistake, it
+// is whoever is charged with the gap.
 func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry) (Party, bool) {
 	timer := e.Before.Clock(clock)
 	if s.hasApologisedBeforeVoid(timer) {
@@ -139,6 +140,7 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 	if !deadline.After(s.Case.Opened) { // this includes a zero deadline, for which nobody owes an apology
 		return s.owedApologyBeforeVoid(timer, deadline)
 	}
+	// If a migration has since brought the due date forward, nobody knew at the deadline that an apology was owed.
 	if s.wasShortened(clock, deadline, e) {
 		return Party{}, false
 	}
@@ -165,7 +167,7 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 		return longestUnit(steps).party(), true
 	}
 
-	// No holder owed work on the last day, so it falls to the holder at the deadline.
+	// No holder owed work on the last day, so it falls to the holder at the deadline, if the state offered an apology.
 	if !couldApologise(afterDeadline) {
 		return Party{}, false
 	}

@@ -92,7 +92,8 @@ func (d passedOn) hastyRunLength(s *search, periods chain) int {
 	return end - first
 }
 
-// refusals finds that the case and its predecessor were turned away by different units.
+// refusals finds that the case and its predecessor were turned away by different units, each within d.refused of taking
+// the case in.
 func (d passedOn) refusals(s *search) []evidence {
 	ending := s.FinalEntry()
 	earlier := &s.Case.Predecessor
@@ -100,7 +101,7 @@ func (d passedOn) refusals(s *search) []evidence {
 		return nil
 	}
 
-	// A case that was matched by the applicant's name alone may be another person's.
+	// A predecessor that was matched by the applicant's name alone (Namesake) may be another person's case.
 	isOtherUnit := earlier.Unit != "" && earlier.Unit != ending.Before.Holder.Unit
 	if earlier.Namesake != "" || !isOtherUnit {
 		return nil
@@ -188,7 +189,8 @@ func (d repeatedConsultation) find(s *search) {
 	}
 }
 
-// repetition returns the finding about the units that an entry consults again. Its Count is 0 if there are none.
+// repetition returns the finding about the units that an entry consults again although they have answered, more often
+// than its move allows, and with no new reason since their last answer. Its Count is 0 if there are none.
 func (repeatedConsultation) repetition(s *search, e *history.Entry) Finding {
 	var f Finding
 	for i := range e.ChildRequests {

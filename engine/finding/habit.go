@@ -204,6 +204,8 @@ func (d *easyFirst) fresh() officeDetector {
 	return &c
 }
 
+// observe keeps the queue of each unit up to date. A case that leaves a queue by advancing overtakes those ahead of it.
+// One that stays and is worked on starts afresh, because it is not neglected.
 func (d *easyFirst) observe(s *officeScan) {
 	e := s.entry
 	from, to := e.Before.Holder.Unit, e.Holder.Unit
@@ -249,8 +251,8 @@ func advances(e *history.Entry) bool {
 	return e.Settles || e.Handover.From != e.Handover.To
 }
 
-// overtake records that the current case was finished before the earlier ones, and reports those that are neglected if
-// there are enough of them.
+// overtake counts the current case against those of the earlier ones that are harder. It reports the neglected ones
+// among them, each only once, if there are enough.
 func (d *easyFirst) overtake(scan *officeScan, earlier []*queuedCase) {
 	finishedDifficulty := scan.difficulty(scan.entry.Before)
 	if finishedDifficulty == 0 { // the case waited or had no limit, so it cannot be compared

@@ -65,6 +65,7 @@ func (d idle) stalls(s *search) []stall {
 			return
 		}
 
+		// Once the applicant has supplied everything, the case must be taken up whatever time its step has left.
 		if period.followsSupply() {
 			check(idleSupplied, period, cmp.Or(d.urgent, d.after), time.Time{})
 		} else {

@@ -63,6 +63,7 @@ func decidingFields(e *history.Entry) i18n.Text {
 func (d dueMoved) findPostponement(
 	search *search, entry *history.Entry, change *casefile.TimerChange, earlier []int64,
 ) {
+	// An act gives one finding, even if it postpones several clocks or also begins a pause.
 	if search.isActReported(entry) {
 		return
 	}

@@ -40,8 +40,8 @@ type Flow struct {
 // IsCounted reports whether the case is in the balance of the period.
 func (f Flow) IsCounted() bool { return f.IsCarriedOver || f.IsNew }
 
-// FlowOf places a case in the period between from and to, both inclusive. ended is zero while an office owes work, and
-// result is zero if the case ended otherwise than by a result under a time limit.
+// FlowOf places a case in the period between from and to, both inclusive. ended is zero for a case that is still to be
+// decided, and result is zero for one whose end counts as dropped; see [Flow].
 func FlowOf(received, ended time.Time, result Settlement, from, to time.Time) Flow {
 	isRemaining := ended.IsZero() || ended.After(to)
 	cameAfterPeriod := isRemaining && received.After(to)
@@ -67,8 +67,8 @@ func FlowOf(received, ended time.Time, result Settlement, from, to time.Time) Fl
 // the period is past. A case that is voided, reopened or given an earlier receipt is therefore corrected in every
 // period, and what remains of one period is what the next carries over.
 //
-// A voided case has the zero row unless it was already late. A late one has the zero row only if it duplicates another
-// case, or if its replacement counts in its place.
+// A voided case is left out, with the zero row, unless it was already late. A late one is left out too if it duplicates
+// another case, or if its replacement counts in its place.
 func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 	final := judge(hist, dueInForce, hist.Until)
 	isLate := final == endedLate

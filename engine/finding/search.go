@@ -102,8 +102,8 @@ func (s *search) reportOngoing(e *history.Entry, f Finding) {
 	s.report(e, f)
 }
 
-// supersede removes the current indicator's findings whose entries f also cites, and
-// carries their Since over to f.
+// supersede removes the current indicator's findings that f continues: those that agree with it in Designed, and all of
+// whose entries it cites too. f takes their Since if that is earlier, or if it has none.
 func (s *search) supersede(f *Finding) {
 	slices.Sort(f.Cites)
 	isUncited := func(seq int64) bool {

@@ -242,7 +242,8 @@ func (handlingTimeReading) Values(s *Sum) []Value {
 // desk, the public or the applicant's opinion and are marked unmeasurable.
 type oneStopReading struct{}
 
-// Values implements statistic.
+// Values returns nine indices, in points. Only the first three can be computed from the cases; the others are marked as
+// unmeasurable.
 func (oneStopReading) Values(s *Sum) []Value {
 	var steps UnitWork
 	for i := range s.Units {

@@ -177,7 +177,8 @@ func (d clockStopped) findUnanswered(search *search) {
 		sendsToProgram := isOfficersMove && entry.Wait == procedure.WaitsForProgram
 		goesOnWithout := isOfficersMove && !sendsToProgram && sent == nil
 
-		// The next change of state ends an attempt. If it ends the case too, the attempt does not count.
+		// The next change of state ends an attempt. If the program made it, that is an answer, and the count starts
+		// afresh. Otherwise the attempt counts as unanswered, unless the change ends the case too.
 		if sent != nil && entry.Kind.ChangesState() {
 			if entry.Actor == casefile.Program {
 				unanswered = Finding{}

@@ -109,7 +109,8 @@ func (s *Sum) countVoided() {
 	s.voided = nil
 }
 
-// addRow adds the row of a case to the totals, and to those of its procedure.
+// addRow adds the row of a case to the totals and to those of its procedure, if the case is in the balance of the
+// period. A case that is late now is counted as overdue either way.
 func (s *Sum) addRow(h *History, row Row) {
 	s.countOverdue(h, &row)
 	if !row.IsCounted() {
@@ -465,7 +466,8 @@ func (s *Sum) queueOf(m *procedure.Machine, c *casefile.Case) *Queue {
 	return &s.Queues[i]
 }
 
-// awaitedOffices returns the title of the outside body that a case waits for, or those of the roles that it has asked.
+// awaitedOffices returns the title of the outside body that a case waits for or, if it waits for children, those of the
+// roles whose current requests are still open.
 func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 	if agency := history.AgencyOf(m, c); !agency.IsZero() {
 		return []i18n.Text{agency}

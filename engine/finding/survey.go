@@ -94,8 +94,7 @@ type pendingFinding struct {
 	index int
 }
 
-// Add takes in the next entry of the log, which belongs to case id, and keeps the
-// pointer.
+// Add takes in the next entry of the log, which belongs to case id. It may keep the pointer.
 func (s *Survey) Add(id string, entry *casefile.Entry) error {
 	s.Sum.From = s.From
 	s.Sum.To = s.To
@@ -400,8 +399,9 @@ func (s *Survey) addFindings(h *history.History) {
 	}
 }
 
-// scanOffices shows e, the last entry of h, to the detectors of office habits. They start afresh with each calendar
-// quarter, so that a finding does not depend on the log before it, and whenever the indicators change.
+// scanOffices shows e, the last entry of h, to the detectors of office habits, unless it is an annotation. They start
+// afresh with each calendar quarter, so that a finding does not depend on the log before it, and whenever the
+// indicators change.
 func (s *Survey) scanOffices(h *history.History, e *casefile.Entry) {
 	framework := s.Register.Framework(e.Register)
 	if scan := s.office; scan != nil {

@@ -74,6 +74,7 @@ func (t *Tally) add(row *Row) {
 		t.Timely++
 	}
 
+	// The age is negative if the calendar cannot tell it.
 	if row.IsRemaining && row.age >= 0 {
 		t.Ages = append(t.Ages, row.age)
 	}

@@ -64,8 +64,8 @@ func (w *Walk) Break() {
 	w.sequenceStart = w.total
 }
 
-// Enter records that a unit holds the case. If the unit already held it, nothing changes
-// and the result is false.
+// Enter records that a unit holds the case. If that unit is the current holder already, nothing changes and the result
+// is false.
 func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
 	if w.visits > 0 && w.current == u {
 		return Visit{}, false

@@ -15,7 +15,7 @@ var numberForms = map[Lang]*regexp.Regexp{
 
 // ParseNumber reads a number as a language writes it, "1.250,50" or "1,250.50", and returns it
 // as programs write it, "1250.50". Thousands may be separated only in groups of three digits.
-// A number with several marks has only one reading, and is accepted in either language.
+// A number with several dots or commas has only one reading, and is accepted in either language.
 func ParseNumber(s string, l Lang) (string, bool) {
 	own := numberForms[VI]
 	other := numberForms[EN]

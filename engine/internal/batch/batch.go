@@ -191,7 +191,7 @@ func (b *batcher[Q, A]) work(lane *lane[Q, A]) {
 		}
 	}
 
-	// A slow call of several districts has shown that none of them is stuck.
+	// A slow call of several districts does not count against them: if it succeeded, none of them is stuck.
 	wasSlowAlone := batch.isSlow && !batch.isMixed
 	b.finish(batch, !failed && !wasSlowAlone)
 }
@@ -293,9 +293,9 @@ func (b *batcher[Q, A]) resumeOwnLane(district string) {
 	b.startWorker(lane)
 }
 
-// nextBatch takes the jobs whose keys are free from a lane, in order, and returns them with the context for their
-// call. It returns a nil batch if there are none. A troubled lane drops the jobs for which nobody waits, so that they
-// cannot pile up. The caller holds b.mu.
+// nextBatch takes up to maxBatch jobs whose keys are free from a lane, in order, and returns them with the context for
+// their call. It returns a nil batch if there are none. A troubled lane drops the jobs for which nobody waits, so that
+// they cannot pile up. The caller holds b.mu.
 func (b *batcher[Q, A]) nextBatch(from *lane[Q, A]) (ctx context.Context, next *batch[Q, A]) {
 	next = &batch[Q, A]{lanes: []*lane[Q, A]{from}}
 	from.queue = slices.DeleteFunc(from.queue, func(j *job[Q, A]) (leavesQueue bool) {

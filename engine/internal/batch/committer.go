@@ -109,9 +109,9 @@ func (c *Committer) commitBatch(ctx context.Context, jobs []*job[store.Change, s
 	return nil
 }
 
-// commitWithRetry sends the same batch again when the store's answer is lost, once after each of the delays and only
-// while a caller waits. Nothing is done twice: a change that had won comes back as a replay, or as a conflict if it has
-// no command id.
+// commitWithRetry commits a batch, and sends it again if the store returns ErrUnavailable: once after each of the
+// delays, and only until ctx ends. If only the answer was lost, nothing is done twice: a change that had won comes back
+// as a replay, or as a conflict if it has no command id.
 func (c *Committer) commitWithRetry(
 	ctx context.Context, changes []store.Change, delays []time.Duration,
 ) ([]store.Outcome, error) {

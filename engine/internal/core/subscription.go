@@ -45,8 +45,8 @@ type scanMark struct {
 	period     int64 // of pollsPerScan polls
 }
 
-// scanIfChanged is the job that scans subscriptions. A running engine calls it in every poll, so it then
-// scans only after a change, and once in pollsPerScan calls.
+// scanIfChanged is the job that scans subscriptions. A running engine calls it in every poll, so it then scans only
+// after a change or a failed scan, and once in pollsPerScan calls.
 func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 	if !e.hasSubscriptions() {
 		return false, nil

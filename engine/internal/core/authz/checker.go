@@ -67,7 +67,7 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 		return errs.New(errs.ErrDenied, "no service has this right: %s", right.Title)
 	}
 
-	// A credential that was issued with a token would outlive that token.
+	// A credential that was issued with a token could outlive that token.
 	issuesCredential := op == auth.OpTokenNew || op == auth.OpPasswordReset
 	if issuesCredential && c.Who.Channel == auth.WithToken {
 		return errs.New(errs.ErrDenied, "a token cannot be used to issue tokens or password links; sign in instead")

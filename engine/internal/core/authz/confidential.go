@@ -48,9 +48,10 @@ func (c *Checker) actorIn(ctx context.Context, district string) string {
 //
 //   - the caller is a service, and the case is none of its own;
 //   - the caller is only a receiving desk in the case's district, and did not take the case in;
-//   - the case is confidential, and the caller may not read it.
+//   - the case is confidential, and the caller is an officer who may not read it and is no auditor of the district.
 //
-// An auditor sees the entries of a confidential case, but not its personal values.
+// An auditor sees the entries of a confidential case even without access to its personal values. The operator sees
+// every case, unless acting for an officer.
 func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file *casefile.Case) (bool, error) {
 	if !file.Started() { // it has no entry yet, so there is nothing to hide
 		return false, nil

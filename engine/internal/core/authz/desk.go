@@ -126,8 +126,8 @@ func (c *Checker) IsOnlyDeskIn(ctx context.Context, district string) (bool, erro
 	return reach == auth.ReachNothing, err
 }
 
-// CheckCase is Check for one case, which also passes if the caller's desk took that case in. It does not check
-// whether the case is hidden.
+// CheckCase is Check for one case. For opsForReceivingDesks, in a method that admits desks, it also passes if the
+// caller's desk took that case in. It does not check whether the case is hidden.
 func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, key store.Key) error {
 	denial := c.Check(ctx, op, key.District, "")
 	if !errors.Is(denial, errs.ErrDenied) {

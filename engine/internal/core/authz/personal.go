@@ -21,12 +21,12 @@ func (c *Checker) MayRead(ctx context.Context, m *procedure.Machine, f *casefile
 	return access > casefile.NoAccess, err
 }
 
-// Access returns why the caller may read the personal values of a case. Those who may read all of
-// a district count as members, unless it is confidential. So does the desk that took it in.
+// Access returns why the caller may read the personal values of a case, or NoAccess. Those whose right reaches the
+// whole district count as members, unless the case is confidential. So does a desk for which [Checker.TookIn] is true.
 func (c *Checker) Access(
 	ctx context.Context, machine *procedure.Machine, file *casefile.Case,
 ) (casefile.Access, error) {
-	// A receiving desk comes first, because it has no post in the case's district.
+	// A receiving desk comes first, because it needs no post in the case's district.
 	tookIn, err := c.TookIn(ctx, machine, file)
 	if err != nil {
 		return casefile.NoAccess, err

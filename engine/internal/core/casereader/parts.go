@@ -85,6 +85,7 @@ func (r *Reader) RootOf(ctx context.Context, key store.Key) (store.Key, error) {
 	}
 
 	parentKey := record.CaseKey(stored.Case.Parent.District, stored.Case.Parent.Case)
+	// Answers remembers an unreachable district for the rest of the request, and the error names that district.
 	if parentKey.District != key.District && !r.Answers(ctx, parentKey.District) {
 		return key, errmap.MissingError([]string{parentKey.District})
 	}

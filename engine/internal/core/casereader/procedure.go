@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// AddProcedure adds the definition of a case's procedure, its labels and those of its children. It does nothing if
-// the case has them already.
+// AddProcedure adds the definition of a case's procedure, its former versions, its labels and those of its children. It
+// does nothing if the case has a definition already.
 func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
 	if c.Definition != nil {
 		return nil

@@ -161,8 +161,8 @@ func (r *Reader) Inherited(ctx context.Context, c *presenter.Case) (*view.Inheri
 	return c.Inherited(h), nil
 }
 
-// AsOf returns the time and the log positions that a response about a district reflects, or about all districts for
-// "". It names only the logs that the caller may see.
+// AsOf returns the time and the log positions that a response about a district reflects, or about all districts for "".
+// It gives positions only for the logs that the caller may see.
 func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 	backup, err := r.BackupInfo(ctx)
 	if err != nil {

@@ -235,8 +235,8 @@ func (b *builder) collectAll(ctx context.Context, district string) error {
 	return b.collectFromSummaries(ctx, district)
 }
 
-// collectFromSummaries adds a stream of a district's summaries, and loads the cases whose
-// summaries are out of date.
+// collectFromSummaries adds the streams of a district's summaries. It loads the cases whose summaries are out of date,
+// and those that withKeyed finds.
 func (b *builder) collectFromSummaries(ctx context.Context, district string) error {
 	if err := b.ProjectDistrict(ctx, district); err != nil {
 		return err

@@ -92,8 +92,8 @@ func (b *builder) asksForTakenIn(logs []string) bool {
 }
 
 // collectElsewhere collects the matching cases that the desk of a query's district, or else of the caller's, took in
-// for other districts. It skips the logs that are listed already. It loads only what the index of that desk names, and
-// loading drops whatever is hidden from the caller.
+// for other districts, if the query covers such cases. It skips the logs that are listed already. It loads only what
+// the index of that desk names, and loading drops whatever is hidden from the caller.
 func (b *builder) collectElsewhere(ctx context.Context, district string, listed []string) error {
 	home := cmp.Or(district, b.Who.District)
 	if home == "" { // the operator lists all districts, and has no desk

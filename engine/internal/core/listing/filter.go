@@ -121,8 +121,8 @@ func (b *builder) matchesSummary(summary *store.Summary) bool {
 	return !AsksForLoops(b.query) || presenter.IsCirculating(summary.Group())
 }
 
-// matchesHistory applies the filters that need the journal of a case: on follow-ups, settlement and loops. It adds to
-// the item its follow-ups, and when it was settled.
+// matchesHistory applies the filters that need the journal of a case: on follow-ups, settlement and loops. The first
+// adds to the item its follow-ups, and the second when it was settled.
 func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) {
 	query := b.query
 	if query.FollowUp {

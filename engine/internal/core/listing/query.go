@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ResolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns the district to
-// list, or "" for all that the caller may see. A filter by officer implies that officer's district.
+// ResolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns the district to list,
+// or "" for all that the caller may see. If the request names no district, a filter by officer implies that officer's.
 func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district string, err error) {
 	district, err = l.authoriseQuery(ctx, query)
 	if err != nil {
@@ -103,7 +103,8 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 // maxPortalCases is how many cases of one applicant and procedure are listed.
 const maxPortalCases = 1000
 
-// ConfineQuery narrows a query to what the caller may list, if that is a service.
+// ConfineQuery narrows a query to what the caller may list, if that is a service. It returns ErrDenied if a service
+// without an officer uses a filter that needs one or, as a worker, names none of its own tasks.
 func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error) {
 	who := l.Who
 	if who.Service == nil {
@@ -228,7 +229,8 @@ func (b *builder) parseOrder() error {
 	return nil
 }
 
-// checkFilters returns an ErrInvalid if the filters of a query contradict each other, or have impossible values.
+// checkFilters returns an ErrInvalid if a query asks for cases that are both open and ended, or has an unknown wait, an
+// unknown outcome or a negative limit.
 func checkFilters(q *view.Query) error {
 	if q.Open && q.Ended {
 		return errs.New(errs.ErrInvalid, "a case cannot be both open and ended; choose one")
