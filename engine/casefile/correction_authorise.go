@@ -35,8 +35,8 @@ func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
 	}
 
 	if pending.isBy(d.cmd.Actor) {
-		// The requester may withdraw the request, but confirm it only if no head is above them. They never answer
-		// as a head's substitute, because then no second person would see the correction.
+		// The requester may withdraw the request, but confirm it only if confirmers finds no head above them. They
+		// never answer as a head's substitute, because then no second person would see the correction.
 		actsInOwnRight := d.cmd.For == "" && d.view.IsServing(d.cmd.Actor)
 		if actsInOwnRight && (isTop || declines) {
 			return "", nil
@@ -45,7 +45,7 @@ func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
 		return whom, d.checkNotAsker(whom)
 	}
 
-	// The refusal names those who could answer.
+	// The refusal names those who could confirm.
 	if isTop {
 		heads = []string{pending.By}
 	}
@@ -97,10 +97,10 @@ func (d *decider) receivedOrHolds(officer string) bool {
 	return d.c.Ended() && d.view.IsMember(officer, d.view.CurrentUnit(d.c.fold.finalUnit))
 }
 
-// confirmers returns who may confirm a correction, the nearest first: the head of the unit that
-// holds the case or held it last and, while a head is away, the next one above. A head's own
-// request goes to the heads above them. isTop reports that there are none. The engine's request
-// stays with the unit that it was made in. A head who asked for an opinion is passed over.
+// confirmers returns who may confirm a correction. Unless the case is confidential, these are heads, the nearest first:
+// the head of the unit that holds the case or held it last and, while a head is away and not covered, the next one
+// above. A head's own request goes to the heads above them. isTop reports that none was found. The engine's request
+// stays with the unit that it was made in. Whoever asked for this case as an opinion is passed over.
 func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, isTop bool) {
 	// A head need not be a reader of a confidential case, so any other reader confirms.
 	if d.m.Confidential {

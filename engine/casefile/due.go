@@ -18,8 +18,8 @@ type dueDates struct {
 	target time.Time
 }
 
-// recount computes the dates of a timer from its start, limit and pauses, under the decider's calendar. Every
-// change of a timer edits these facts and then calls recount. state is the state of a visit.
+// recount computes the dates of a timer from its start, limit and pauses, under the decider's calendar. A caller that
+// changes these facts edits them in t first. state is the state of a visit.
 //
 // An "until" limit is due on the date that its field holds, and keeps its first due date. How a pause
 // affects such a limit depends on the change, and is left to the caller.
@@ -75,6 +75,7 @@ func (t *Timer) countedPauses() []calendar.Pause {
 func (d *decider) limitDue(limit procedure.Limit, start time.Time, pauses []calendar.Pause) (time.Time, error) {
 	if limit.Until != "" {
 		due, err := d.valueDue(d.facts.Value(limit.Until))
+		// A date that had passed by the start makes the limit due at the start.
 		if !due.IsZero() && due.Before(start) {
 			due = start
 		}
@@ -85,6 +86,7 @@ func (d *decider) limitDue(limit procedure.Limit, start time.Time, pauses []cale
 	}
 
 	base, count := splitLimit(limit.Limit)
+	// An extension raises the N of a "same day" limit above 1. splitLimit separates that count from the limit itself.
 	if isExtendedSameDay := limit.Unit == calendar.SameDay && count != base.N; isExtendedSameDay {
 		return ignoreRange(d.cal.AtCount(base, count, start, pauses))
 	}

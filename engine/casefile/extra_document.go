@@ -89,9 +89,9 @@ func (d *decider) isSpared(name string) bool {
 	return awaitsExtraDocuments && !slices.Contains(d.c.Lacks, name) && findDocument(d.c.Documents, name) != nil
 }
 
-// isOfficesOwn reports whether a document is one that only the office adds to a case, such as a
-// draft decision: some move takes it, but not the opening, a move that issues the receipt, a move
-// of the applicant, or one that stays in or ends a wait for the applicant.
+// isOfficesOwn reports whether a document is one that only the office adds to a case, such as a draft decision: some
+// move takes it, but not the opening, a move that issues the receipt, a move of the applicant, or, in a wait for the
+// applicant, the supplement move or one whose first branch stays.
 func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 	if acceptsInput(m.Open, name) {
 		return false
@@ -116,8 +116,9 @@ func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 	return isOwn
 }
 
-// SupplyMove returns the move with which the applicant can submit all missing documents without other input,
-// or nil. It prefers a move that keeps the state, so that an officer still checks the documents.
+// SupplyMove returns the move with which the applicant can submit all missing documents without other input, or nil. It
+// prefers a move that keeps the state, so that an officer still checks the documents. Failing that, it takes the first
+// that leads on to an open state.
 func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
 	if len(c.Lacks) == 0 || c.Ended() || c.Suspended() {
 		return nil

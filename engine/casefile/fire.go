@@ -96,6 +96,7 @@ func (d *decider) recordDeadline(a *alarm) error {
 // again at once.
 func (d *decider) takeAutomatic(trigger *alarm) error {
 	d.setView(calendar.Later(trigger.at, d.c.At))
+	// Only its log moves an imported case; see ForceState.
 	if d.waive&WaiveTimed != 0 {
 		return d.skipMove(trigger, Unobserved)
 	}

@@ -77,12 +77,11 @@ const (
 // isMissing reports whether the field is required and not filled in.
 func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 
-// Forms returns the options of cmd's actor, each with its form filled in from cmd. If cmd names an
-// event, only that option is returned. An option without a Refusal will be accepted once all its
-// required fields are filled in, if a correction then changes something and triggers no automatic move.
-// Input that a form does not ask for is ignored here and must be left out of the real command. Only
-// the officer of a named move is always checked. The
-// actor Engine means anybody, and skips the checks of who may act.
+// Forms returns the options of cmd's actor, each with its form filled in from cmd. If cmd names an event, only that
+// option is returned. An option whose required fields are all filled in is tried as a command, and gets the Refusal of
+// that trial, if any. Declared values and documents that an option does not take are ignored here, and must be left out
+// of the real command. The officer of a move is checked only if cmd names that move. The actor Engine means anybody,
+// and skips the trial and the checks of who may act.
 //
 // The other arguments and the error are as for DecideIn.
 func Forms(
@@ -117,7 +116,7 @@ type formBuilder struct {
 	buf       Decision
 }
 
-// options returns the options that get a form: all of them, or the one whose event cmd names.
+// options returns the options that get a form: all that are not disabled, or the one whose event cmd names.
 func (f *formBuilder) options(cmd *Command) []Option {
 	options := slices.Concat(
 		Options(f.m, f.org.At(f.now), f.c, f.now),
@@ -135,7 +134,7 @@ func (f *formBuilder) options(cmd *Command) []Option {
 		return options
 	}
 
-	// Nobody can do it now. The event still gets an option, whose refusal will say why.
+	// The event is not on offer. It still gets an option, so that a refusal can say why.
 	impossible := builtinOption(cmd.Event)
 	impossible.By = nil
 	if event := f.m.Event(cmd.Event); event != nil {
@@ -144,8 +143,8 @@ func (f *formBuilder) options(cmd *Command) []Option {
 	return []Option{impossible}
 }
 
-// fill sets the option's Fields and Refusal. If the form is complete, DecideIn has the
-// last word, so that the form and the command cannot disagree.
+// fill sets the option's Fields and Refusal. If the form is complete and has a real actor, DecideIn has the last word,
+// so that the form agrees with the command.
 func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	d, err := f.deciderFor(option, cmd)
 	if err != nil {
@@ -196,8 +195,8 @@ func (f *formBuilder) deciderFor(o *Option, cmd *Command) (*decider, error) {
 	return d, nil
 }
 
-// commandFor returns a copy of cmd for one option, without the input meant for other
-// options. Names that the procedure does not declare are kept, so that they are refused.
+// commandFor returns a copy of cmd for one option, without the input meant for other options. Values and documents with
+// unknown names are kept, so that they can be refused.
 func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	mv := option.Move
 	if mv == nil {
@@ -234,7 +233,8 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	return &out
 }
 
-// trimToForm returns a copy of cmd with only the input that the option's form asks for.
+// trimToForm returns a copy of cmd without the values, documents, requests for documents and units that the option's
+// form does not ask for.
 func trimToForm(option *Option, cmd *Command) *Command {
 	isFilled := func(name string, kinds ...FieldKind) bool {
 		return slices.ContainsFunc(option.Fields, func(f Field) bool {
@@ -274,8 +274,8 @@ const (
 	answerName  = "answer"
 )
 
-// buildForm lists the option's fields. It returns a refusal if one is certain before the
-// form is complete. The form of a declared move has its fields even then.
+// buildForm lists the option's fields. It returns the refusal, if any, that it finds without a trial of the command.
+// The form of a declared move has fields even then, although those of its branch may be missing.
 func (d *decider) buildForm(option *Option, now time.Time) error {
 	mv := option.Move
 	if mv == nil {
@@ -423,8 +423,8 @@ func (d *decider) addConditionalFields(o *Option, now time.Time) {
 	}
 }
 
-// addUnitFields adds a field for each unit that must be chosen, checks the unit that
-// would hold the case, and offers its officers.
+// addUnitFields adds the fields in which units are chosen. Unless the next holder's unit has yet to be chosen, it then
+// checks that unit, offers its officers and checks the loop policy.
 func (d *decider) addUnitFields(option *Option, now time.Time) error {
 	to := d.plan.to
 	for i := range to.Opens {

@@ -74,7 +74,7 @@ func (d *decider) assignHolder(named string) error {
 	bound := d.view.BoundUnits(d.m.Name, to.Owner)
 	named = d.view.CurrentUnit(named)
 	if d.plan.isAutomatic && !slices.Contains(bound, named) {
-		named = "" // the parent named a unit that is not bound here
+		named = "" // a parent or an imported log may name a unit that is not bound here
 	}
 	last := d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner))
 	unit, err := d.pickUnit(bound, named, last, to.Owner)
@@ -92,8 +92,9 @@ func (d *decider) assignHolder(named string) error {
 	return d.checkSomebodyIsLeft(d.plan.holder, "")
 }
 
-// pickUnit chooses among the units bound to a role. It picks the only one, else the named unit, else the unit that
-// last held the case in that role, else, if no person is there to choose, the first.
+// pickUnit chooses among the units bound to a role, and refuses a named unit that is not one of them. It picks the only
+// one, else the named unit, else the unit that last held the case in that role, else, if no person is there to choose,
+// the first.
 func (d *decider) pickUnit(bound []string, named, last, role string) (string, error) {
 	title := d.m.Role(role).Title
 	refuse := func(reason i18n.Text) error {

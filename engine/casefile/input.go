@@ -90,10 +90,9 @@ func nameOfDatum(d *Datum) string { return d.Name }
 
 func nameOfDocument(d *Document) string { return d.Name }
 
-// checkInput copies the command's input into the draft and checks it against the move.
-// Everything required must be present and well typed, nothing may be present that
-// neither the move nor a branch lists, dates must be in the future where the move
-// demands it, and extensions must be allowed.
+// checkInput copies the command's input into the draft and checks it against the move. Values must be well typed, dates
+// must not be past where the move demands it, and extensions must be allowed. Unless needs are waived, what the move
+// itself requires must be present, and nothing that it does not accept.
 func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 	if err := d.copyInput(e); err != nil {
 		return err
@@ -144,6 +143,8 @@ func (d *decider) copyInput(e *Entry) error {
 // copyValue parses one input, which is the reason or the value of a field, and adds it to the draft.
 func (d *decider) copyValue(draft *Entry, in *Input) error {
 	if in.Name == procedure.NeedReason {
+		// An entry has one Reason and holds only its commitment, so neither a second reason nor one without a
+		// commitment can be stored. Both are refused as input that the entry has no place for.
 		isRepeated := !draft.Reason.IsZero()
 		if isRepeated || in.Commitment.IsZero() {
 			return d.refuseNotNeeded(in.Name)
@@ -158,8 +159,8 @@ func (d *decider) copyValue(draft *Entry, in *Input) error {
 		return d.refuseUnwanted(textNoField(d.m, in.Name), in.Name)
 	case findDatum(draft.Data, in.Name) != nil:
 		return d.refuse(CodeNeeds, textGivenTwice(field.Title), in.Name)
-		// Only a parent case may give this field. The check is waived for an imported log, and while a form is built.
 	case d.waive&WaiveNeeds == 0 && d.isForParent(in.Name):
+		// Only a parent case may give this field. The check is waived for an imported log, and while a form is built.
 		return d.refuseNotNeeded(in.Name)
 	}
 
@@ -329,9 +330,8 @@ func (d *decider) checkFutureDates(e *Entry) error {
 	return nil
 }
 
-// checkAmounts checks the command's extensions. Each must name a timer that the move
-// extends, be of the declared kind and not exceed the declared amount. All extended
-// timers must be active.
+// checkAmounts checks the command's extensions. Each must name a timer that the move extends and, unless it gives a
+// date, be of the declared kind and not exceed the declared amount. All extended timers must be active.
 func (d *decider) checkAmounts(mv *procedure.Move) error {
 	for _, amount := range d.cmd.Amounts {
 		extension := findExtension(mv, amount.Clock)

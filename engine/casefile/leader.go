@@ -223,8 +223,8 @@ func (d *decider) authoriseReview(now time.Time) (string, error) {
 	return whom, nil
 }
 
-// askable returns the officers whom the actor may ask for an explanation: those under them who hold the case, made
-// one of its moves, or head a unit that held it. whom is as in Entry.For.
+// askable returns the officers whom the actor may ask for an explanation: those under them who may read the case and
+// who hold it, made one of its moves, or head a unit that held it. whom is as in Entry.For.
 func (d *decider) askable(whom string) []string {
 	people := []string{d.c.Holder.Officer}
 	for _, made := range d.c.fold.actions {
@@ -330,7 +330,7 @@ func supervisionOptions(
 	d.setView(now)
 	for i := range builtins {
 		d.cmd.Event = builtins[i].event
-		command := d.builtin() // nil if the state has a move of that name
+		command := d.builtin() // nil if a move of the state shadows a supervising command
 		if command == nil || command.group != supervising {
 			continue
 		}

@@ -333,8 +333,8 @@ func (d *decider) keepTightenedLimit(migration *Migration, t *Timer, newIndex in
 	}
 }
 
-// checkNothingFollows refuses a migration after which a limit would expire, or the engine move the
-// case, at once.
+// checkNothingFollows refuses a migration after which, at once, a due date or target would pass, a wait would end, or
+// an automatic move would fall due.
 func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
 	trial := decider{m: to, cal: d.cal, c: d.c.Clone()}
 	if err := Apply(trial.c, e); err != nil {

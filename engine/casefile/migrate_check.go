@@ -74,9 +74,9 @@ func opensMore(is, was *procedure.State) bool {
 	})
 }
 
-// pastObstacle requires that the new version can reach the case's state through steps that the case
-// has been in, with the same owners and children, and by moves that it has made. So the case skips no
-// step that the new version puts before it.
+// pastObstacle requires that the new version can reach the case's state through steps that the case has been in, with
+// the same owners and no new children, and by moves that it has made or that may have been renamed. So the case skips
+// no step that the new version requires before it.
 func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
 	wasMade := func(state *procedure.State, mv *procedure.Move) bool {
 		was := d.m.State(state.Name)
@@ -312,8 +312,8 @@ func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// runsAlike reports whether a clock pauses and stops alike in the steps that both versions have, and
-// whether both would have started it for this case. A run that has begun keeps its start.
+// runsAlike reports whether a clock pauses and stops alike in the steps that both versions have, and whether the
+// versions agree on its having started for this case. Between two runs, it must also start in the same steps.
 func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) bool {
 	isInOneVersion := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
 	shared := func(states []string) []string { return slices.DeleteFunc(slices.Clone(states), isInOneVersion) }

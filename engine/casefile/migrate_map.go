@@ -71,7 +71,7 @@ func (m StateMap) waived(name string) string {
 }
 
 // CheckStateMap returns why a map does not fit two versions, or the zero text. It must name states of these versions,
-// one to one. A step maps to a step, and a final state to one with the same outcome.
+// one to one. A step maps to a step or is waived, and a final state maps to one with the same outcome.
 func CheckStateMap(from, to *procedure.Machine, m StateMap) i18n.Text {
 	for _, mapping := range m {
 		was := from.State(mapping.From)

@@ -85,7 +85,8 @@ func optionsWhileSuspended(m *procedure.Machine, c *Case, now time.Time) (list [
 	return append(list, builtinOption(EventNote), resume)
 }
 
-// appendBuiltins appends the built-in events that apply to an open case which is not suspended.
+// appendBuiltins appends the everyday built-in events that apply to an open case which is not suspended. Corrections
+// and supervising commands are listed by correctionOptions and supervisionOptions.
 func appendBuiltins(list []Option, m *procedure.Machine, org *organisation.View, c *Case, now time.Time) []Option {
 	add := func(event string) { list = append(list, builtinOption(event)) }
 	if c.mayTakeBack(now) {

@@ -11,6 +11,7 @@ import (
 // This file has the second half of Recount. It decides whether the runs that were collected would have been late.
 
 // judge sets WasLate and WouldBeLate of a run that lasted until end, and returns the due date that it would have had.
+// For a run that it does not count again, it returns the recorded one.
 func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	timer := &run.timer
 	run.WasLate = len(run.overdues) > 0

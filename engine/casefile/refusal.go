@@ -227,7 +227,8 @@ func (d *decider) listAllowed(r *Refusal, now time.Time) {
 	slices.Sort(r.Allowed)
 }
 
-// titleOf returns the title of a field, document or clock. An undeclared name is its own title.
+// titleOf returns the title of a field, a clock, a declared or extra document, or the needs for a reason and for lacks.
+// Any other name is its own title.
 func (d *decider) titleOf(name string) i18n.Text {
 	switch name {
 	case procedure.NeedReason:

@@ -21,8 +21,8 @@ const (
 // because its parent had ended by mistake.
 const WaitParent = "parent"
 
-// childReopened records in a parent that a child's ending was undone. If the parent has moved or ended
-// since it learned of that ending, fireTimers then asks its head whether it returns.
+// childReopened records in a parent that a child's ending was undone. If the parent has left the visit in which it
+// learned of that ending, fireTimers may then ask its head whether it returns.
 func (d *decider) childReopened(now time.Time) error {
 	sender := d.cmd.Sender
 	child := d.c.Child(sender.Case)
@@ -33,7 +33,7 @@ func (d *decider) childReopened(now time.Time) error {
 		return nil
 	}
 
-	// The head is not asked about a replaced request, nor after declining once, nor if the case cannot be reopened.
+	// The head is not asked about a replaced request, nor after declining once, nor once it is too late to reopen.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.fold.visitSeq
 	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))

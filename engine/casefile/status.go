@@ -73,7 +73,8 @@ func (s *Status) describeOpenCase(m *procedure.Machine, state *procedure.State, 
 	}
 }
 
-// addTimer lowers Due and Limit to the timer's dates if they are earlier.
+// addTimer lowers Due and Limit to an active timer's dates if they are earlier. A paused timer counts only if it is a
+// clock that has expired.
 func (s *Status) addTimer(t *Timer) {
 	if !t.Active {
 		return

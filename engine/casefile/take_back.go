@@ -30,9 +30,9 @@ type lastMove struct {
 	before *Case
 }
 
-// recordLastMove remembers the move of an entry, which is not applied yet, together with a snapshot of the case.
-// Warnings and expiries keep the previous move revocable, and any other entry replaces it. An ended case keeps the
-// snapshot from before its ending, to be reopened.
+// recordLastMove remembers a person's move in an entry that is not applied yet, and takes a snapshot of the case if the
+// entry may be undone. Warnings, expiries and missed targets keep the previous move revocable, and any other entry
+// replaces it. An ended case keeps the snapshot from before its ending, to be reopened.
 func (c *Case) recordLastMove(e *Entry) {
 	isPassingOfTime := e.Kind == Warned || e.Kind == Expired || e.Kind == TargetMissed
 	if isPassingOfTime || c.Ended() {
@@ -107,7 +107,8 @@ func (c *Case) mayTakeBack(now time.Time) bool {
 	return last.seq > 0 && !last.isFinal && !now.After(last.at.Add(TakeBackWithin))
 }
 
-// checkTakeBack refuses to take back the last move if it is final at now.
+// checkTakeBack refuses to take back the last move if there is none, the caller is stale, the move is final at now, or
+// the case cannot be restored. It returns errNeedsJournal if the snapshot is missing.
 func (d *decider) checkTakeBack(now time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(CodeClosed, textEndingIsFinal)

@@ -396,7 +396,8 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 	}
 }
 
-// start begins a run. The promise, the past limits and what belongs to run 1 are kept.
+// start begins a run. The promise, the past limits and FromReception are kept. A later run of a clock also keeps
+// FirstStarted, FirstDue and FirstLimit.
 func (t *Timer) start(change *TimerChange, at time.Time) {
 	// Reuse or reserve room for pauses, so that applying a later one allocates nothing.
 	pauses := t.Pauses[:0]

@@ -82,7 +82,8 @@ func (d *decider) updateClock(e *Entry, clock *procedure.Clock, to *procedure.St
 	return nil
 }
 
-// startTimer adds the start of a run of a clock or a visit, with its full allowance.
+// startTimer adds the start of a run of a clock or a visit, with the limit that rule chooses. For a visit, stepLimit
+// may adjust that limit.
 func (d *decider) startTimer(draft *Entry, name string, run int, rule *procedure.Allowance, to *procedure.State) error {
 	index, limit, err := d.chooseLimit(rule)
 	if err != nil {
@@ -202,7 +203,7 @@ func (d *decider) moveUntilDate(e *Entry, t *Timer) error {
 	return nil
 }
 
-// promiseDate sets the promised date of every active clock if the move issues an apology for a delay.
+// promiseDate sets the promised date of every active clock if the move issues an apology for a delay and gives a date.
 func (d *decider) promiseDate(e *Entry) error {
 	if !d.plan.issues(procedure.Apology) {
 		return nil

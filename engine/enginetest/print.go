@@ -75,7 +75,8 @@ func (r *runner) runQuery(ctx context.Context, l line) error {
 	return fmt.Errorf("unknown verb %q", l.verb)
 }
 
-// show prints who holds a case, what they owe and by when.
+// show prints the outcome of a case or, while it is open, who holds it, what they owe and by when. Its clocks and its
+// dependency cycles follow.
 func (r *runner) show(ctx context.Context, c *namedCase) error {
 	detail, err := r.client.Within(c.district).Case(ctx, c.id)
 	if err != nil {
@@ -110,7 +111,8 @@ func formatHolder(unit, officer string, isReturned bool) string {
 	return unit
 }
 
-// formatDue formats the dates of an open case: those of its step, and an earlier one of a clock.
+// formatDue formats the dates of an open case's step, what it waits for, whether its holder is vacant or away, and the
+// earliest date of all if a clock sets it.
 func (r *runner) formatDue(c *view.Case) string {
 	var parts []string
 	if c.StepTarget != nil {
@@ -190,8 +192,8 @@ func (r *runner) findings(ctx context.Context, c *namedCase) error {
 	return nil
 }
 
-// describe formats an entry as one line: what happened, who holds the case afterwards, and
-// every due that it set. Scenario files depend on this format.
+// describe formats an entry as one line: what happened, who acted, the timer changes, the handover and what concerns
+// the children. Scenario files depend on this format.
 func (r *runner) describe(entry *casefile.Entry) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%d %s %s", entry.Seq, r.formatTime(entry.At), entry.Kind)

@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store
-// quickly. original holds the row and the whole journal. A damaged case gives a *store.CorruptError.
+// CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store quickly. original holds
+// the row and the whole journal. A row or an entry that cannot be decoded gives a *store.CorruptError.
 func CloneCase(original *store.Change) (store.Change, error) {
 	var clone store.Change
 	id, err := uuid.NewV7()

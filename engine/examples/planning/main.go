@@ -30,7 +30,7 @@ func main() {
 	}
 }
 
-// run opens the store, and serves until ctx ends.
+// run opens the PostgreSQL store at url, or an SQLite file if url is empty, and serves until ctx ends.
 func run(ctx context.Context, url string, c council) error {
 	if url == "" {
 		db, err := sqlite.Open(ctx, sqlite.Config{Path: "planning.db", Mode: sqlite.Create})
