@@ -69,8 +69,8 @@ type Case struct {
 
 var unknownDue = i18n.T("no due date yet: it falls beyond the calendar")
 
-// Summary says who holds the case, what they owe and by when. Given History, it also says where
-// the case became late.
+// Summary says who holds the case, what they owe and by when. Given History, it also says where an overdue case became
+// late, if an earlier holder caused the delay.
 func (c *Case) Summary() view.Case {
 	file := c.File
 	cal := c.Calendar()
@@ -169,7 +169,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 	if result := file.ResultTimer(); result != nil {
 		doc.ResultDue = timeOrNull(result.Due)
 		doc.ResultOverdue = result.Expired
-		if !result.Due.IsZero() && !result.Due.Equal(status.Limit) { // otherwise DueText has that date already
+		if !result.Due.IsZero() && !result.Due.Equal(status.Limit) { // DueText has the date of Limit already
 			doc.ResultDueText = c.FormatDue(result.Due)
 		}
 	}
@@ -201,7 +201,7 @@ func taskID(f *casefile.Case, task string) string {
 }
 
 // Inherited describes where the case of a history became late. It returns nil if the case is not late, or if the
-// delay is not that of an earlier holder.
+// delay is not charged to an earlier holder.
 func (d *District) Inherited(h *history.History) *view.Inherited {
 	late := finding.InheritedLateness(h)
 	if late == nil {
@@ -222,7 +222,7 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 		where += " (" + d.OfficerAt(*doc.Officer, late.Due) + ")"
 	}
 
-	// Say "overdue" only if the result is overdue, and its time ran out while that unit had the case.
+	// Say "overdue" only if the result is overdue, and its time ran out at that unit, before the handover.
 	how := d.say(", after it became overdue at ")
 	ranOutElsewhere := slices.ContainsFunc(h.Entries, func(e history.Entry) bool {
 		return e.IsOverdue() && e.Deadline.Due.Equal(late.Due) && e.Before.Holder.Unit != late.From.Unit

@@ -40,7 +40,7 @@ func (c *Case) Queue() view.Queue {
 }
 
 // PreviewDue returns the due date that the receipt would show if the case were opened and accepted now. The opening may
-// be incomplete. The result is nil if there is no such date, or if it depends on a value that the opening lacks.
+// be incomplete. The result is nil if there is no such date, or if one of the two moves fails on the values given.
 func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
 	// The form may be half filled in, and one actor tries both moves, so missing inputs and roles are not checked.
 	const waived = casefile.WaiveNeeds | casefile.WaiveBy
@@ -56,7 +56,7 @@ func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
 		return nil
 	}
 
-	// If the opening issues no receipt, the move that accepts the application does.
+	// If the opening issues no receipt, also try the move that accepts the application and issues one, if there is any.
 	moves := c.Machine.State(file.State).Moves
 	accept := slices.IndexFunc(moves, (*procedure.Move).IssuesReceipt)
 	if accept >= 0 && !c.Machine.Open.IssuesReceipt() {

@@ -147,7 +147,7 @@ func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) strin
 	}
 
 	when := view.FormatTime(start, c.Calendar().Zone())
-	// Predecessor.Receipt is set if this case replaces a voided one. A start at Arrived is the case's own receipt.
+	// Predecessor.Receipt is set only if the case replaces a voided one. A start at Arrived is the case's own receipt.
 	isFromVoidedCase := !c.File.Predecessor.Receipt.IsZero() && !start.Equal(c.File.Arrived)
 
 	switch {

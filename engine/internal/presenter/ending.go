@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Ending says how far the case is on the way from its draft to the hand-over.
+// Ending says whether a decided case was refused. For any other, it lists the files of the current draft, if the caller
+// may read them.
 func (c *Case) Ending() view.Ending {
 	var hasDraft, isRefusal bool
 	isDraft := func(d casefile.Document) bool { return d.Name == procedure.Draft }

@@ -322,8 +322,9 @@ func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to str
 		return c.say("due dates recalculated with the new calendar"), ""
 	}
 
-	// The title of the event says what happened only if the event took place. An automatic entry that is no move,
-	// or a refusal, may name an event that did not, so those get their whole message.
+	// The title of the event says what happened only if the event took place. An automatic entry that is no move, or a
+	// refusal, may name an event that did not, so those get their message, as does an entry without a title. The actor
+	// is left out of the message if doc.By names them already.
 	title := c.Labels.Events[entry.Event].In(c.Lang)
 	isAutomaticNote := entry.Actor == casefile.Engine && entry.Kind != casefile.Moved
 	if title == "" || isAutomaticNote || entry.Kind == casefile.RefusedByPolicy {

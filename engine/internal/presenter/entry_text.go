@@ -88,7 +88,7 @@ func (c *Case) contentClauses(e *casefile.Entry) []string {
 		clauses = append(clauses, c.lacking(e.Lacks))
 	}
 
-	// The action of a correction lists its values already. Personal values are left out.
+	// The values of the opening are left out, and so are personal ones. The action of a correction lists its own.
 	if e.Kind != casefile.Opened && e.Correction == nil {
 		for i := range e.Data {
 			if datum := &e.Data[i]; datum.Commitment.IsZero() {

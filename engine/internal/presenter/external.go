@@ -182,7 +182,8 @@ func (d *ExternalCase) IsReminded() bool {
 }
 
 // RefuseReminder returns why an officer cannot remind the holder, or nil. As with an own case, they must head the
-// holder's unit or one above it. If the list names no unit or officer that the district knows, any head may remind.
+// holder's unit or one above it; if the list names no unit or officer that the district knows, any unit will do. Nobody
+// can remind themselves, and the case must have a due date.
 func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
 	org := d.Organisation()
 	var isHolderKnown, overseesHolder bool

@@ -34,8 +34,8 @@ func (s *Staff) Units(title string) []string {
 	return ids
 }
 
-// Candidates returns the officers whom a name in a list may mean. What the administrator has said
-// comes first, then full names, then ids and logins. Among several, the list's unit decides.
+// Candidates returns the officers whom a name in a list may mean. What the administrator has said comes first, then
+// full names, then ids and logins. If some of those found are in the list's unit, only they are returned.
 func (s *Staff) Candidates(holder externallist.Holder) []string {
 	if found, ok := s.known[holder]; ok {
 		return found

@@ -39,7 +39,7 @@ func (c *Case) Options(options []casefile.Option) []view.Option {
 		}
 
 		doc := c.option(&option, needs)
-		// The step's first move issues a refusal, so its form gets the reason with which that refusal was proposed.
+		// If the step's first move issues a refusal, its form gets the reason with which that was proposed, if any.
 		if option.Move != nil && i == 0 && issuesRefusal(option.Move) {
 			doc.Reason = c.proposedReason(c.Entries)
 		}

@@ -70,7 +70,8 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 	slip.Procedure = root.Machine.Title.In(c.Lang)
 	slip.Desk = root.desk()
 
-	// The descendant's own values are never shown, even if those of the root cannot be read.
+	// The descendant's list of values is dropped, even if that of the root cannot be read. Its applicant and contact
+	// details stay only where the root has none that can be read.
 	slip.Values = nil
 	if root.IsReadable {
 		address, phone, resultBy := root.contact()

@@ -40,7 +40,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 		c.previewReach(doc, after)
 	}
 
-	// Whoever confirms or declines a request is the head for whom it waited, so no further confirmation is described.
+	// Confirming or declining closes the pending request, so there is no further confirmation to describe.
 	answersRequest := option.Event == casefile.EventConfirm || option.Event == casefile.EventDecline
 	if !answersRequest {
 		hasVersionAlready := !version.IsZero() && after.Version == c.File.Version

@@ -143,8 +143,8 @@ func (c *Case) HasWordsForApplicant() bool {
 	return !c.Machine.Confidential && (len(c.File.Lacks) > 0 || c.refusal() != nil)
 }
 
-// withoutNames blanks, in an officer's words, the personal texts of the case and the names of
-// its officers. It cannot know a name that is written differently, or that of a third person.
+// withoutNames blanks, in an officer's words, the applicant's name, the readable personal strings of the case and the
+// names of those who made its entries. It cannot know a name that is written differently, or that of a third person.
 func (c *Case) withoutNames(words string) string {
 	names := []string{c.Applicant()}
 	for name, value := range c.Values() {

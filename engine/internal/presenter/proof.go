@@ -139,7 +139,8 @@ func (t provedTexts) list(path string) (all []string) {
 }
 
 // machine returns the procedure with a canonical form and these texts, as far as it is needed to describe entries.
-// It has titles and the types of fields, but no rules. A name stands in for a missing title.
+// It has titles and the types of fields, but no rules. A name stands in for a missing title, except that a state tries
+// its duty first, and the procedure's own title stays empty.
 func (t provedTexts) machine(canonical string) *procedure.Machine {
 	var form struct {
 		Roles, Documents []string

@@ -46,8 +46,8 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		return slip, true
 	}
 
-	// A slip shows the values as they are now, so it says when they were last corrected. If a correction
-	// changed a clock, a receipt also promises the new date.
+	// A slip shows the values as they are now, so it says when they were last corrected after its issue. A migration
+	// for an earlier receipt counts as a correction. If either changed a clock, a receipt also promises the new date.
 	changesClock := func(change casefile.TimerChange) bool { return change.Timer != procedure.VisitClock }
 	for i := at + 1; i < len(hist.Entries); i++ {
 		later := &hist.Entries[i]
@@ -95,7 +95,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	slip.Address, slip.Phone, slip.ResultBy = c.contact()
 	slip.Values = c.entered()
 	slip.Desk = c.desk()
-	// Root is set if this case is a descendant. The applicant knows only the root's number and due date.
+	// Root is set only if this case is a descendant. The applicant knows the application by the root's number.
 	if c.Root != nil {
 		c.addressToRoot(&slip, entry.At)
 	}
@@ -338,8 +338,8 @@ func (d *District) formOf(kind view.SlipKind, received calendar.Date) (view.Slip
 	return form, ok
 }
 
-// slipForm returns the form in force for a case received on a date. Earlier dates get the
-// first circular.
+// slipForm returns the form in force on a date, or false if the kind of slip is unknown. A date before all circulars
+// gets the first.
 func slipForm(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) {
 	i := slices.IndexFunc(forms, func(f prescribedForm) bool { return f.kind == kind })
 	if i < 0 {

@@ -100,7 +100,7 @@ func (b *timelineBuilder) addTimeVoided(from, to time.Time) {
 	}
 }
 
-// addPath adds the segments: for each entry, where the case was until the next one.
+// addPath adds the segments: for each entry that leaves the case open, where the case was until the next one.
 func (b *timelineBuilder) addPath() {
 	hist := b.c.History
 	var start time.Time
@@ -133,7 +133,8 @@ func (b *timelineBuilder) addPath() {
 	}
 }
 
-// addSegment appends a segment, or prolongs the last one if the segment continues it.
+// addSegment appends a segment. Instead, it prolongs the last one if the segment continues it, or replaces the last one
+// if that is a wait in the same lane with the same start.
 func (b *timelineBuilder) addSegment(segment view.TimelineSegment, route history.Route, isSameVisit bool) {
 	if len(b.Segments) == 0 {
 		b.Segments = append(b.Segments, segment)
@@ -164,7 +165,7 @@ func (b *timelineBuilder) cutPath(at time.Time) {
 	}
 }
 
-// addGap adds the time that an entry accounts for in hindsight, if there is any.
+// addGap adds the time that an entry accounts for in hindsight, if a unit or another district's desk had the case then.
 func (b *timelineBuilder) addGap(entry *history.Entry) {
 	if entry.HasGapAtOtherDesk() {
 		b.addGapAtOtherDesk(entry)
@@ -219,7 +220,7 @@ func (b *timelineBuilder) addGapAtOtherDesk(e *history.Entry) {
 	lane := &b.Lanes[segment.Lane]
 	used := b.c.History.Calendar.Between(segment.From, segment.To)
 	lane.Used += used
-	if b.use.IsLate { // as for any other gap
+	if b.use.IsLate { // in a late case, the whole gap counts as excess
 		lane.Excess += used
 		segment.OverAt = segment.From
 	}
@@ -358,7 +359,8 @@ func (b *timelineBuilder) segmentOf(seq int64) int {
 	return 0
 }
 
-// addDue adds the applicant's due date and, once the result is ready, how early or late it was.
+// addDue adds the applicant's due date. If a clock with a due date stopped when the case was settled, it also says how
+// early or late that was. A case that ended without a result, such as a cancelled one, gets that only if it was late.
 func (b *timelineBuilder) addDue(summary *view.Case) {
 	hist := b.c.History
 	b.Due = deref(summary.ResultDue)
@@ -422,7 +424,7 @@ func (b *timelineBuilder) addHeading() {
 	}
 }
 
-// addCause names the responsible unit.
+// addCause marks the lane of the responsible unit, says how much time it used, and names it in the heading.
 func (b *timelineBuilder) addCause(cause *finding.StepUse) {
 	c := b.c
 	lane := b.laneOf(laneKey{unit: cause.Unit, isAsked: cause.IsAsked}, c.History.Until)
@@ -474,7 +476,7 @@ func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
 		from := cal.Midnight(seen.Day)
 		to := calendar.Later(from, calendar.Sooner(cal.Midnight(seen.Day+1), now))
 		if last := len(builder.Segments) - 1; last >= 0 && cal.Between(builder.Segments[last].To, from) == 0 {
-			builder.Segments[last].To = from // no list is missing over a weekend
+			builder.Segments[last].To = from // no working time lies between the two lists, as over a weekend
 		}
 
 		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Kind: view.SegmentListed, Title: seen.Status}

@@ -244,8 +244,8 @@ func Salt(b []byte) (salt [32]byte) {
 // maxSearchBytes is the length to which a search value is truncated.
 const maxSearchBytes = 80
 
-// SearchWords splits text into words of lower-case letters and digits without diacritics. An
-// identity or telephone number becomes one word, however it is written.
+// SearchWords splits text into words of lower-case letters and digits without diacritics. Groups of digits are joined
+// unless a comma or semicolon ends one, so that an identity or telephone number is one word however it is spaced.
 func SearchWords(text string) []string {
 	text = strings.ReplaceAll(i18n.Plain(text), "+84", "0") // Viet Nam's country code
 

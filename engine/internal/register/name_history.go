@@ -65,8 +65,8 @@ func commitsTo(records []naming, commitment string) bool {
 	return false
 }
 
-// NameAt returns the name that an officer had at an instant, which is the last one recorded strictly before it. It
-// returns "" if that name was erased or is unknown.
+// NameAt returns the name that an officer had at an instant, which is the last one recorded strictly before it. If
+// stored was read before that name was given, its own last name stands in. An erased or unknown name gives "".
 //
 // An officer may have acted before they were given a name. The oldest stored name therefore also applies to the time
 // before it, unless the id may have changed hands in between.

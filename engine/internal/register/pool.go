@@ -49,7 +49,8 @@ func (p *Pool) Calendar(body string) (_ *calendar.Calendar, reason i18n.Text) {
 	return cal, i18n.Text{}
 }
 
-// Framework implements [Parser].
+// Framework implements [Parser]. Equal bodies share one parsed framework. A full pool of frameworks is emptied, which
+// bounds its memory.
 func (p *Pool) Framework(body string) (_ *finding.Framework, reason i18n.Text) {
 	if pooled := p.frameworks[body]; pooled != nil {
 		return pooled, i18n.Text{}

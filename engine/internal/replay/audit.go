@@ -463,8 +463,9 @@ func (a *audit) auditDefinitions() error {
 			return fail(journal.Differs("texts_hash", stored.TextsHash, machine.TextsHash))
 		}
 
-		// The procedures of opinions have no rows of their own: they are derived from the one that asks.
 		a.versions[version{stored.Procedure, stored.Version}] = machine.RulesHash
+
+		// The procedures of opinions have no rows of their own: they are derived from the one that asks.
 		for _, known := range append([]*procedure.Machine{machine}, machine.Opinions...) {
 			a.machines[known.RulesHash] = known
 			a.textsHashes[[2]string{known.RulesHash, known.TextsHash}] = true

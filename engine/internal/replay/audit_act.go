@@ -62,7 +62,7 @@ func evidenceAct(check view.Check, entry *casefile.Entry, by string, what i18n.T
 	return evidence
 }
 
-// findActs sets ca.acts to the acts that the verdict must list. It changes nothing else.
+// findActs sets ca.acts to the acts that the verdict must list.
 func (ca *caseAudit) findActs() error {
 	// These acts are listed without a recount.
 	bypassing, err := ca.bypassingActs()
@@ -71,7 +71,8 @@ func (ca *caseAudit) findActs() error {
 	}
 	ca.acts = slices.Concat(ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), bypassing, ca.vacancyActs())
 
-	// These may have given the case more time. They are listed only if a recount shows that it mattered.
+	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always
+	// lists one that has no undo.
 	versions := append(ca.versionActs(), ca.copyActs()...)
 	others := slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
 	if len(versions)+len(others) == 0 {
@@ -86,7 +87,8 @@ func (ca *caseAudit) findActs() error {
 	return nil
 }
 
-// evidenceActs returns the acts that are listed whatever their effect.
+// evidenceActs returns the erasures, the migrations that waived a step, and the admissions by somebody who was no
+// reader. They are listed whatever their effect.
 func (ca *caseAudit) evidenceActs() []act {
 	var acts []act
 	for i := range ca.entries {
@@ -397,7 +399,7 @@ func hasOverdueClock(entries []casefile.Entry) bool {
 	})
 }
 
-// refilingActs returns the ending of an earlier case, if this one has taken its place.
+// refilingActs returns the ending of an earlier case that had a due date, if this one has taken its place.
 func (ca *caseAudit) refilingActs() []act {
 	earlier := &ca.predecessor
 	opening := &ca.entries[0]
@@ -442,8 +444,9 @@ func (ca *caseAudit) newRecount() *recount {
 	return r
 }
 
-// decisiveActs returns the acts without which the case would have a worse result. If no act has that effect alone, it
-// returns several that have it together. versions are the acts that chose the case's version, the latest first.
+// decisiveActs returns the acts without which the case would have a worse result, with at most one of versions, which
+// are the acts that chose the case's version, the latest first. If no act has that effect alone, it returns several
+// that have it together, or nil if it finds none.
 func (r *recount) decisiveActs(versions, others []act) []act {
 	var decisive []act
 	for _, other := range others {
@@ -515,7 +518,7 @@ func (r *recount) isWorseWithout(acts ...act) bool {
 	actual = max(actual, actualStep)
 	recounted = max(recounted, recountedStep)
 
-	// No figure counts a confidential case, so an act that made the case confidential hides its lateness.
+	// No shared figure counts a confidential case, so an act that made the case confidential hides its lateness.
 	becameConfidential := r.m.Confidential && premises.Machine != nil && !premises.Machine.Confidential
 	if becameConfidential {
 		actual = onTime

@@ -16,8 +16,9 @@ type procedureCopy struct {
 	original *procedure.Machine // the version that was last adopted under that name by then
 }
 
-// findCopies returns the copies among a district's adoptions, by procedure. Procedures that were first adopted together
-// are variants, and neither is a copy of the other.
+// findCopies returns the copies among a district's adoptions, by procedure. A copy got a code that another procedure
+// had already. Procedures that got a code at the same instant are variants, and that code makes neither a copy of the
+// other.
 func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 	namesByCode := map[string][]string{}      // the procedures that have had a code
 	firstAdoption := map[[2]string]adoption{} // by procedure and code

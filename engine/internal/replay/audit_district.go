@@ -381,7 +381,7 @@ func (a *audit) auditLog() error {
 
 	err := a.readLog(func(leaf *record.Leaf) error {
 		// An entry beyond the end of the log was moved there, so it is reported instead of the gap that it left.
-		// That is why reading goes on after any other discrepancy.
+		// That is why reading goes on after a discrepancy that auditLogEntry has found.
 		if leaf.Position > a.district.Log {
 			return a.entryDiscrepancy(leaf, journal.Differs("position", leaf.Position, a.district.Log))
 		}
@@ -454,8 +454,9 @@ func (a *audit) auditLastInstant() error {
 	return nil
 }
 
-// auditNames checks that the stored names of officers are exactly those to which the register commits. An audit copy
-// has none. If all names match, it keeps them in a.names, with which auditMetadata checks the logins.
+// auditNames checks that the stored names of officers are exactly those to which the register commits, unless the
+// register has grown since it was read. An audit copy may lack them. If all names match, it keeps them in a.names, with
+// which auditMetadata checks the logins.
 func (a *audit) auditNames() error {
 	items, err := a.Names(a.district.Name)
 	if err != nil {
@@ -521,7 +522,8 @@ func (a *audit) auditMetadata() error {
 		return nil
 	}
 
-	// The logins derive from the officers' names, so they can be checked only if all of those were.
+	// The logins derive from the officers' names, so they can be checked only if all of those were. Nil logins are
+	// valid too: they mean that the logins are not known.
 	want := a.state.Metadata()
 	if got.Logins != nil && a.names != nil {
 		want.SetLogins(a.state, a.names)

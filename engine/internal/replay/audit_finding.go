@@ -40,8 +40,8 @@ func (t *tally) list(limit int) string {
 	return " (" + strings.Join(t.cases, ", ") + ")"
 }
 
-// noteFindings adds the case's acts to those of the district, and counts its entries from the command line and from
-// services. In both, the caller can name any officer.
+// noteFindings adds the case's acts to those of the district. It counts its entries from the command line, and those
+// that services made under an officer's name. In both, the caller can name any officer.
 func (ca *caseAudit) noteFindings() {
 	for i := range ca.acts {
 		ca.noteAct(i)
@@ -126,7 +126,7 @@ func (a *audit) reportRecord(check view.Check, rec *register.Record, affected *t
 func (a *audit) reportCases() {
 	a.reportActs()
 
-	// If the summaries have no later work either, then no node has run since, and no case was singled out.
+	// If the summaries have no later work either, then perhaps no node has run since, and no case was singled out.
 	countsLaterWork := a.countedUntil.After(a.uncountedSince)
 	if cases := &a.uncounted; cases.count > 0 && countsLaterWork {
 		message := i18n.T("late cases that the stored totals have not counted for more than a day: %d%s",
@@ -153,8 +153,8 @@ func (a *audit) reportCases() {
 	}
 }
 
-// reportRegister adds the records that can move blame or remove evidence: erasures, changed names, restores, and
-// indicators that motcua has not shipped for such a district.
+// reportRegister adds the records that can move blame or remove evidence: erasures in external cases, replaced or
+// erased names, epochs that may have lost work, and indicators that motcua has not shipped for such a district.
 func (a *audit) reportRegister() {
 	nameChanges := register.NameChanges(a.records)
 	epochs := a.state.Epochs()          // one for each epoch record that is still to come

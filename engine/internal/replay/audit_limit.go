@@ -36,7 +36,8 @@ type adoption struct {
 	text    i18n.Text
 }
 
-// newLimitChanges collects the adoptions and the changes of the calendar from the district's register.
+// newLimitChanges collects the adoptions and the changes of the calendar from the district's register. A calendar
+// counts only if it changed an open day. The first has no predecessor, so it is compared with referenceCalendar.
 func (a *audit) newLimitChanges() limitChanges {
 	changes := limitChanges{adoptions: map[string][]adoption{}}
 	var before *calendar.Calendar

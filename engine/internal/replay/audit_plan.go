@@ -13,7 +13,7 @@ import (
 )
 
 // auditPlans checks that the plans, which are the scheduled changes of a district, are those to which the register
-// commits. An audit copy has none.
+// commits, unless the register has grown since it was read. An audit copy has no plans.
 func (a *audit) auditPlans() error {
 	if a.isAuditCopy {
 		return nil
