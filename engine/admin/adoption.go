@@ -56,19 +56,19 @@ type Adoption struct {
 // Adopt puts versions of procedures, or a calendar, in force in one or more districts. Open cases keep their version.
 // From then on, no district file changes the adopted versions or calendar in those districts.
 //
-// Each district gets all versions of a call in one transaction, also on a later date. A call for a decision or for
+// A district gets the versions that take effect on the same date in one transaction. A call for a decision or for
 // several files leaves a procedure alone wherever a higher version has replaced it, and the response names it.
 //
 // An adoption for a later date is stored as a plan in each district, and is recorded on that date as [LoadOptions.On]
-// describes. The plan is skipped if the district has meanwhile taken a higher version or dropped the procedure. No
-// other change affects the plan, not even the departure of its author, and a district file that would block the plan is
-// rejected.
+// describes. The plan is skipped if the district has meanwhile taken a higher version or a later calendar edition, or
+// has dropped the procedure. A later call can cancel or replace the plan. The departure of its author does not affect
+// it, and a district file that would block it is rejected.
 //
 // The caller needs [auth.OpProcedureAdopt] in each district. Only a central administrator can cancel or undo what a
-// central administrator has adopted. Other callers can only catch up with the version that most districts run or, if no
-// district has ever run the procedure, adopt its highest version.
+// central administrator has adopted. The only new version that other callers can adopt is the one that most districts
+// run or, if no district has ever run the procedure, its highest.
 //
-// Adopt checks every district before it records the adoption in any. It returns
+// Adopt checks every district before it records the adoption in any. Its errors include
 //
 //   - [engine.ErrNotFound] if the version, the decision or a district is unknown, or if there is nothing to cancel or
 //     withdraw;
@@ -81,7 +81,7 @@ type Adoption struct {
 // If districts are not ready or cannot be written, the error names them, and the response is returned too, with the
 // details.
 func (c Client) Adopt(ctx context.Context, req Adoption) (Rollout, error) {
-	// Only the checks use the cache of registers, because a write must see every new record.
+	// checkCtx has a cache of registers. The later steps use ctx, because a write must see every new record.
 	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return Rollout{}, err

@@ -30,7 +30,7 @@ const (
 // seen, so ask every engine that runs.
 //
 // Alerts checks no right and writes nothing. It leaves out what it cannot read of single districts. If the store fails
-// as a whole, it returns the alerts that need no store together with the error.
+// as a whole, it returns the error together with the stalls that this engine has seen.
 func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error) {
 	host := core.Unwrap(e)
 	now, err := host.Districts.Now(ctx)

@@ -55,7 +55,8 @@ const (
 )
 
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
-// about rejected notifications. There is one of each kind for a lineage, dated by its oldest failure.
+// about rejected notifications. There is at most one of each kind for a lineage, the most urgent. An engine without
+// subscriptions delivers nothing, and has no such alerts.
 func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]view.Alert, error) {
 	subscriptions := host.Node.Subscriptions.All()
 	if len(subscriptions) == 0 {

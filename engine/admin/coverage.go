@@ -208,7 +208,8 @@ func (c *call) coverageOf(
 			row.Allowances = presenter.Allowances(machine, run.Tightened, c.Lang)
 		}
 
-		// The best district is named even if the caller may not see its figures.
+		// The on-time rate of a few cases is not compared. The best district is named even if the caller may not see
+		// its figures.
 		if row.Settled >= minSettled && *row.OnTime > bestShare {
 			doc.Best = new(district.District)
 			bestShare = *row.OnTime
@@ -246,7 +247,7 @@ func (d *coveredDistrict) coverage(run register.Run, v *catalogue.Listed) Distri
 }
 
 // addOpenCases adds a district's open cases of a procedure to open, by version. Summaries do not record the version, so
-// it reads the cases, but only those that are older than the version in force.
+// it has to read cases if the procedure has several versions.
 func (c *call) addOpenCases(
 	ctx context.Context, open map[int]int, d *coveredDistrict, versions []catalogue.Listed,
 ) error {

@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// checkParts refuses a version that would leave a district with a procedure that cannot open one of its parts, which
-// are its child cases. Such a part is cancelled, and the applicant is refused for it. A withdrawal is only warned of
-// that, because it may be urgent.
+// checkParts refuses a version with which a procedure in a district could not open one of its parts, which are its
+// child cases; see misfits for what counts. Such a part is cancelled, and the applicant is refused for it. A withdrawal
+// is only warned of that, because it may be urgent.
 func (x *act) checkParts(ctx context.Context) error {
 	// Only a procedure whose definition has "opens" can be a parent.
 	rulesHashes, err := x.Node.Machines.Mentioning(ctx, "opens")
@@ -60,8 +60,9 @@ type partCheck struct {
 // addMisfits adds to t the parts that could not be opened after its change: as obstacles, or as warnings for a
 // withdrawal.
 func (c partCheck) addMisfits(ctx context.Context, t *target) error {
-	// No machine is loaded if only plans change, or if the district is left with no version. Withdrawing the last
-	// version of a part therefore gives no warning, even if a parent still opens it.
+	// A district that keeps its version gets no new misfit. No machine is loaded if only plans change, or if the
+	// district is left with no version. Withdrawing the last version of a part therefore gives no warning, even if a
+	// parent still opens it.
 	if t.machine.Machine == nil || t.To == t.From {
 		return nil
 	}
@@ -111,7 +112,8 @@ func (c partCheck) misfits(ctx context.Context, tgt *target, name string) (list 
 			continue
 		}
 
-		// The district will not run the part. That is reported only if the parent's earlier version did not open it.
+		// The district will not run the part. That is reported only if the parent had an earlier version there, which
+		// did not open the part.
 		isNew, err := c.isNewPart(ctx, tgt, name, part)
 		if err != nil {
 			return nil, err

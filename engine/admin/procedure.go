@@ -17,8 +17,8 @@ import (
 )
 
 // Publish adds procedures and their child procedures to the catalogue, either all or none, and returns their versions.
-// Children are looked up among the files, beside them, in the store, and with Config.Procedures, in that order. No
-// district runs a new version before [Client.Adopt].
+// Children are looked up among the files, beside them, in the store, and with Config.Procedures, in that order.
+// Publishing puts no version in force in any district; see [Client.Adopt].
 //
 // A published version must not change under its cases, so only its wording can be replaced.
 //

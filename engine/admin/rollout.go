@@ -80,8 +80,8 @@ func (r *rollout) defaultVersion(ctx context.Context) (int, error) {
 }
 
 // publishShipped publishes the version from Config.Procedures, as loading a district file would. This happens before
-// any district is checked, because a district can bind only the roles of published procedures. It returns the error
-// missing if the version is not there either.
+// any district is checked, because a district can bind only the roles of published procedures. A dry run only compiles
+// the file. It returns the error missing if the version is not there either.
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	version := cmp.Or(r.Version, districts.DeclaredVersion(r.Procedure, r.Config.Procedures))
 	file, err := r.Districts.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)

@@ -65,7 +65,8 @@ func (c Client) SetStaff(ctx context.Context, staff Staff) (doc LoadResult, err 
 	return doc, err
 }
 
-// fileWithStaff returns the current file of the client's district, with its units, roles and leave set from staff.
+// fileWithStaff returns the current file of the client's district, with its units and leave set from staff, and its
+// roles too if staff has any.
 func (c Client) fileWithStaff(ctx context.Context, staff Staff) (engine.File, error) {
 	current, err := c.DistrictFile(ctx)
 	if err != nil {
@@ -74,6 +75,7 @@ func (c Client) fileWithStaff(ctx context.Context, staff Staff) (engine.File, er
 	file := source.District("", []byte(current.File)).File
 
 	units := withTitles(staff.Units, file)
+	// With a base, the caller has seen every unit and must list them all. Without one, a unit that is left out is kept.
 	if staff.Base == "" {
 		units = withOthers(units, file)
 	}
@@ -104,7 +106,8 @@ func (c Client) fileWithStaff(ctx context.Context, staff Staff) (engine.File, er
 // caller is the operator. The unsent alerts of an officer without a post are deleted.
 //
 // The caller needs [auth.OpDistrictErase] in the district, and in every other district in which the officer is an
-// auditor or administrator. The error is [engine.ErrNotFound] if no name is stored for the officer.
+// auditor or administrator. The error is [engine.ErrNotFound] if no name is stored for the officer, and no scheduled
+// file or alert had anything to erase.
 func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {

@@ -393,7 +393,7 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 	file := timeline.Latest().File(t.district, nil)
 	for _, plan := range t.files {
 		next, _, err := plan.AppliedTo(file)
-		if err != nil { // the change that broke the file has warned of that
+		if err != nil { // a file that no longer applies says nothing about this version
 			continue
 		}
 		after, err := timeline.Preview(next)
@@ -424,7 +424,7 @@ func (r *rollout) warnIfWithdrawn(t *target) {
 }
 
 // versionBefore returns the version to which a district returns after a withdrawal, or 0 if there is none. A version
-// that is scheduled there waits for its date.
+// that the district has never run is passed over if it is scheduled there, so that it waits for its date.
 func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	// Version 0 withdraws every version, so none is left to return to.
 	if r.Version == 0 {
@@ -531,8 +531,8 @@ func (t *target) checkEdition(before, after calendar.Data) {
 	}
 }
 
-// writeLineage records in one transaction what a district gets now, and then changes its plans in another. Plans that
-// a withdrawal rewrites come first, because a repeated call would no longer find a reason to rewrite them.
+// writeLineage records what a district gets now, and then changes its plans, in separate transactions. Plans that a
+// withdrawal rewrites come first, because a repeated call would no longer find a reason to rewrite them.
 func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
 	var immediate []*districts.Adoption
 	var planned, replaced, rewritten []districts.Plan

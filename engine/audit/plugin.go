@@ -44,7 +44,8 @@ type worker struct {
 	busy sync.Mutex
 }
 
-// runNext runs the oldest audit that no other engine is running. A district that fails holds up no other.
+// runNext runs the oldest queued audit of a district that no other engine is auditing. A district that fails holds up
+// no other. A worker runs one audit at a time, so runNext does nothing while another call is under way.
 func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 	if !w.busy.TryLock() {
 		return false, nil

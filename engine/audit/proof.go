@@ -67,6 +67,7 @@ func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc v
 	if err != nil {
 		return view.CaseProof{}, errmap.Wrap(err)
 	}
+	// This is a safeguard: the case was loaded above, so its journal has at least the opening.
 	if len(entries) == 0 {
 		return view.CaseProof{}, errmap.NoCase(ref)
 	}
@@ -175,7 +176,8 @@ func (c *call) disclose(
 		before := len(values)
 		for _, p := range private {
 			isNamed := p.Name == name || (name == engine.Applicant && p.Name == record.ApplicantName)
-			if isNamed && len(p.Salt) > 0 && len(p.Value) > 0 { // search values have no salt
+			// A search value has no salt, and an empty value has nothing to disclose.
+			if isNamed && len(p.Salt) > 0 && len(p.Value) > 0 {
 				values = append(values, view.ProvedValue{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: string(p.Value)})
 			}
 		}
@@ -187,8 +189,8 @@ func (c *call) disclose(
 	return values, nil
 }
 
-// sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the earliest
-// such seal in seals, or the current seal if seals is nil.
+// sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the first
+// such seal in seals that agrees with the store, or the current seal if seals is nil.
 func (c *call) sealCovering(
 	ctx context.Context, district string, position int64, seals seal.Archive,
 ) (*logtree.Trees, seal.Seal, error) {
@@ -235,7 +237,7 @@ func (c *call) sealCovering(
 
 // addInclusions adds the inclusion proof of each entry to a proof. It also adds, with their inclusion proofs, the
 // register records of the calendars that the entries name, and of the units that held the case, as they were then.
-// It overwrites the entries, as strikeReferences describes.
+// A record that cannot be decoded is left out. It overwrites the entries, as strikeReferences describes.
 func addInclusions(doc *view.CaseProof, trees *logtree.Trees, entries []casefile.Entry) (err error) {
 	for i := range doc.Entries {
 		if doc.Entries[i].Proof, err = trees.ProveEntry(doc.Entries[i].Position); err != nil {

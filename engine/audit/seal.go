@@ -67,12 +67,13 @@ func (s *Sealer) Logs(ctx context.Context) (SealedLogs, error) {
 }
 
 // Seal returns the current seal of a district's log and register; see package seal. since has the sizes of an earlier
-// seal, or is zero. If it is not zero, the response includes the proofs that the new seal extends the earlier one. For
-// an audit copy, Seal returns the seal that the original store made for the copy.
+// seal, or is zero. For each size from 1 to the current one, the response includes the proof that the new seal extends
+// the earlier one. For an audit copy, Seal returns the seal that the original store made for the copy.
 //
 // Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, its cost does not grow with
 // the log. It returns [engine.ErrNotFound] if the district is unknown.
 func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (doc Seal, err error) {
+	// A Sealer makes one seal at a time.
 	select {
 	case s.slot <- struct{}{}:
 		defer func() { <-s.slot }()

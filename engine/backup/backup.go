@@ -33,8 +33,9 @@ type (
 // absent.
 //
 // opts.Leave transfers a district to another database. The district is read-only in the copy until the copy is
-// restored. It also becomes read-only in the engine's store, even if Write fails. In that case, call Write again. To
-// reopen the district in the engine's store, call [BeginEpoch] or restore the copy there.
+// restored. It becomes read-only in the engine's store before the copying begins, and stays so if the copying fails. In
+// that case, call Write again. To reopen the district in the engine's store, call [BeginEpoch] or restore the copy
+// there.
 //
 // Write returns
 //
@@ -130,7 +131,7 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 			lastEpoch = rec
 		}
 	}
-	if lastEpoch.Position == 0 {
+	if lastEpoch.Position == 0 { // the backup has no epoch to compare
 		return true, nil
 	}
 

@@ -24,9 +24,9 @@ type Epochs struct {
 }
 
 // Restore copies a backup into the engine's store in one transaction, reads it back, and begins an epoch in each
-// restored district. It returns those epochs. The districts then await approval; see the package's documentation. If
-// Restore fails and returns no epochs, nothing has changed, except that some attachments may have been added. If it
-// returns epochs with the error, the data is restored and a step after the commit has failed.
+// restored district. It returns the epochs of those that have not left. The districts then await approval; see the
+// package's documentation. If the transaction fails, nothing has changed, except that some attachments may have been
+// added. If Restore returns epochs with the error, the data is restored and a step after the commit has failed.
 //
 // Restore overwrites nothing. Without opts.District, the store must be empty. With opts.District, other districts may
 // be in use in the store, but the named district must be absent, or exactly as it was when it was transferred out. So

@@ -53,7 +53,7 @@ type Calendar struct {
 	provisional [][2]int64 // first and last day of each provisional year, ascending
 }
 
-// New checks the data and builds a calendar from it. The error is an *InputError. The
+// New checks the data and builds a calendar from it. Invalid data gives an *InputError. The
 // data's top-level slices are copied.
 func New(d Data) (*Calendar, error) {
 	if err := checkData(&d); err != nil {
@@ -342,8 +342,8 @@ func (c *Calendar) workedOn(d Date) (WorkedDay, bool) {
 	return c.data.Worked[i], true
 }
 
-// ChangedDays returns the dates, in order, on which two calendars have different closures or worked days.
-// Titles and weekly hours make no difference.
+// ChangedDays returns the dates, in order, that are a closure or a worked day in only one of two calendars, or whose
+// closures have different hours. Titles, weekly hours and the day for which a date is worked make no difference.
 func ChangedDays(before, after *Calendar) []Date {
 	var dates []Date
 	for _, c := range [...]*Calendar{before, after} {
@@ -414,7 +414,8 @@ func (c *Calendar) Year(year int) (Year, error) {
 	return shown, nil
 }
 
-// addYearDay adds a date to its month, and its closure or worked day to the lists of its year.
+// addYearDay adds a date to its month, and its closure or worked day to the lists of its year. A worked day that has no
+// open hours is not shown as worked.
 func (c *Calendar) addYearDay(year *Year, month *YearMonth, date Date) {
 	hours := c.Hours(date)
 	shown := YearDay{Date: date, Open: len(hours) > 0}

@@ -196,7 +196,8 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 }
 
 // countDates finds the end of the last counted date. That is target, plus one day for
-// each date after base whose 24:00 is paused, and rolled forward if it is a due.
+// each date after base whose 24:00 is paused. A due is rolled forward from a closed date,
+// unless the calendar has NoRollForward.
 func (c *Calendar) countDates(base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
 		firstPaused := max(firstEnding(c.local(pauses[i].From)), base+1)
@@ -376,9 +377,10 @@ func (c *Calendar) atPercentOfDuration(limit Limit, percent int, start time.Time
 	return at, err
 }
 
-// BeforeDue returns the time of a warning l before a due time. For n counted dates that is the
-// close (24:00 for days and months) of the nth date before the due date. For minutes it is the
-// latest time at which that much time remains.
+// BeforeDue returns the time of a warning l before a due time. For working days that is the close
+// of the nth open day before the due date. For days and months it is 24:00 of the date that lies
+// that long before it. For minutes it is the latest time at which that much time remains. A limit
+// of same day is an *InputError.
 func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err

@@ -276,7 +276,7 @@ func ParseWeekdays(s string) (Weekdays, bool) {
 	return set, true
 }
 
-// String formats the set in the shortest form that ParseWeekdays accepts.
+// String formats the set as ParseWeekdays reads it, with consecutive days as a range. The empty set gives "".
 func (w Weekdays) String() string {
 	var parts []string
 	for first := 0; first < 7; first++ {

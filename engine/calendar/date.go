@@ -185,6 +185,7 @@ func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 
 	date, isDate := ParseDate(s[:10])
 	minutes, isTime := parseClock(s[11:16])
+	// parseClock accepts 24:00, which ends a session but is not the time of an instant.
 	if !isDate || !isTime || minutes == minutesPerDay {
 		return 0, z, false
 	}

@@ -207,7 +207,7 @@ func (c *Calendar) earliestWithOpenTime(openTime int64) int64 {
 		}
 		remaining -= closes - opens
 	}
-	return c.closeOf(date)
+	return c.closeOf(date) // not reached for an amount within the validity
 }
 
 // anyProvisional reports whether any of the days from first to last is in a provisional year.

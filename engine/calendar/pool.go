@@ -30,6 +30,7 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 		return nil, err
 	}
 
+	// A full pool forgets everything, which bounds its memory.
 	if p.byRest == nil || len(p.byRest) == maxPooled {
 		p.byRest = map[string]*Calendar{}
 	}

@@ -65,8 +65,8 @@ type run struct {
 	provisional bool
 }
 
-// runs truncates the instants of q and merges its pauses in place, and returns its runs.
-// There is one run unless pauses restart the count.
+// runs truncates the instants of the question, replaces its pauses with the merged ones, and
+// returns its runs. There is one run unless pauses restart the count.
 func (c *Calendar) runs(question *Question) ([]run, error) {
 	// The clock of a case may have an extended "same day", whose N would fail the check.
 	limit := question.Limit
@@ -274,6 +274,7 @@ func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 		proof.OnPause = onPauseRestart
 		pauseSource = restartSource
 	}
+	// Both sources cite Vietnamese decrees, so no other zone gets one.
 	if len(question.Pauses) > 0 && c.zone.IsVietnam() {
 		proof.PauseSource = pauseSource
 	}

@@ -129,8 +129,8 @@ func (w *walk) datesNeeded(base int64) int64 {
 	return 1 << 62
 }
 
-// dateStep returns the step for the next date of the walk, and counts that date if the clock runs at its end. need is
-// the result of datesNeeded.
+// dateStep returns the step for the next date of the walk, and adds that date to the count if it counts towards the
+// limit. need is the result of datesNeeded.
 func (w *walk) dateStep(date, need int64) Step {
 	step := Step{From: Date(date), To: Date(date)}
 	if w.soFar == need { // the walk goes on only because the due date was moved off a closed date

@@ -54,7 +54,8 @@ func (a *alarm) before(b *alarm) bool {
 	return a.warningIndex < b.warningIndex
 }
 
-// nextAlarm returns the earliest alarm. Its rank is rankNone if there is none.
+// nextAlarm returns the earliest alarm, leaving out warnings and reminders unless withWarnings is set. Its rank is
+// rankNone if there is none.
 func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	first := alarm{}
 	if !d.c.Started() || d.c.Ended() {
@@ -198,10 +199,11 @@ func (d *decider) reminderAt(t *Timer, w *procedure.Warning) (time.Time, error) 
 }
 
 // advanceWarningAt returns the instant of a warning before the due date, not yet moved into
-// office hours. It returns zero if the timer gives the warning nothing to count from.
+// office hours. It returns zero if that instant cannot be counted, for example because the
+// timer gives the warning nothing to count from.
 func (d *decider) advanceWarningAt(t *Timer, w *procedure.Warning) (time.Time, error) {
 	// A warning cannot be subtracted from a date, or from a limit in another kind of unit.
-	// It then counts back from the due date.
+	// It then counts back from the due date. For minutes and for an "until" limit, that is the exact due time.
 	isUntilDate := t.Limit.Until != ""
 	hasOtherUnit := w.Percent == 0 && w.Limit.Unit.Kind() != t.Limit.Unit.Kind()
 	if isUntilDate || hasOtherUnit {
@@ -334,9 +336,9 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 	return time.Time{}, nil
 }
 
-// allChildrenEndedAt returns when the last child ended. It returns zero if a child is open, the move relies on an
-// answer that is in doubt, or the move is used up. If reopened children have ended again, the move is used up for
-// the last of them, which is returned too.
+// allChildrenEndedAt returns when the last child whose answer counts ended, but no time before fold.notBefore. It
+// returns zero if a current child is open, the move relies on an answer that is in doubt, or the move is used up. If
+// reopened children have ended again, use is tracked for the last of them, which is returned too.
 func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, endedAgain *Child) {
 	last = d.c.fold.notBefore
 	for i := range d.c.Children {

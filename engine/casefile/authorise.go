@@ -136,8 +136,9 @@ func (d *decider) hasRole(officer, role string) bool {
 	return false
 }
 
-// checkRestrictions checks the separation of duties (not_by) for the actor and the person they act for, that
-// a program stays within its tasks, and that the move is not used up (at_most).
+// checkRestrictions checks the separation of duties for the actor and the person they act for: not_by, and that
+// nobody gives an opinion for which they asked. It also checks that a program stays within its tasks, and that the move
+// is not used up (at_most).
 func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
 	// A sender who can name any actor could evade not_by under a colleague's name.
 	if d.cmd.IsUnwitnessed && len(move.NotBy) > 0 && isOfficer(d.cmd.Actor) {

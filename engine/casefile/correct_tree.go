@@ -21,7 +21,7 @@ type PassedCorrection struct {
 }
 
 // PassOn returns the deliveries that a Corrected entry of c calls for: to each earlier, current child that
-// was opened with one of its values or documents, and to the parent once c has ended.
+// was opened with one of its values or documents, and to the parent if the entry corrects values after c has ended.
 func PassOn(m *procedure.Machine, c *Case, e *Entry) []PassedCorrection {
 	var deliveries []PassedCorrection
 	for i := range c.Children {
@@ -63,7 +63,8 @@ func correctionForChild(m *procedure.Machine, c *Case, e *Entry, child *Child) P
 	return passed
 }
 
-// takePassed records what a relative's correction changes in the case, unless it has arrived before.
+// takePassed records what a relative's correction changes in the case. It records nothing if the correction has arrived
+// before, if the case has ended, or if the case takes none of it.
 func (d *decider) takePassed(now time.Time) error {
 	passed := d.cmd.Passed
 	child := d.c.Child(passed.From)
