@@ -95,8 +95,8 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 	return hasStopped || isPastTarget || isPastWithdrawn
 }
 
-// RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to each register of a lineage
-// in one transaction, and returns the open cases whose due dates have moved.
+// RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to the registers of a lineage,
+// with one transaction for each register. It returns the open cases whose due dates have moved.
 //
 // It writes the register of district last, because that register shows whether the work is complete. It
 // returns ErrInvalid if the district can no longer run a version, and ErrConflict if the district's calendar
@@ -342,7 +342,7 @@ func (o *organisations) checkKeepsSchedule(file *checkedFile) error {
 		for i := range plans {
 			plan := &plans[i]
 			adoptsVersion := plan.Adoption != nil && plan.Adoption.To != 0
-			if !adoptsVersion {
+			if !adoptsVersion { // checkStillFits finds obstacles only to the adoption of a version
 				continue
 			}
 			if err := o.service.checkKeepsPlan(o.ctx, file, plan); err != nil {

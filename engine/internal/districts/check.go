@@ -71,7 +71,7 @@ func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOp
 	adopted, overruled := adoptedCalendar(checked.DistrictFile, file.Beside)
 	checked.warnings = append(checked.warnings, overruled...)
 	if file.Beside != nil {
-		own, _ := file.Beside(checked.Calendar) // loadRules reports a calendar that is missing
+		own, _ := file.Beside(checked.Calendar) // the calendar need not be beside the file; loadRules looks further
 		checked.warnings = append(checked.warnings, source.CalendarWarnings(checked.Calendar+".yaml", own)...)
 	}
 	if err := svc.loadRules(checked, file.Beside, adopted); err != nil {
@@ -176,8 +176,8 @@ func (o *organisations) resolveOfficer(district, typed string) (id string, found
 	return id, o.serves(district, id)
 }
 
-// checkDates warns of the versions that do not apply on the date on which a file takes effect. The
-// district stays on its current version of such a procedure, so the file must suit that version too.
+// checkDates warns of the versions that do not apply on the date on which a file takes effect. If such a version is
+// not valid yet and the district runs another, the district stays on that one, so the file must suit it too.
 func (o *organisations) checkDates(file *checkedFile, procedures fileProcedures) error {
 	on := file.opts.On
 	if on == 0 {
@@ -307,7 +307,7 @@ func checkPosition(position, changed, last int64) error {
 }
 
 // checkKeepsRight returns ErrInvalid if a valid file takes the administration of its district away from the file's
-// own author. This way a district always keeps an administrator who is known to be able to sign in.
+// own author. This way administrators cannot lock themselves out.
 func (o *organisations) checkKeepsRight(file *organisation.File, by string) error {
 	home, officer := o.author(file, by)
 	if o.find(file.District) == nil || !o.administers(home, officer, file.District) {
@@ -339,9 +339,9 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 	return nil
 }
 
-// strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded, because their
-// procedure was dropped or their version has a role that nobody has any more. For a confidential procedure it does
-// not reveal whether there are such cases, and warns only at the time when the role is lost.
+// strandedCaseWarnings warns of open cases under an older version that has an owner role which nobody has once the
+// file is recorded. older includes the versions of the procedures that the file drops. For a confidential procedure it
+// does not reveal whether there are such cases, and warns only at the time when the role is lost.
 func (o *organisations) strandedCaseWarnings(
 	fileName string, file *organisation.File, older []*procedure.Machine,
 ) (source.Faults, error) {
@@ -382,7 +382,7 @@ func (o *organisations) strandedCaseWarnings(
 // zero text if there is nothing to warn of.
 func (o *organisations) openCasesText(log string, machine *procedure.Machine) (i18n.Text, error) {
 	org := o.find(log)
-	if org == nil {
+	if org == nil { // a new district has no cases; after a failed read, o.err is set
 		return i18n.Text{}, o.err
 	}
 

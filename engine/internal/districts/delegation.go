@@ -115,8 +115,8 @@ func (o *organisations) delegating(districts []string, match func(units map[stri
 	return DistrictsOf(lineages), cmp.Or(err, errmap.Wrap(o.err))
 }
 
-// checkDelegation returns ErrDenied if a valid file changes the delegates of a district that its
-// author does not administer. by is as in [LoadOptions].
+// checkDelegation returns ErrDenied if a valid file changes the delegates of another lineage that its author does not
+// administer. It then runs checkKeepsOverseers. by is as in [LoadOptions]; the operator is exempt from both checks.
 func (o *organisations) checkDelegation(file *organisation.File, by string) error {
 	if by == register.CommandLine {
 		return nil
@@ -149,8 +149,8 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 	return o.checkKeepsOverseers(file, home, officer)
 }
 
-// checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator from a unit of a
-// lineage that its author does not administer.
+// checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator from an existing
+// unit of another lineage that its author does not administer.
 func (o *organisations) checkKeepsOverseers(file *organisation.File, home, officer string) error {
 	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {

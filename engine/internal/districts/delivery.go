@@ -53,14 +53,14 @@ type destination struct {
 	readAt time.Time // by the system clock
 }
 
-// Send calls send to deliver one message, unless the named destination is paused. Every message that leaves the engine
-// passes through it. The result is one that a handler of a [subscription.Subscription] can return:
+// Send calls send to deliver one message, unless the named destination is paused. The result is one that a handler of
+// a [subscription.Subscription] can return:
 //
 //   - nil if the message was accepted;
-//   - a *subscription.PostponedError if the destination is paused, or if send returns an *errs.UnreachableError,
-//     which pauses it;
+//   - a *subscription.PostponedError if the destination is paused, or is paused now because send has returned an
+//     *errs.UnreachableError;
 //   - an error that matches subscription.ErrRejected if send returns an *errs.RejectedError;
-//   - any other error of send, which concerns only this attempt.
+//   - otherwise the error of send, of ctx or of the clock, which concerns only this attempt.
 func (svc *Service) Send(ctx context.Context, name string, send func() error) error {
 	dest := svc.destinationNamed(name)
 	pause := svc.pauseOf(ctx, name, dest)

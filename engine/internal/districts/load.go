@@ -61,7 +61,7 @@ type Loaded struct {
 // Load checks a district file and then records, schedules or previews it, as the options say.
 //
 // It does not check the right to load the file. It does check the rights that depend on the file's changes, and
-// returns ErrDenied if the author lacks one. A file with faults gives an ErrInvalid that carries all of them as a
+// returns ErrDenied if the author lacks one. A file with faults gives an ErrInvalid that carries those found as a
 // *source.Error. If the file has an older revision than the register, or conflicts with a change that was made
 // after its base, the error is ErrConflict.
 func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions) (loaded Loaded, err error) {
@@ -70,7 +70,7 @@ func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions
 		return Loaded{}, err
 	}
 
-	// The plans that are due belong before this file in the register.
+	// The plans that are due belong before this file in the register. That matters only if the file is recorded now.
 	isScheduled := opts.On != 0
 	if !isScheduled && !opts.DryRun {
 		svc.TryApplyPlans(ctx, now)
@@ -96,7 +96,8 @@ func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions
 	return loaded, err
 }
 
-// loadNow records or previews a file, and then reviews the district's plans.
+// loadNow records a file and reviews the district's plans or, in a dry run, previews the file. Either way it then warns
+// of the scheduled files that no longer fit.
 func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
 	checked, err := svc.checkFile(ctx, file, opts)
 	if err != nil {
@@ -126,8 +127,8 @@ func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOpti
 	return loaded, err
 }
 
-// record publishes the procedures of a checked file, and records the file in the registers of its
-// district and of the districts that it continues.
+// record publishes the procedures of a checked file, and records the file in the registers of its district and of the
+// districts that it continues. It then redirects other districts' bindings to those, and corrects the lineage's cases.
 func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loaded, err error) {
 	if err := file.publish(ctx); err != nil {
 		return Loaded{}, errmap.WrapFileError(err)

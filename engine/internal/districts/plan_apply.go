@@ -30,10 +30,10 @@ type planSchedule struct {
 }
 
 // ApplyPlans applies the plans whose date has come by now, and reports whether any was applied. It first advances a
-// virtual clock to the start of each plan's date. It continues after an error, and returns all errors together.
+// virtual clock to the start of each plan's date. It continues after a plan fails, and returns all errors together.
 //
-// A file that cannot be recorded stays until a later file supersedes it. On a real clock it is tried again every 30
-// seconds. On a virtual clock it is tried again only when a plan is stored or another falls due.
+// A file that cannot be recorded stays scheduled, unless its author has lost the right to load it. On a real clock it
+// is tried again after planPollInterval. On a virtual clock that waits until a plan is stored or another falls due.
 func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool, err error) {
 	if now.UnixMicro() < svc.plans.next.Load() {
 		return false, nil
@@ -120,8 +120,8 @@ func (svc *Service) ApplyPlansOf(ctx context.Context, district string, now time.
 	return svc.TryApplyPlans(ctx, now)
 }
 
-// applyBatch records plans that [leadingBatch] has grouped and whose date has come, and then removes them. It
-// skips those that do not match the register.
+// applyBatch records plans that [leadingBatch] has grouped and whose date has come, and removes those that it has
+// recorded. It skips those that genuinePlans rejects.
 func (svc *Service) applyBatch(ctx context.Context, batch []Plan) (applied bool, err error) {
 	batch, err = svc.genuinePlans(ctx, batch)
 	if err != nil {

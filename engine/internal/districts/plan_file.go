@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// planFile checks a district file, and stores it for the date opts.On.
+// planFile checks a district file and, except in a dry run, stores it for the date opts.On.
 func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
 	// The files that the check reads are needed again on the date, so the plan keeps them.
 	plan := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Beside: map[string][]byte{}}
@@ -329,11 +329,11 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Ti
 	return nil
 }
 
-// previewPlans applies a district's scheduled files to a file in the order of their dates, and writes nothing. It
-// adds a warning to loaded for each that could not be recorded, or that conflicts with this load.
+// previewPlans applies a district's files that are scheduled after now to a file, in the order of their dates, and
+// writes nothing. It adds a warning to loaded for each that could not be recorded, or that conflicts with this load.
 //
 // before is the district's file without this load, or nil. added, which may be nil, is a plan that is about to be
-// stored; previewPlans sets its Overrides.
+// stored; if other files are scheduled, previewPlans sets its Overrides.
 func (svc *Service) previewPlans(
 	ctx context.Context, loaded *Loaded, before, file *organisation.File, added *Plan, now time.Time,
 ) error {

@@ -17,7 +17,7 @@ import (
 )
 
 // forgetInPlans erases an officer's personal values from the plans of a lineage, whose districts are logs, and from
-// the plans of any district that is going to continue the lineage. It reports whether a plan had any such values.
+// any other plan that continues district and keeps the officer. It reports whether a plan had any such values.
 // It skips districts outside the lineage that do not answer.
 func (svc *Service) forgetInPlans(
 	ctx context.Context, district string, logs []string, officer, by string,

@@ -57,8 +57,8 @@ type fileTrial struct {
 	records       []register.Record
 }
 
-// tryFile returns what a file would do to a register now. district is the file's district, or one that it continues.
-// tryFile writes nothing.
+// tryFile returns what a file would do to a register now, leaving out the records of names and of calendar overrides.
+// district is the file's district, or one that it continues. tryFile writes nothing.
 func (svc *Service) tryFile(ctx context.Context, checked *checkedFile, district string) (fileTrial, error) {
 	now, err := svc.Now(ctx)
 	if err != nil {
@@ -114,7 +114,7 @@ func (svc *Service) describeChanges(ctx context.Context, loaded *Loaded, file *c
 		return err
 	}
 	loaded.Changes = append(loaded.Changes, lines...)
-	if isNew := loaded.Position == 0; isNew {
+	if isNew := loaded.Position == 0; isNew { // a new district has nobody to rename
 		return nil
 	}
 
@@ -131,7 +131,7 @@ func (svc *Service) describeRecords(
 	ctx context.Context, file *checkedFile, trial fileTrial, names *presenter.Names,
 ) ([]i18n.Text, error) {
 	stored, err := svc.Node.Registers.Records(ctx, file.District, 0)
-	if err != nil && !errors.Is(err, directory.ErrNoDistrict) {
+	if err != nil && !errors.Is(err, directory.ErrNoDistrict) { // a new district has no records yet
 		return nil, errmap.Wrap(err)
 	}
 	stored = stored[:min(int64(len(stored)), trial.before.Position)] // the register may have grown since the trial

@@ -129,6 +129,7 @@ func (svc *Service) fileAtBase(ctx context.Context, edited, current *organisatio
 		return nil, err
 	}
 
+	// The base has only a digest of its title, so use whichever of the two known titles matches it.
 	switch baseTitleDigest {
 	case titleDigest(current.Title):
 		base.Title = current.Title
@@ -158,10 +159,11 @@ func (svc *Service) registerAtBase(ctx context.Context, district, base string) (
 	return state, errmap.Wrap(err)
 }
 
-// peopleAtBase returns the names that the export behind edited had. then is the register at the time of the export.
+// peopleAtBase returns the names to assume for the export behind edited. then is the register at the time of the
+// export.
 //
-// Former names are not kept, so nobody can tell whether the author has edited a name that was changed or erased in
-// the meantime. Such a name counts as not edited.
+// A name that was changed or erased in the meantime is taken from edited, if that lists the officer. It then counts as
+// not edited, so the merge keeps the later change.
 func (svc *Service) peopleAtBase(
 	ctx context.Context, edited *organisation.File, then *register.State,
 ) (map[string]organisation.Person, error) {

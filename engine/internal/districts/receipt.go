@@ -13,8 +13,8 @@ import (
 
 // VersionAt returns the version of a procedure for an application that a district received at an instant, or nil
 // if there is none. It is the version that was in force then, even if it has been superseded or abolished since.
-// If that version was withdrawn as faulty, or the district ran none, it is the next one. If that one applies only
-// from a later date, any other that the district has run is preferred, an earlier one first.
+// If that version was withdrawn or rolled back, or the district ran none, it is the next usable one. If the version
+// found applies only from a later date, another usable one that already applies is preferred, an earlier one first.
 func (svc *Service) VersionAt(
 	ctx context.Context, state *register.State, name string, receipt time.Time,
 ) (*procedure.Machine, error) {

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// checkRetiredIDs returns ErrInvalid if a file gives the id of an officer who has left the lineage to somebody else.
-// Journals know officers only by id, so the newcomer would have to answer for the leaver's work.
+// checkRetiredIDs returns ErrInvalid if a file uses the id of an officer who has left the lineage, unless it is
+// evidently for the same person. Journals know officers only by id, so a newcomer would answer for the leaver's work.
 func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	// The arrivals are the people of the file whom no district of the lineage lists now.
 	var lineage []*register.State

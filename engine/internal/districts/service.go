@@ -119,8 +119,8 @@ func (svc *Service) Over(overlay *projection.Overlay, isPast bool) *Service {
 
 // Items returns the items of a table in a district, or in all districts for "". Its errors are not wrapped.
 //
-// If the store cannot answer for all districts at once, Items asks them separately. It then misses the districts
-// that are only planned, and returns the errors of [directory.Gather].
+// For "", a service that is not virtual asks the districts separately if the store cannot answer for all at once. It
+// then misses the districts that are only planned, and returns the errors of [directory.Gather].
 func (svc *Service) Items(ctx context.Context, table kv.Table, district string) ([]store.Item, error) {
 	read := func(ctx context.Context, districts []string) (all []store.Item, err error) {
 		for _, district := range districts {

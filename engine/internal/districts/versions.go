@@ -388,7 +388,8 @@ func (svc *Service) withdrawalWarnings(
 }
 
 // olderVersions returns the published versions that a file does not run, of the procedures that its lineage runs
-// now or will run. Open cases may be pinned to these versions, and need their roles.
+// now or will run. Open cases may be pinned to these versions, and need their roles. A lineage that runs no procedure
+// now gets none.
 func (o *organisations) olderVersions(file *organisation.File) (older []*procedure.Machine, err error) {
 	versionInFile := map[string]int{} // 0 for a procedure that the file drops
 	for _, log := range append(o.allContinued(file), file.District) {
@@ -399,7 +400,7 @@ func (o *organisations) olderVersions(file *organisation.File) (older []*procedu
 		}
 	}
 	if len(versionInFile) == 0 {
-		return nil, o.err // the lineage has no cases yet
+		return nil, o.err // the lineage is new, or runs no procedure
 	}
 	for _, listed := range file.Procedures {
 		versionInFile[listed.Name] = listed.Version

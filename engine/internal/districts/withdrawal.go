@@ -33,7 +33,7 @@ func (w Withdrawals) Without(procedure string, versions []int) []int {
 }
 
 // Withdrawals returns the versions that are withdrawn from all districts. All registers record them, so it can do
-// without the districts that do not answer. Its errors are those of [directory.Ask].
+// without the districts that do not answer.
 func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
 	present := svc.present()
 	logs, err := present.Node.Districts.Logs(ctx)

@@ -19,8 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Wrap converts an error of the store or the node into an [errs.Error]. It returns nil and the errors of package
-// errs unchanged. An error that it does not recognise becomes an ErrUnavailable.
+// Wrap converts an error of the store or the node into an [errs.Error]. It returns nil, an *errs.Error and an
+// *errs.RefusedError unchanged. An error that it does not recognise becomes an ErrUnavailable.
 func Wrap(err error) error {
 	if err == nil {
 		return nil

@@ -121,7 +121,7 @@ func (h *History) classify(entry *Entry) {
 		entry.Route = Relieved
 	case casefile.Stayed:
 		entry.HasFacts = entry.HasFacts || byApplicant || len(entry.Data) > 0
-		entry.IsProgress = len(entry.TimerChanges) == 0 // granting more time is not progress
+		entry.IsProgress = len(entry.TimerChanges) == 0 // granting more time is not in itself progress
 	case casefile.Observed:
 		// An observer cannot know why the case moved, so no handover counts as designed.
 		entry.Route = Forwarded

@@ -103,8 +103,8 @@ func New(r Register, m *procedure.Machine) *History {
 	return &History{Machine: m, Versions: []*procedure.Machine{m}, Case: &casefile.Case{}, Register: r}
 }
 
-// Append adds the next entry and keeps the pointer. After an error, which comes from
-// casefile.Apply, the history is unusable.
+// Append adds the next entry and keeps the pointer. After an error, which comes from casefile.Apply or from a
+// migration between versions that the history lacks, the history is unusable.
 func (h *History) Append(entry *casefile.Entry) error {
 	if entry.Kind == casefile.TakenBack {
 		return h.takeBack(entry)
@@ -261,8 +261,8 @@ func blankEnding(ending *Entry) {
 	*ending = Entry{Entry: blank, Before: ending.Before, Machine: ending.Machine, DayCalendar: ending.DayCalendar}
 }
 
-// FireTimers appends the entries that fall due until an instant and are not written yet,
-// exactly as the next sweep will write them. Errors come from deciding or applying them.
+// FireTimers appends the entries that fall due until an instant and are not written yet, as a sweep at that instant
+// would decide them. Errors come from deciding or applying them.
 func (h *History) FireTimers(until time.Time) error {
 	h.Until = until
 	// A history of observations has no machine, and an empty one has no timers. Up to the time of the last entry,
@@ -301,8 +301,8 @@ func (h *History) Wake() time.Time {
 	return decision.Wake
 }
 
-// snapshot copies the current case. Apply changes timers in place, so they are cloned;
-// the other fields that it changes in place are dropped.
+// snapshot copies the current case. Apply changes timers in place, so they are cloned. The data, documents, lacks,
+// counts and children are dropped instead, so that the copy does not share them with the case.
 func (h *History) snapshot() *casefile.Case {
 	c := *h.Case
 	c.Data = nil
@@ -411,7 +411,7 @@ func (h *History) Observe(observed Observation) error {
 	case entry.Seq == 1:
 		entry.Kind = casefile.Opened
 		entry.Opening = &casefile.Opening{}
-	case h.Case.Wait != "" && !observed.WaitsForApplicant:
+	case h.Case.Wait != "" && !observed.WaitsForApplicant: // the wait has ended, so the applicant is taken to have acted
 		entry.Actor = casefile.Applicant
 	}
 

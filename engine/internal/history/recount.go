@@ -75,8 +75,8 @@ func (h *History) recountedDue(timer string, run int, due time.Time) time.Time {
 }
 
 // Expiry returns an Expired entry as it would have been written if the calendar had been right from the start: with the
-// recounted due date, and with the holder of that time. It returns e itself if its run was not recounted. Otherwise
-// Seq is that of the entry before which it would stand, so cite e and not the result.
+// recounted due date and, if the run was still going on then, with the holder of that time. It returns e itself if the
+// due date has not changed. Otherwise Seq may be that of another entry, so cite e and not the result.
 func (h *History) Expiry(e *Entry) *Entry {
 	due := h.recountedDue(e.Deadline.Timer, e.Deadline.Run, e.Deadline.Due)
 	if due.Equal(e.Deadline.Due) {

@@ -122,7 +122,8 @@ func matchesExternal(terms *store.SearchTerms, external *presenter.ExternalCase)
 	return slices.ContainsFunc(values, terms.Matches)
 }
 
-// searchIDs returns at most limit cases in a district's log that the text finds. It checks no right; matchesText does.
+// searchIDs returns at most limit cases in a district's log that the text finds. A text that is an id is returned as
+// it is, whether or not the log has that case. It checks no right; matchesText does.
 func (b *builder) searchIDs(ctx context.Context, district string, limit int) (ids []uuid.UUID, err error) {
 	if id, err := uuid.Parse(strings.TrimSpace(b.query.Text)); err == nil {
 		return []uuid.UUID{id}, nil
@@ -136,7 +137,8 @@ func (b *builder) searchIDs(ctx context.Context, district string, limit int) (id
 	}
 
 	for _, prefix := range b.search.Prefixes {
-		// A prefix is empty if the text is too short for a name, or has no second word to put first.
+		// A prefix is empty if the text is too short for a name, or has no second word to put first. A search by
+		// Query.Values sets only the first.
 		if prefix == "" || len(ids) == limit {
 			continue
 		}
@@ -176,7 +178,8 @@ func (b *builder) matchesCode(code string) bool {
 // matchesText reports whether the text, if there is one, finds a collected case for this caller. A match on a personal
 // value counts only if the caller may read that value.
 func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
-	// Nothing is left to compare without a text, or if the text is neither a name nor the end of a number.
+	// Nothing is left to compare without a text, or if the text is neither a name nor the end of a number. A number,
+	// key, code or id is not personal, so a match on one needs no right.
 	hasTerms := b.query.Text != "" && b.search != store.SearchTerms{}
 	if !hasTerms || b.matchesNumber(item.View) {
 		return true, nil

@@ -20,10 +20,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// collectWork collects the work of the officer Query.Mine in a district. It is read
-// through the summaries, unit by unit. Three kinds of case are loaded up
-// front: those whose summaries are out of date; those with a finding that the officer must
-// answer, which may have ended or be held by others; and the open confidential ones.
+// collectWork collects the work of the officer Query.Mine in a district, external cases included. The district's own
+// cases are read through the summaries, unit by unit. Three kinds are loaded up front: those whose summaries are out of
+// date; those from casesAwaitingAnswer, which may have ended or be held by others; and the open confidential ones.
 func (b *builder) collectWork(ctx context.Context, district string) error {
 	described, err := b.District(ctx, district)
 	if err != nil {
@@ -179,13 +178,13 @@ func (w *workload) includes(item *Item) bool {
 	owner := w.ownerOf(item)
 	var why view.Why
 	switch {
-	case w.admits[listed.ID]:
+	case w.admits[listed.ID]: // the holder lacks a reader, and the officer may admit one
 		why = view.WhyVacant
 	case owner == noOwner:
 		why = w.whyWithoutOwner(item)
 	case w.isWaiting(listed):
 		why = view.WhyWaiting
-	case owner > 0:
+	case owner > 0: // people[0] is the officer, and the others are those for whom they stand in
 		why = view.WhySubstitute
 	case deref(deref(listed.Holder).Officer) == "":
 		why = view.WhyUnclaimed
@@ -271,8 +270,8 @@ func (item *Item) isOpinionAskedBy(person string) bool {
 const endedCaseLife = 90 * 24 * time.Hour
 
 // casesAwaitingAnswer returns, as true, the cases with a finding or a leader's question that the officer must answer.
-// It adds as false those with a pending correction, because a summary does not say who may confirm it. For the changed
-// cases it reads the journal instead of the summary.
+// It adds as false the others whose summary shows a pending correction, because a summary does not say who may confirm
+// it. The summaries of the changed cases are out of date, so it reads their journals, and adds none of them as false.
 func (b *builder) casesAwaitingAnswer(
 	ctx context.Context, org *organisation.View, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {

@@ -50,9 +50,8 @@ func (f Found) ID() string {
 	return f.Case.String()
 }
 
-// Case returns the case that ref names, and checks the right to perform op on it. It is
-// the only way from a ref to a case, so that a case which the caller may not see cannot be
-// told from one that does not exist.
+// Case returns the case that ref names, and checks the right to perform op on it. A case that the caller may not see
+// gives the same error as one that does not exist.
 //
 // A ref is an id, a number, a key or the code of an external case. Some callers may shorten it. A ref that fits
 // several cases is an ErrInvalid.
@@ -69,7 +68,7 @@ func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (Found
 		return Found{}, f.ambiguousCase(ctx, ref, matches)
 	}
 
-	// A receiving desk has no post in the case's district, so the search above does not find what it took in.
+	// A receiving desk need not have a post in the case's district, so the search above may miss what it took in.
 	takenIn, err := f.casesTakenIn(ctx, ref, op)
 	if err != nil {
 		return Found{}, err
@@ -300,7 +299,7 @@ func (f *Finder) visibleLogs(ctx context.Context, logs logLister) ([]string, err
 func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	_, parseErr := uuid.Parse(ref)
 	isWholeID := parseErr == nil
-	if isWholeID || len(ref) < MinIDLength {
+	if isWholeID || len(ref) < MinIDLength { // casesByID has already tried a whole id
 		return nil, nil
 	}
 	names, err := logs()
@@ -372,8 +371,8 @@ func (f *Finder) unknownCase(ctx context.Context, ref string) error {
 // casesTakenIn returns the cases with an id or a whole number that the caller's desk took in for other districts, if
 // a desk may perform op on them.
 func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation) ([]Found, error) {
-	// AdmitsDesks is set only in the methods that a desk may call. The operator sees every district, and so has
-	// already searched them all.
+	// AdmitsDesks is set only in the methods that a desk may call. The operator sees every district, and so needs no
+	// desk's right to find a case.
 	if !f.AdmitsDesks || f.IsOperator {
 		return nil, nil
 	}
@@ -415,7 +414,7 @@ func (f *Finder) allowedAsDesk(ctx context.Context, candidates []Found, op auth.
 		if err != nil {
 			return nil, err
 		}
-		if !isOnlyDesk { // an auditor there, from whom the ordinary search has hidden the case
+		if !isOnlyDesk { // the caller sees cases of that district, so the ordinary search decides about this one
 			continue
 		}
 

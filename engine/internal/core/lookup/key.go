@@ -140,8 +140,8 @@ func (f *Finder) RememberKeys(ctx context.Context, district string) error {
 	return errmap.Wrap(kv.Keys.PutBytes(ctx, f.Store, district, "", []byte{1}))
 }
 
-// CheckKey returns an ErrInvalid for a malformed key, and for one that would lead to another case: ids and numbers
-// are tried first, and the district may give out a number later.
+// CheckKey returns an ErrInvalid for a key that is malformed, comes with a command id, or could lead to another case:
+// ids and numbers are tried first, and the district may give out a number later.
 func (f *Finder) CheckKey(ctx context.Context, district, key, commandID string) error {
 	if !IsKey(key) {
 		return errs.New(errs.ErrInvalid, "the key of the case is not valid").

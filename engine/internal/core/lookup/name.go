@@ -313,7 +313,8 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 	return nil
 }
 
-// addInForce adds the procedures that a district runs, or their states.
+// addInForce adds the procedures that a district runs, or their states. A procedureName other than "" limits it to
+// that procedure.
 func (f *Finder) addInForce(
 	ctx context.Context, candidates *match.Candidates, noun errs.Noun, district, procedureName string,
 ) error {
@@ -337,8 +338,8 @@ func (f *Finder) addInForce(
 	return nil
 }
 
-// addPublished adds all published procedures or their states, in all versions, because
-// cases may still run under them.
+// addPublished adds the published procedures or their states, in all versions, because cases may still run under
+// them. A procedureName other than "" limits it to that procedure.
 func (f *Finder) addPublished(
 	ctx context.Context, candidates *match.Candidates, noun errs.Noun, procedureName string,
 ) error {

@@ -21,7 +21,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// casesByNumber finds the cases whose whole number is ref: as it was typed, in upper case, or in lower case.
+// casesByNumber finds the cases whose whole number is ref: as it was typed, in upper case, or as lowerNumber spells it.
+// The first spelling that finds a case wins.
 func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	lowerRef := strings.ToLower(ref)
 	beginsRef := func(officeCode string) bool { return strings.HasPrefix(lowerRef, strings.ToLower(officeCode)+"-") }
@@ -141,8 +142,8 @@ func isChildNumber(n store.Number) bool {
 	return isChild
 }
 
-// childrenNumbered returns the child of each parent whose number ends in suffix, a match of childEnd. The number of a
-// child that a restore has lost does not find the one that has its index now.
+// childrenNumbered returns the child of each parent whose number ends in suffix, a match of childEnd. After a restore
+// another child may have the index of a lost one, so a child that is known to be in another series is left out.
 func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, suffix string) ([]Found, error) {
 	digitsAt := strings.LastIndexByte(suffix, '.') + 1
 	nth, _ := strconv.Atoi(suffix[digitsAt:]) // an overflow fails the check of its range below
@@ -212,7 +213,7 @@ func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLi
 	return f.casesByNumberEnd(ctx, ref, logs)
 }
 
-// casesByNumberEnd finds the cases whose number ends with ref. It takes from each log one more than an error can
+// casesByNumberEnd finds cases whose number ends with ref. It asks each log for only one more than an error can
 // suggest, which is enough to show that there are others.
 func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	if suffix := childEnd.FindString(ref); suffix != "" { // a child, as in "0001.2"

@@ -150,7 +150,7 @@ type rowCache struct {
 	rows map[store.Key]store.Row
 }
 
-// Rows implements [store.Cases].
+// Rows implements [store.Cases]. It asks the store below, in one call, only for the keys that are not cached yet.
 func (s *rowCache) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -61,7 +61,7 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 // Assume makes the call describe a district as d, instead of reading it.
 func (s *Snapshot) Assume(d *presenter.District) { s.described[d.Register.District] = d }
 
-// DistrictOfCase is District for a case. If another district took the case in and answers, it adds that district.
+// DistrictOfCase is District for a case. If another district took the case in and can be read, it adds that district.
 func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*presenter.District, error) {
 	district, err := s.District(ctx, file.District)
 	if err != nil {
@@ -152,7 +152,7 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 	}
 
 	described, err := s.District(ctx, district)
-	if errors.Is(err, errs.ErrNotFound) {
+	if errors.Is(err, errs.ErrNotFound) { // the snapshot has no register to take the unit's title from
 		return unit + " (" + districtTitle + ")", nil
 	}
 	if err != nil {

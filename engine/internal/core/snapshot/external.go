@@ -62,7 +62,8 @@ func (s *Snapshot) ExternalCasesAt(
 	cal := described.Calendar()
 	bySystem := map[string][]externallist.List{}
 	for _, list := range stored {
-		// A list is assumed to be made at a fixed hour. Once stored, it counts even before that hour.
+		// A list is assumed to be made at a fixed hour. In a query about the present, a stored list counts even before
+		// that hour.
 		if made := externallist.ListTime(cal, list.Day); isNow && made.After(at) {
 			at = made
 		}

@@ -182,7 +182,7 @@ func (s *Snapshot) MissingDistricts() view.Missing {
 
 	var doc view.Missing
 	for _, name := range slices.Sorted(maps.Keys(s.missing)) {
-		if !s.missing[name] {
+		if !s.missing[name] { // the map also remembers the districts that are known to answer
 			continue
 		}
 

@@ -86,7 +86,7 @@ func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key sto
 	}
 
 	then, err := present.Cases.Fold(ctx, key, seq)
-	if errors.Is(err, store.ErrNotFound) || seq < 1 {
+	if errors.Is(err, store.ErrNotFound) || seq < 1 { // entries count from 1, and Fold does not check that
 		number := strconv.FormatInt(seq, 10)
 		return errs.New(errs.ErrNotFound, "the case has no entry %s", number).About(errs.NounEntry)
 	}

@@ -206,7 +206,7 @@ func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*proc
 	return former, nil
 }
 
-// get returns the procedure of a rules hash with its latest texts, and compiles it if it is not cached.
+// get returns the procedure of a rules hash from the cache, or else compiles it with its latest texts.
 func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error) {
 	if found := m.cached(rulesHash); found.Machine != nil {
 		return found, nil
@@ -324,8 +324,8 @@ type Listed struct {
 	RulesHash, TextsHash string
 }
 
-// List returns every stored version with its latest texts, sorted by procedure and version. It
-// compiles nothing. The result is shared and must not be changed.
+// List returns every stored version with its latest texts, sorted by procedure and version. It compiles nothing. With
+// an error it returns the list that it made last. The result is shared and must not be changed.
 func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	defs, err := m.definitions(ctx)
 
