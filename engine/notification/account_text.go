@@ -25,7 +25,8 @@ type accountNotification struct {
 	zone  calendar.Zone
 }
 
-// notification returns the topic, the subject and the text.
+// notification words the alert in a language: what was done, by whom and when. Without a substitute, units or a login,
+// it is about a slip that resets the password. The caller fills in the id and the recipient.
 func (n accountNotification) notification(lang i18n.Lang) view.Notification {
 	p := &view.Printer{Lang: lang}
 	subject := p.Say("A slip to reset your password was issued")

@@ -179,8 +179,9 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	return nil
 }
 
-// alertOfPowers stores the alerts about the substitutes and powers in the records that by has added to a register. It
-// refuses nothing, because an administrator may give any post. Changes by the operator cause no alert.
+// alertOfPowers stores the alerts about records that by has added to a register: about substitutes named for others,
+// and about powers that by has gained. It does not judge the change, because an administrator may give any post.
+// Changes by the operator cause no alert.
 func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
 	// If both views are the same, the records have not touched the organisation. A new district has no earlier staff
 	// to warn, and one that has merged into another leaves the alerts to its successor.
@@ -216,7 +217,7 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 			a.To.Email = person.Email
 			err = nf.storeAlert(ctx, after.District, key, a)
 		}
-		if errors.Is(err, errs.ErrUnavailable) { // other errors mean a damaged name, which is about to be replaced
+		if errors.Is(err, errs.ErrUnavailable) { // any other error, as from a damaged name, loses only this alert
 			return err
 		}
 	}
@@ -280,8 +281,9 @@ func (r *round) waitingAlerts(ctx context.Context) (map[string][]store.Item, err
 	return byOfficer, nil
 }
 
-// sendAlert sends an alert and deletes it, and reports whether it did. Otherwise the alert is to be tried again.
-// An alert that is too old, or whose officer no sender reaches any more, is deleted without being sent.
+// sendAlert tries to send an alert, and deletes it once it is accepted or has become a dead letter. An alert that is
+// too old, or whose officer no sender reaches any more, is deleted without being sent. If isDone is false, the alert is
+// to be tried again.
 func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (isDone bool, err error) {
 	stored, err := kv.Decode[alert](item)
 	if err != nil {

@@ -160,8 +160,8 @@ func mayConcernRoot(l txn.StoredCase) bool {
 	return len(l.Case.Children) > 0
 }
 
-// requeueRoot has the subscription look at the root of a child case again, if its applicant is owed a message. Only the
-// root's own district sends that message, so that two parts cannot both send it.
+// requeueRoot has the subscription look at the root of a child case again, if the root is open and its applicant may be
+// owed a message. Only the root's own district sends that message, so that two parts cannot both send it.
 func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Delivery, child *casefile.Case) error {
 	ctx, call, err := core.Begin(ctx, nf.Operator(), core.CaseQuery)
 	if err != nil {
@@ -455,7 +455,7 @@ func (nf *notifier) willBeTold(ctx context.Context, key store.Key) (bool, error)
 }
 
 // queuedCases returns the cases of a log that the applicants' subscription will look at once the district is approved:
-// those that it has parked or not read yet and, after a restore, all open ones.
+// those that it has parked or not read yet and, while the last restore is not approved, all open ones.
 func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.UUID]bool, error) {
 	state, err := nf.Districts.Register(ctx, district)
 	if err != nil {
@@ -499,8 +499,8 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 	return cases, nil
 }
 
-// applicantNotification says whether an applicant has been told what is true of a case. It returns nil for a child, if
-// there is nothing to report, or if no engine is known to send for the district and no attempt is recorded.
+// applicantNotification says whether an applicant has been told what is true of a case. It returns nil if it has
+// nothing to say: for a child, for example, or if a message is owed that no engine has tried or is known to send.
 func (nf *notifier) applicantNotification(ctx context.Context, d *presenter.Case) (*view.ApplicantNotification, error) {
 	isSending := nf.plugin.hasSender()
 	if !isSending { // the command line leaves the sending to the server

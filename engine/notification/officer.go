@@ -149,8 +149,8 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 		soFar.Items = map[string]calendar.Date{}
 	}
 
-	// The day's first round sends the morning notification, unless the district was found quiet earlier today: its
-	// round was skipped then, because it could have nothing to tell.
+	// The day's first round sends the morning notification, unless the district was found quiet since it opened today:
+	// its round was skipped then, because it could have nothing to tell.
 	cal := r.district.Calendar()
 	today := cal.DateOf(now)
 	isNewDay := soFar.Day != today
@@ -166,7 +166,8 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	}
 	untold = soFar.sift(items, settings.Topics)
 
-	// A morning is stored even if there is nothing to tell, so that the next round does not repeat it.
+	// The daily limits do not hold the morning notification back. A morning is stored even if there is nothing to
+	// tell, so that the next round does not repeat it.
 	if !isMorning && (len(untold) == 0 || !soFar.allows(untold, cal, now)) {
 		return untold, nil
 	}
@@ -264,8 +265,9 @@ func (r *round) clientOf(officer string, lang i18n.Lang) officerClient {
 	return officerClient{r.public.As(engine.Identity{District: r.districtID, Officer: officer}).In(lang), officer, lang}
 }
 
-// itemsOf returns all items that are true for an officer now, whether or not the officer has been told. It queries with
-// the officer's rights, so the items show only what the officer may see.
+// itemsOf returns the items that are true for an officer now, whether or not the officer has been told. The digest and
+// a head's items are included only in the morning. It queries with the officer's rights, so the items show only what
+// the officer may see.
 func (r *round) itemsOf(
 	ctx context.Context, officer officerClient, now time.Time, isMorning bool,
 ) (items []keyedItem, err error) {
@@ -282,7 +284,7 @@ func (r *round) itemsOf(
 		}
 		items = append(items, prompts...)
 
-		// The other topics are only for cases on which the officer can work now.
+		// The remaining items of a work list are only for cases on which the officer can work now.
 		if listed.Outcome != nil || *listed.Why == view.WhyWaiting || isOthers(listed) {
 			continue
 		}
@@ -324,8 +326,8 @@ func (r *round) isAboutToPass(due, touchedAt, now time.Time) bool {
 	return due.After(now) && left <= dueLead && left <= cal.Between(touchedAt, now)
 }
 
-// itemsOfHead returns the findings that go to a head, and then the late cases that no finding reports. Of those, only
-// an external case is repeated every morning.
+// itemsOfHead returns the findings that go to a head, and then the cases that stay late under the head without a
+// finding that reports it. Of those, only an external case is repeated every morning.
 func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time.Time) (items []keyedItem, err error) {
 	toFollowUp, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: view.ByDue})
 	if err != nil {
@@ -424,8 +426,8 @@ func (r *round) onlySeemsOverdue(c *view.ListedCase, at time.Time) bool {
 	return !c.Overdue || c.External.Listed <= r.district.Calendar().DueDate(c.DueAt(at))
 }
 
-// promptsIn returns the reminders and questions that an officer has got from other leaders in a case on the officer's
-// work list.
+// promptsIn returns the reminders and questions that concern an officer in a case on the officer's work list. It omits
+// the officer's own, except in an external case.
 func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer string) (items []keyedItem, err error) {
 	if len(c.Prompts) == 0 {
 		return nil, nil
@@ -535,6 +537,7 @@ func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool
 	due := c.DueAt(now)
 	daysLate, _ := r.district.Calendar().OpenDays(due.Add(-calendar.Tick), now) // beyond the calendar nothing is late
 
+	// The head in charge is told first. The delay goes to the others who oversee the unit only after escalationDays.
 	for _, head := range append(org.StandsInFor(officer, now), officer) {
 		if daysLate >= 1 && org.IsInCharge(head, unit, now) {
 			return true

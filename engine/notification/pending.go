@@ -73,8 +73,8 @@ func (nf *notifier) handleOfficers(ctx context.Context, delivery subscription.De
 	})
 }
 
-// recordPending stores the pending notifications of an entry, and makes the district's next round due. A leader's
-// prompt needs no item, because the officer's work list shows it.
+// recordPending stores the pending notifications of an entry. If there are any, or the entry is a leader's prompt, it
+// makes the district's next round due. A prompt needs no item, because the officer's work list shows it.
 func (nf *notifier) recordPending(ctx context.Context, delivery subscription.Delivery) error {
 	entry, err := record.DecodeEntry(delivery.Record)
 	if err != nil {

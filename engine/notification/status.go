@@ -30,7 +30,8 @@ type status struct {
 // voided is the Ending of a voided case. No state can have this name.
 const voided = "(voided)"
 
-// statusOf returns the status of a case with the given progress.
+// statusOf returns what an applicant must know of a case. That is the first of these that applies: it is voided, it has
+// ended, its result is ready, it or a part waits for requested documents, or it is in progress.
 func statusOf(d *presenter.Case, progress *view.Progress) status {
 	switch {
 	case progress.IsVoided:

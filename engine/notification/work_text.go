@@ -34,8 +34,8 @@ type workItem struct {
 	Finding *view.Finding // what a head is told of the case, or nil
 }
 
-// notification returns the topics, the subject and the text. A case is listed once, under its most urgent topic, and
-// once for each finding.
+// notification returns the topics, the subject and the text. A case is listed under the first of its topics in
+// [view.OfficerTopics]. It is listed again only for an item with a finding.
 func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 	doc := view.Notification{Language: lang}
 	printer := &view.Printer{Lang: lang}

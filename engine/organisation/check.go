@@ -223,8 +223,8 @@ func (c *checker) checkLeave(path string, l Leave) {
 	}
 }
 
-// checkSubstitute warns if the substitute of leave i is on leave too, or if two officers
-// substitute for each other.
+// checkSubstitute warns if the substitute of leave i has a leave that overlaps it. If the two officers substitute for
+// each other, it warns once for the pair.
 func (c *checker) checkSubstitute(path string, f *File, i int) {
 	leave := &f.Leave[i]
 	if leave.Substitute == leave.Officer { // checkLeave reports that

@@ -28,8 +28,9 @@ func (f *File) SetPerson(officer string, p Person) {
 	}
 }
 
-// SetPost lists an officer in a unit with exactly these roles. The unit is bound to each role that
-// it gains, and unbound from one that only other units have now. It does nothing for an unknown unit.
+// SetPost lists an officer in a unit with exactly these roles. It binds the unit to each role that the officer gains.
+// A role that the officer loses is unbound from the units in which nobody has it, if somebody has it in another bound
+// unit. The bindings of built-in roles are left alone. It does nothing for an unknown unit.
 func (f *File) SetPost(unit, officer string, roles []string) {
 	u := f.Unit(unit)
 	if u == nil {
@@ -152,8 +153,8 @@ func withoutRepeats(list []string) (first []string) {
 	return first
 }
 
-// NewID makes an id of a name: its last word and the initials of the others, as in "mydt" for Đỗ
-// Thị My, followed by a number from 2 while the id is reserved or isTaken reports true.
+// NewID makes an id of a name: its last word and the initials of the others, as in "mydt" for Đỗ Thị My, cut to 24
+// bytes. A number from 2 follows while the id is reserved or isTaken reports true.
 func NewID(name string, isTaken func(id string) bool) string {
 	const maxStem = 24
 	keepASCII := func(c rune) rune {

@@ -24,7 +24,8 @@ func (v *View) HeadsOver(units, named []string, now time.Time) []string {
 	return slices.Compact(heads)
 }
 
-// lowestOver returns the lowest unit that contains those of the units that belong to a root, or nil if none does.
+// lowestOver returns the lowest unit that contains those of the units that belong to a root, or nil if none does. If
+// any of the units is unknown, it returns the root.
 func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 	contains := func(a, b *Unit) bool { return a.ID == b.ID || v.IsAbove(a.ID, b.ID) }
 	for _, id := range units {

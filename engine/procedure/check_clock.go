@@ -19,8 +19,8 @@ type clockSpan struct {
 func (s clockSpan) everStarts() bool { return slices.Contains(s.on, true) }
 
 // checkClockSpans computes the span of each clock. It reports clocks that never start (C24),
-// states without a limit in which a clock runs (C37), triggers on a clock that is never on in
-// their state (C16), and working states left without a clock (C41).
+// waiting states without a limit in which a clock runs (C37), triggers on a clock that is never on in
+// their state (C16), and clocks that stop in a working state where no other runs (C41).
 func (c *compiler) checkClockSpans(g *graph) []clockSpan {
 	spans := make([]clockSpan, len(c.m.Clocks))
 	for i, clock := range c.m.Clocks {
@@ -327,8 +327,8 @@ func (ps *pathSearch) bestText() string {
 	return i18n.Join(steps, " → ").String()
 }
 
-// lengthText formats the length of the longest path in the clock's unit, rounded up. It is an
-// estimate if the path mixes working days, plain days and months.
+// lengthText formats the length of the longest path in the clock's unit, rounded up. It says "about" if a limit on the
+// path does not convert exactly to that unit, as working days do not to plain days.
 func (ps *pathSearch) lengthText() string {
 	unit := ps.limit.Unit
 	if unit == calendar.SameDay {
@@ -368,7 +368,7 @@ func convertsExactly(from, to calendar.Unit) bool {
 	return !mixesWorkingTime && !mixesMonths
 }
 
-// checkAllowance checks each limit of a clock or state (C04), and that all but the last have a
+// checkAllowance checks each limit of a clock or state (C04), and that the last one, and only that, has no
 // guard (C15).
 func (c *compiler) checkAllowance(path string, allowance AllowanceDef) {
 	if allowance.As != "" {
@@ -513,8 +513,8 @@ func (c *compiler) checkClocks() {
 	}
 }
 
-// checkExtensions checks that each extension is of the same kind as the limit it extends
-// (C26).
+// checkExtensions checks that each extension is of the same kind as the limits that it extends (C26). Neither may run
+// until a date, and a share or a stated wait cannot be extended.
 func (c *compiler) checkExtensions(state *StateDef, move *Move) {
 	for _, extension := range move.Extends {
 		extended := state.Within

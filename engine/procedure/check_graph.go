@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// checkGraph runs the checks that consider every path, ignoring guards. They work on the
-// compiled form and assume that all names are declared.
+// checkGraph runs the checks that need the compiled form, most of which follow the paths between the states. They
+// assume that all names are declared.
 func (c *compiler) checkGraph() {
 	g := newGraph(c.m)
 	c.checkReachable(g)
@@ -267,6 +267,7 @@ type usedNames struct {
 	facts []string // documents and fields
 }
 
+// addState adds the names that a state mentions: in its roles, its limits, its children and its moves.
 func (u *usedNames) addState(state *State) {
 	u.roles = append(u.roles, state.Owner)
 	u.roles = append(u.roles, state.ForwardTo...)
@@ -327,8 +328,8 @@ func (u *usedNames) addNeeds(needs []Need) {
 	}
 }
 
-// checkTimedWaits warns about a state that only an automatic move carries forward, but that
-// does not say what it waits for (C47). Its owner would answer for the wait in every case.
+// checkTimedWaits warns about a state that an automatic move carries forward and the office cannot, but that
+// does not say what it waits for (C47). Its owner would answer for the wait.
 func (c *compiler) checkTimedWaits(g *graph) {
 	isOffice := func(by string) bool { return by != ByApplicant && by != ByParent }
 

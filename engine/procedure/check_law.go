@@ -64,8 +64,9 @@ func (m *Machine) repeatedIssues(doc IssuedDocument, code string) (warnings []Fa
 	return warnings
 }
 
-// lateApology returns a warning if the procedure can apologise but no clock warns a day or
-// more before it is due. Limits of a day or less cannot warn that early and are ignored.
+// lateApology returns a warning if the procedure can apologise, and has clocks with limits longer than a day, none of
+// which warns a day or more before each such limit is due. Limits of a day or less cannot warn that early. They are
+// ignored, as are those that are not counted in days or months.
 func (m *Machine) lateApology() []Fault {
 	var lateClocks []string
 	for _, clock := range m.Clocks {

@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// checkMoves checks each move as the file has it: its names, its branches (C13), and the keys
-// that an automatic move, the opening or a suspension may not have (C14, C27).
+// checkMoves runs checkMove on each move as the file has it, and checkOpening on the opening. It also checks the uses
+// of except, and that no state has its own move for an event that everywhere gives it (C12).
 func (c *compiler) checkMoves() {
 	def := c.def
 	if def.Open != nil {

@@ -14,7 +14,8 @@ import (
 )
 
 // auditPrivate checks each private value against the commitment of the same name in the journal. A commitment is a
-// salted hash, which lets the value be stored outside the hash chain, and be erased.
+// salted hash, which lets the value be stored outside the hash chain, and be erased. Search values have no commitment,
+// and are left to auditSearchValues.
 //
 // It collects the absent values, because their erasure may be recorded in a related case.
 func (ca *caseAudit) auditPrivate() error {

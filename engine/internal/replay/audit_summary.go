@@ -258,6 +258,7 @@ func (ca *caseAudit) wrongSummary(why i18n.Text) error {
 // noteFigures adds the case to the figures of its district. Like every shared total, they omit a confidential or
 // uncounted case.
 func (ca *caseAudit) noteFigures() {
+	// auditTotals compares this count with the number of stored summaries, so it includes the omitted cases.
 	if ca.isListed {
 		ca.listed++
 	}

@@ -95,7 +95,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	times := &a.times
 	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > ClockTolerance }
 
-	// The last seal does not cover the command, so the command cannot be older than that seal.
+	// times.seal is the latest seal that does not cover the command, so the command cannot be older than it.
 	if times.seal != nil && isDatedBefore(times.seal.Received) {
 		covers := func(held *heldSeal) bool { return held.lostLog == 0 && held.Log.N >= leaf.Position }
 		if err := a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.seal, covers); err != nil {

@@ -33,9 +33,9 @@ import (
 const copyPage = 512
 
 // Backup copies the named districts, or the whole store, into an empty one: logs and registers up
-// to where they end at one instant, and everything stored with them. It blocks no writer and holds
-// no snapshot, because it reads immutable data in the order of writing. It commits the same changes
-// to the other store, which numbers the cases again.
+// to where they end at one instant, and what is stored with them. An audit copy gets no private values,
+// attachments or secret. Copying blocks no writer and holds no snapshot, because it reads immutable data
+// in the order of writing. It commits the same changes to the other store, which numbers the cases again.
 //
 // A value that is erased during the backup is missing from the copy, although its Erased entry
 // may be past the end. In that case the backup continues to the current end of the logs.
@@ -258,7 +258,8 @@ func (c *copier) hasErasureAfter(ctx context.Context, ends []store.District) (bo
 	return false, nil
 }
 
-// copyRegister copies the records of a district's register after a position. With the first ones, it copies the secret.
+// copyRegister copies the records of a district's register after a position, up to log.Register. With the first ones it
+// copies the secret, except to an audit copy.
 func (c *copier) copyRegister(ctx context.Context, log *copiedLog, after int64) error {
 	var records []store.RegisterRecord
 	for rec, err := range c.from.Store.Register(ctx, log.Name, after) {
@@ -295,7 +296,7 @@ func (c *copier) copyRegister(ctx context.Context, log *copiedLog, after int64) 
 	return c.to.Store.SetSecret(ctx, log.Name, secret)
 }
 
-// finish writes everything that depends on the logs: summaries, cursors, erasures and items. It completes c.result.
+// finish writes what depends on the copied logs, such as summaries, cursors, erasures and items. It completes c.result.
 func (c *copier) finish(ctx context.Context) error {
 	for _, log := range c.logs {
 		c.result.Districts++
@@ -343,7 +344,8 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 		return err
 	}
 
-	// Without these cursors, background work would start again from the beginning of the log or register.
+	// Without these cursors, background work would start again from the beginning of the log or register. An audit
+	// copy is never written to, and gets no cursors of subscriptions. copySummaries has dealt with the summary cursor.
 	for reader, position := range log.cursors {
 		isOfEngine := reader == cursor.Delivery || reader == cursor.Correction
 		isCopiedSubscription := subscription.IsCursor(reader) && !c.options.ForAudit

@@ -34,7 +34,7 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 		}
 		log.sum.log.Write(rec.Bytes)
 
-		// The documents of an Erased entry name what was erased. Those of any other entry are handed in.
+		// The documents of an Erased entry name what was erased, so they have no files to copy.
 		if entry.Kind == casefile.Erased {
 			key := store.Key{District: log.Name, Case: rec.Case}
 			c.erased = append(c.erased, erasure{key: key, entry: entry})
@@ -251,8 +251,8 @@ func (c *copier) prepareChange(
 	return change, nil
 }
 
-// rowsAfter returns the case row after each change. A row that a later change will
-// overwrite is left almost empty.
+// rowsAfter returns the case row after each change. If the case was already further when the copy began, a later change
+// will overwrite the row, so it is left almost empty.
 func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedChange) ([]store.Row, error) {
 	// The original row is needed for the number of a new case, and for any change that may be the last of its case.
 	rows := make([]store.Row, len(batch))

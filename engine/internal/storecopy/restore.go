@@ -48,8 +48,8 @@ var ErrAhead = errors.New("the backup is dated in the future")
 var ErrDiffers = fmt.Errorf("%w: the copy differs from the original", store.ErrCorrupt)
 
 // Restore copies the store of the node from into that of owner in one transaction, verifies it, and begins an epoch in
-// each district. It copies the named districts, or all into an empty store. A district that has left the store of owner
-// goes on from where it was closed. A repeat copies only the attachments that are missing.
+// each district that is open afterwards. It copies the named districts, or all into an empty store. A district that has
+// left the store of owner goes on from where it was closed. A repeat copies only the attachments that are missing.
 //
 // It returns the registers of the restored districts that are open, or none for a repeat.
 func Restore(
@@ -111,7 +111,8 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 	return c.beginEpochs(ctx, owner)
 }
 
-// beginEpochs begins an epoch in each restored district, and returns the registers of those that are open.
+// beginEpochs begins the epochs of the restore, and returns the registers of the restored districts that are open. A
+// district that is closed in the backup stays closed, unless this restore is a move.
 func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*register.State, err error) {
 	// Any store can be restored from, and only a backup has the item.
 	next, err := epoch.ReadRestoreItem(ctx, c.from.Store, time.Minute)
@@ -158,7 +159,7 @@ func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*re
 
 // compareStores compares the districts that the receiving store has with those to copy. It prepares to go on with those
 // that have left it, sets c.result.IsRepeat if this restore has been done before, and refuses anything else with an
-// *OccupiedError. hasOthers reports districts that the restore does not touch.
+// *OccupiedError. hasOthers reports districts that the restore does not touch, but is false for a repeat.
 func (c *copier) compareStores(ctx context.Context) (hasOthers bool, err error) {
 	wanted, err := c.from.Store.Districts(ctx, c.districts...)
 	if err != nil {

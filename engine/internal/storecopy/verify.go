@@ -63,8 +63,8 @@ func (s logSum) read(ctx context.Context, from store.Store, end store.District) 
 	return nil
 }
 
-// Verify reads the named districts of a copy back, or all of them, and returns ErrDiffers unless
-// their registers and logs are what was copied.
+// Verify reads the registers and logs of the named districts of a copy back, or of all, and returns ErrDiffers if their
+// sum is not copied.Sum. That is one sum over the whole copy, so the districts must be exactly those that were copied.
 func Verify(ctx context.Context, s store.Store, copied store.BackupResult, names ...string) error {
 	districts, err := s.Districts(ctx, names...)
 	if err != nil {

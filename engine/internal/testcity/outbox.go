@@ -24,8 +24,8 @@ type Outbox struct {
 	taken int
 }
 
-// SendNotification keeps a notification, or fails while [Outbox.IsDown] is set. It defers those to an address that
-// begins with "later". It is safe for concurrent use.
+// SendNotification keeps a notification, unless [Outbox.IsDown] is set or it rejects it; see [Outbox.RejectedTopic].
+// It also fails, but not for good, for an address that begins with "later". It is safe for concurrent use.
 func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
