@@ -37,8 +37,8 @@ func (e *LockedError) Text() i18n.Text {
 // them, children first, all or none. Children are looked up among the files, with local,
 // in the store, and with shipped, in that order.
 //
-// The error is a *source.DuplicateError, a *LockedError, or a *source.Error with the faults of
-// all files after those that the caller passes in.
+// A fault of the files is a *source.DuplicateError, a *LockedError, or a *source.Error with the faults of all files
+// after those that the caller passes in. Other errors, such as the store's, are returned as they are.
 func (m *Machines) Prepare(
 	ctx context.Context, files []source.File, local, shipped source.Lookup, knownFaults ...source.Fault,
 ) (compiled []Published, put func(context.Context) error, err error) {
@@ -228,8 +228,9 @@ func (p *publication) compile(file source.File) Published {
 	return Published{Machine: machine, Definition: def, Warnings: faults}
 }
 
-// visit adds a compiled file to p.pending, after the files of its children. A file that does not compile is no error
-// here. Its faults go to p.faults, so that those of all files are reported together.
+// visit adds a compiled file to p.pending, once, after the files of its children. It returns a *LockedError if the file
+// contradicts a stored definition. A file that does not compile is no error here. Its faults go to p.faults, so that
+// those of all files are reported together.
 func (p *publication) visit(file source.File) (Published, error) {
 	fileHash := sha256.Sum256(file.Text)
 	if published, ok := p.done[fileHash]; ok {

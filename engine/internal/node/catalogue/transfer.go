@@ -9,10 +9,10 @@ import (
 )
 
 // ToTransfer returns the definitions that another store needs in order to run some versions: those of all that are
-// needed, and the children that they were compiled against. It adds those children to isNeeded. It leaves out what
-// the other store has already with any texts, which is existing.
+// needed, and every version of their children that was stored before them. It adds those children to isNeeded. It
+// leaves out what the other store has already with any texts, which is existing.
 //
-// The error is a *LockedError if a definition contradicts one that exists, or would compile differently there.
+// It returns a *LockedError if a definition contradicts one that exists, or would compile differently there.
 func (m *Machines) ToTransfer(
 	ctx context.Context, all, existing []store.Definition, isNeeded map[Version]bool,
 ) (wanted []store.Definition, err error) {

@@ -84,8 +84,8 @@ func (s *source) now(ctx context.Context) (_ time.Time, err error) {
 	return calendar.Truncate(now), nil
 }
 
-// refresh reads the store's clock. Only one caller does so; the others use the old reading
-// until it expires.
+// refresh reads the store's clock. Only one caller does so at a time. Until the old reading expires, the others use it
+// instead of waiting, and it also stands in for a read that fails.
 func (s *source) refresh(ctx context.Context, old *reading) (*reading, error) {
 	oldIsUsable := old != nil && time.Since(old.received) < expireAfter
 	if !oldIsUsable {

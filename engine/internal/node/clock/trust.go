@@ -295,7 +295,7 @@ func (c *Clock) Distrust() {
 }
 
 // Watch records the trusted instant each minute, and logs and records an untrusted clock, until ctx ends.
-// It looks at the clock once in every poll.
+// It looks at the clock once in every poll. It returns at once if the clock is one that is never doubted.
 func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 	var recordedAt time.Time // when the trusted instant was last recorded; zero if that is due at once
 	var loggedAt time.Time   // when the untrusted clock was last logged; zero while the clock is trusted

@@ -60,7 +60,7 @@ func (r *Reader) ResumeAfter(position int64) { r.read = position }
 // DelayRetries keeps the failed records from being handled again for a while.
 func (r *Reader) DelayRetries(delay time.Duration) { r.retryAt = time.Now().Add(delay) }
 
-// CatchUp calls handle for each page of records: first those that failed before, then
+// CatchUp calls handle for each page of records: first those that failed before, unless their retry is delayed, then
 // those after r.read. end is where the log ended when the district was last looked at.
 //
 // handle reports a record that it could not process with r.Fail. Such a record holds back
@@ -139,8 +139,8 @@ func (r *Reader) takeFailed(ctx context.Context) ([]store.Record, error) {
 	return records, errs.Join()
 }
 
-// Unread yields the wanted records after r.read, and advances r.read. It takes this
-// node's own commits from memory, and reads the log only to close a gap before end.
+// Unread yields the wanted records after r.read, and advances r.read. It takes this node's own commits from memory,
+// even those beyond end, and reads the log only for what they lack up to end.
 func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		if !r.yieldOwn(yield) {

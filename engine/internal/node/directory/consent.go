@@ -24,7 +24,7 @@ func (rs *Registers) ConsentedFrom(
 	if err != nil {
 		return time.Time{}, err
 	}
-	if asked.HasLeft() {
+	if asked.HasLeft() { // it has moved to another database, and takes no cases here
 		return time.Time{}, nil
 	}
 
@@ -64,6 +64,7 @@ func (rs *Registers) AskersOf(
 }
 
 // successorsOf returns the register of a district, followed by those of the districts that have continued it in turn.
+// The list ends before a district that this store lacks, or that is in the list already.
 func (rs *Registers) successorsOf(ctx context.Context, district string) ([]*register.State, error) {
 	var states []*register.State
 	for district != "" {

@@ -125,8 +125,9 @@ func (g *gathered[T]) fail(err error, names ...string) {
 	}
 }
 
-// readHost reads the districts of a host in one call. If that fails or takes long, it also reads
-// them one by one, and takes whichever succeeds first.
+// readHost reads the districts of a host in one call. If that fails or takes long, it also reads them one by one, and
+// takes whichever succeeds first. For a named host it takes the results of the single districts even if all have
+// failed, so that the other hosts need not wait. host is "" if the store has only one machine.
 func readHost[T any](ctx context.Context, host string, names []string, read Read[T]) gathered[T] {
 	if len(names) == 1 {
 		return readEach(ctx, host, names, read)
@@ -154,11 +155,11 @@ func readHost[T any](ctx context.Context, host string, names []string, read Read
 				return oneByOne
 			}
 			// The store's only machine may be slow as a whole. There is nobody to serve instead,
-			// so go on waiting for the single call.
+			// so go on waiting for the joint call, unless it has failed already.
 			apart = nil
 		}
 
-		// The first time here, the single call has failed or is slow.
+		// The first time here, the joint call has failed or is slow.
 		if split != nil {
 			split = nil
 			go func(done chan<- gathered[T]) { done <- readEach(ctx, host, names, read) }(apart)

@@ -19,9 +19,9 @@ import (
 // all would do too.
 const FewDistricts = 16
 
-// ListMetadata returns the metadata of districts, in their order and no older than they are. It keeps no
-// register in memory, and reads one only if its stored metadata is behind. With an error it returns
-// those that it could read.
+// ListMetadata returns the metadata of districts, in their order and no older than they are. It adds no register to the
+// cache, and reads one only if neither the cached nor the stored metadata will do. With an error it returns those that
+// it could read.
 func (ds *Districts) ListMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
 	if len(ds.registers.withStaleMetadata(districts)) > FewDistricts {
 		ds.readAllMetadata(ctx, districts)
@@ -43,7 +43,8 @@ func (ds *Districts) ListMetadata(ctx context.Context, districts []store.Distric
 	return all, errs.Join()
 }
 
-// readAllMetadata caches the stored metadata of districts with one call. If that fails, they are read one by one.
+// readAllMetadata caches the stored metadata of districts with one call. It ignores a failure, because ListMetadata
+// reads whatever is still missing one by one.
 func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.District) {
 	// The first requests of a new node all come here. One of them reads, and the others then
 	// find the metadata cached.

@@ -190,13 +190,13 @@ func (rs *Registers) Records(ctx context.Context, name string, after int64) ([]r
 	return records, nil
 }
 
-// Append appends records to the register that ends at state, and returns the new state. It
-// fails with store.ErrConflict if someone else has appended meanwhile. It returns once no node
-// relies on the old state any more.
+// Append appends records to the register that ends at state, and returns the new state. It fails with
+// store.ErrConflict if someone else has appended meanwhile. A query that begins after a successful Append has returned
+// sees the records, on whichever node it runs.
 func (rs *Registers) Append(
 	ctx context.Context, state *register.State, records []register.Record,
 ) (_ *register.State, err error) {
-	// Wait until every node has to read the register again; see CacheTTL. Nobody has a copy of an
+	// Wait until Recent has to read the register again on every node; see CacheTTL. Nobody has a copy of an
 	// empty register, and after a conflict nothing was changed.
 	defer func() {
 		if state.Position > 0 && !errors.Is(err, store.ErrConflict) {

@@ -81,7 +81,7 @@ func (rs *Registers) PinEpoch(ctx context.Context, state *register.State) {
 }
 
 // CheckPins fails if an epoch that ends sessions has begun in a district since [Registers.PinEpoch] was called for it.
-// known is the register on which a decision rests.
+// It judges by known, the register on which a decision rests, and by the cached registers of other districts.
 func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err error) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
 	if !ok {

@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// beginEpochs begins an epoch in the named districts, or in all. A district that has left stays closed, unless the
-// cause is Joined or Reopened. For a district that has not left, those causes mean Restored.
+// beginEpochs begins an epoch in those of the named districts, or of all, that lack it. A district that has left stays
+// closed, unless the cause is Joined or Reopened. reconcileWithLast may correct the cause for a district.
 //
 // While the clock is untrusted, nobody knows which day's numbers to mark. The epochs are then dated at
 // the trusted instant, which ends sessions and suspends tokens, and others follow when it is trusted again.
@@ -111,7 +111,8 @@ func (k *Keeper) instantIn(ctx context.Context, db store.Store) (now time.Time, 
 	return now, false, err
 }
 
-// Begin begins an epoch in a district, and returns its register. The node's caches stay valid.
+// Begin begins an epoch in a district, and returns its register. A district that has left does not leave again. The
+// node's caches stay valid.
 func (k *Keeper) Begin(ctx context.Context, district string, cause register.Cause) (*register.State, error) {
 	now, err := k.clock.Now(ctx)
 	if err != nil {
@@ -258,6 +259,7 @@ const inheritableItem = "inheritable"
 // Inherited returns the epoch with which a new district must begin, or the zero Epoch. If all other districts have
 // lost work within a day, the new one may have existed in the lost time and issued today's numbers. If they all await
 // approval, the database may be a copy for testing, and the new district must send nothing either.
+// Districts that have left or cannot be read do not count.
 func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, error) {
 	_, mayInherit, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem)
 	if err != nil {

@@ -112,9 +112,9 @@ func (k *Keeper) MarkAsTrial() { k.isTrial = true }
 func (k *Keeper) IsTrial() bool { return k.isTrial }
 
 // IsOutboundPaused reports whether nothing of a district may leave the process: no notification, no webhook, and no
-// call of a handler or worker. That is so while the district or one that it continues awaits approval, after it has
-// left, and always in a trial. Whatever sends must ask first. It reads the store only for a register that is not
-// cached, or whose cached state is paused. With an error it reports true.
+// call of a handler or worker. That is so while the district, or one that it continues, awaits approval or has left,
+// and always in a trial. Whatever sends must ask first. It reads the store only for a register that is not cached, or
+// whose cached state is paused. With an error it reports true.
 func (k *Keeper) IsOutboundPaused(ctx context.Context, district string) (bool, error) {
 	if k.isTrial {
 		return true, nil

@@ -122,8 +122,9 @@ func (k *Keeper) compare(ctx context.Context, db store.Store, isThorough bool) e
 }
 
 // losses returns the districts whose log or register in db is shorter than the node has seen it, each with its register
-// as the node knew it then. With isThorough it also finds those that other nodes have made long enough again. It raises
-// the high-water marks of the other districts. With an error it still returns the losses that it has found.
+// as the node knew it then. With isThorough it also looks for those that other nodes have made long enough again. It
+// raises the high-water marks of the other districts whose cached register is complete. With an error it still returns
+// the losses that it has found.
 func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (lost []*register.State, err error) {
 	// Copy what the node knows before the ends are read, so that none of it can be ahead of them.
 	k.mu.Lock()
@@ -232,8 +233,8 @@ func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, befor
 	}
 }
 
-// handleRollback begins an epoch in a district that has lost what the node has seen, unless somebody else has
-// begun one since. known is the register as the node knew it then.
+// handleRollback begins an epoch in a district that has lost what the node has seen, unless the district has left or
+// somebody else has begun one since. known is the register as the node knew it then.
 //
 // If that other epoch is a promotion, the standby did lag. It may then lack a revocation in any district, so an epoch
 // that needs approval begins in all of them.

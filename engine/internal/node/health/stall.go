@@ -103,7 +103,8 @@ func (m *Monitor) BeginCommit(changes []store.Change) (end func(error)) {
 	return func(err error) { m.endCommit(call, err) }
 }
 
-// endCommit records the result of a call of Commit.
+// endCommit records the result of a call of Commit. The failure of a batch that mixes districts is blamed on none; see
+// [Monitor.BeginCommit].
 func (m *Monitor) endCommit(call pendingCommit, err error) {
 	first := &call.changes[0]
 

@@ -98,7 +98,7 @@ func (t *tree) readItem(block int64) ([]byte, error) {
 	return item, nil
 }
 
-// item returns the item of a complete block, and computes it unless it is kept.
+// item returns the item of a complete block. It computes one that is not kept, or whose stored item is unusable.
 func (t *tree) item(block int64) (item []byte, err error) {
 	if cached := t.items[block]; cached != nil {
 		return cached, nil
@@ -173,7 +173,8 @@ func (t *tree) above(level int, n int64) (tlog.Hash, error) {
 	return tlog.Hash(item[(1+level)*tlog.HashSize:]), nil
 }
 
-// hash returns the root of the nth subtree of 2^level entries.
+// hash returns the root of the nth subtree of 2^level entries. That of a whole block or more comes from the blocks'
+// items. A lower one is not stored, and is computed from the entries of its block.
 func (t *tree) hash(level int, n int64) (tlog.Hash, error) {
 	if level >= blockHeight {
 		return t.above(level-blockHeight, n)
@@ -225,7 +226,7 @@ type Writer struct {
 // NewWriter returns the writer of a district.
 func NewWriter(s store.Store, district string) *Writer { return &Writer{store: s, district: district} }
 
-// Extend writes the items of the blocks that are complete in a log that ends at end.
+// Extend writes the items of the complete blocks after the last one that is kept, in a log that ends at end.
 func (w *Writer) Extend(ctx context.Context, end int64) error {
 	complete := end / blockSize
 	if complete == w.blocks {

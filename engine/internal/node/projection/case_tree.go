@@ -109,7 +109,8 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		if err != nil {
 			return err
 		}
-		if relative.District != key.District { // one that is down must not fail or hold up the whole query
+		// For a district that is down, Reach returns an error that makes project give up this tree but not the query.
+		if relative.District != key.District {
 			if err := t.districts.Reach(ctx, relative.District); err != nil {
 				return err
 			}
@@ -121,7 +122,8 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 	return nil
 }
 
-// deliver delivers the case tree's messages in the order of their instants, until none is left.
+// deliver delivers the case tree's messages in rounds, because one may cause others, until none is left. Those of a
+// round go in the order of their instants.
 func (t *caseTree) deliver(ctx context.Context) error {
 	for {
 		messages, err := t.newMessages(ctx)

@@ -145,8 +145,8 @@ func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.O
 	return outcomes, nil
 }
 
-// commit keeps one valid change, unless it repeats a command or conflicts. current is the row of its case, which counts
-// unless the case was changed in memory.
+// commit keeps one valid change, unless it repeats a command that is in memory, or conflicts. current is the row of its
+// case, which counts unless the case was changed in memory.
 func (s *Overlay) commit(change *store.Change, current *store.Row) store.Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()

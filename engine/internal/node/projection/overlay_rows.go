@@ -14,7 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Rows implements [store.Cases].
+// Rows implements [store.Cases]. A case that was changed in memory has that row, and any other its row as of the
+// instant.
 func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	districts := make([]string, len(keys))
 	for i, key := range keys {
@@ -92,7 +93,7 @@ func (s *Overlay) fold(ctx context.Context, key store.Key) (store.Row, error) {
 	return row, nil
 }
 
-// List implements [store.Cases].
+// List implements [store.Cases]. It merges the stored rows, as of the instant, with those that were changed in memory.
 func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, error) {
 	if query.Limit < 1 {
 		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, query.Limit)

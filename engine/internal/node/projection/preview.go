@@ -28,8 +28,8 @@ func NewPreviewer(cases *txn.Cases, s *scheduler.Scheduler) *Previewer {
 }
 
 // Preview returns what [scheduler.Scheduler.Correct] would, if the register went from state to next. It adds the
-// cases that wait for an officer who gets new leave, or that lose the last officer who may move them.
-// It writes nothing.
+// open cases that wait for an officer who gets new leave, or that lose the last officer in the holder's role or the
+// last who may make one of the holder's moves. It writes nothing.
 func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (all []scheduler.Adjustment, err error) {
 	newLeave := addedLeave(state, next)
 	zone := next.LatestCalendar().Zone()

@@ -101,7 +101,8 @@ func (p *Projector) Case(ctx context.Context, k store.Key) error {
 	return p.project(ctx, k)
 }
 
-// District brings all cases of a district up to the instant.
+// District brings the cases of a district up to the instant. Those that cannot be projected are named in
+// [Projector.Err].
 func (p *Projector) District(ctx context.Context, district string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -159,7 +160,7 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 		}
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			continue // an unreadable entry is reported when its case is read
+			continue // an unreadable entry is reported when the journal of its case is read
 		}
 		if !scheduler.IsMessage(&entry, true) { // the log does not show whether the case has a parent
 			continue
@@ -239,9 +240,9 @@ func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, 
 	return position, nil
 }
 
-// project brings a case and its relatives up to the instant, once. Only a failure of the
-// store is an error; a case that cannot be decided stays as it is, and so does one with a
-// relative in a district that does not answer.
+// project brings a case and its relatives up to the instant, once. It returns a failure only if the store is
+// unavailable or ctx has ended. Any other goes to p.errs and leaves the tree as far as it has come, so that the query
+// can go on. That includes a relative in a district that does not answer.
 func (p *Projector) project(ctx context.Context, key store.Key) error {
 	if p.done[key] {
 		return nil

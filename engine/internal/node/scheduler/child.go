@@ -16,10 +16,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// openChild opens a child that msg requests, at the instant of the request. If the child's
-// district ran no version that applied then, the child is opened at the first instant at
-// which it does; until then the parent waits, because a missing child is no answer. A
-// child whose opening is refused is reported to the parent as cancelled.
+// openChild opens a child that msg requests, at the instant of the request. If the child's district did not accept it
+// then, the child is opened at the first instant at which it does; see [Courier.acceptedFrom]. Until then the parent
+// waits, because a missing child is no answer. A child whose opening is refused is reported to the parent as cancelled.
 func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
@@ -165,7 +164,7 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 }
 
 // notifyParent tells the parent of msg's case how the case ended, that it was reopened, or how it reacted to the
-// parent's end. It reports false if the case has no parent, or if the ending has been undone since.
+// parent's end. It reports false if the case has no parent, or if msg is a move whose ending has been undone since.
 func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
@@ -308,8 +307,8 @@ func (co *Courier) fetchMissedCorrections(ctx context.Context, msg *Message) (ac
 	return acted, nil
 }
 
-// sendCorrections gives a relative the corrections of a case up to the entry last, none of them before the instant
-// notBefore, and reports whether there are any. It does nothing if one of the two is a child that was never opened.
+// sendCorrections gives a relative the corrections of a case that concern it, up to the entry last and not before the
+// instant notBefore. It reports whether it sent any. It does nothing if one of the two was never opened.
 //
 // It always starts with the first. A case ignores a correction that is older than one which it has taken, so a
 // correction that was overtaken would be lost.

@@ -38,7 +38,8 @@ func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time)
 }
 
 // correct runs the correction reader of a district. One pass over the cases handles all new records of the register.
-// It also stores the register's metadata. After an error the cursor stays, so that the next call repeats the pass.
+// It then stores the register's metadata and moves the cursor. After a failed pass the cursor stays, so that the next
+// call repeats it.
 func (s *Scheduler) correct(
 	ctx context.Context, w *districtWorker, now time.Time,
 ) (adjustments []Adjustment, err error) {
@@ -145,7 +146,7 @@ func EachRow(pages iter.Seq2[[]store.Row, error]) iter.Seq2[store.Row, error] {
 }
 
 // CasesToRecount yields pages of the ended cases that the calendar records after a position may recount. Those are
-// the cases that have an entry on or after the first corrected day, so a closure that is announced in advance reads
+// the cases that have an entry on or after the first corrected day, so a closure that is announced in advance yields
 // none. The sequence ends at the first error.
 func (s *Scheduler) CasesToRecount(
 	ctx context.Context, state *register.State, after int64,

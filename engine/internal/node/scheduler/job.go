@@ -52,8 +52,9 @@ func (s *Scheduler) allJobs() []Job {
 	}, s.jobs...)
 }
 
-// repeat calls a job at once and then in every poll interval. It returns when ctx has ended and all
-// calls have returned.
+// repeat calls a job at once and then in every poll interval, or in every MaxInterval if that is set and shorter. A
+// call waits while the job has as many in progress as it allows. repeat returns when ctx has ended and all calls have
+// returned.
 func (s *Scheduler) repeat(ctx context.Context, job Job, poll time.Duration) {
 	interval := min(poll, cmp.Or(job.MaxInterval, poll))
 	ticker := time.NewTicker(interval)

@@ -27,9 +27,9 @@ const (
 	maxSlowDistricts = 64
 )
 
-// runLoop does the background work of all districts until ctx ends. Between rounds it sleeps
-// until the next timer, a commit that gives it work, or the end of the poll interval. It
-// returns once its work has stopped and its leases are released.
+// runLoop does the background work of all districts until ctx ends. Between rounds it sleeps until the next timer, a
+// wakeup such as that of a commit, the end of some work, or the end of the poll interval. It returns once its work has
+// stopped and it has tried to release its leases.
 func (s *Scheduler) runLoop(ctx context.Context, poll time.Duration) {
 	defer s.releaseLeases(context.WithoutCancel(ctx))
 	state := loop{
@@ -90,8 +90,8 @@ type loop struct {
 	failures  health.FailureLog
 }
 
-// round starts work in every district that has some, and waits for none. It returns when the next
-// timer of the others falls due, or zero if none is set.
+// round starts work in the districts that have some and are not at work already, and waits for none. It returns the
+// next timer of the districts without work, as [Scheduler.plan] does.
 //
 // A follow-up is a round that is made only because some work has ended. It leaves out the districts that were tried
 // since the last full round, or one whose work fails would be tried without pause.
@@ -119,7 +119,8 @@ func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
 	return nextTimer
 }
 
-// workIn works in a district once it has a work slot, and then has the loop plan again.
+// workIn works in a district once it has a work slot, and then sees to it that the loop plans again, now or after the
+// districts that are still queued.
 func (l *loop) workIn(ctx context.Context, w *districtWorker) {
 	l.slots <- struct{}{}
 	releaseSlot := l.workSlots.Take()
@@ -208,8 +209,8 @@ func (s *Scheduler) NextTimer(ctx context.Context) (time.Time, error) {
 	return next, err
 }
 
-// plan returns the districts that have work, sorted, and the next instant at which a timer falls
-// due in any other. As a rule it makes a few store calls, however many districts there are. With a
+// plan returns the districts that have work, sorted, and an instant before which no timer falls due in any other, or
+// zero if none is set. As a rule it makes a few store calls, however many districts there are. With a
 // *directory.MissingError it returns the plan of the districts that answer.
 func (s *Scheduler) plan(
 	ctx context.Context, summaryLag time.Duration,
@@ -271,7 +272,8 @@ type districtBacklog struct {
 	timer  time.Time // no timer falls due before this instant, or zero if none is set; see [store.Timers]
 }
 
-// readBacklogs reads where the logs and registers of districts end, and when their next timers fall due.
+// readBacklogs reads where the logs and registers of districts end, and how soon their next timers may fall due. It
+// also gives new workers their stored cursors.
 func (s *Scheduler) readBacklogs(ctx context.Context, names []string, now time.Time) ([]districtBacklog, error) {
 	districts, err := s.store.Districts(ctx, names...)
 	if err != nil {

@@ -150,8 +150,9 @@ func (co *Courier) deliverToChildren(ctx context.Context, msg *Message) (acted b
 	return acted, nil
 }
 
-// inDistrict does the part of a message that concerns a district. A district other than the sender's must answer, and
-// soon, so that it cannot hold up the sender's work.
+// inDistrict does the part of a message that concerns a district. A district other than the sender's gets a timeout, so
+// that it cannot hold up the sender's work for long. On a virtual clock there is none, because a scenario must run the
+// same way however slow the machine is.
 func (co *Courier) inDistrict(
 	ctx context.Context, msg *Message, district string, part func(context.Context) error,
 ) error {

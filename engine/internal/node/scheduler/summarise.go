@@ -52,7 +52,7 @@ func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now t
 	if err := caseErrs.Join(); err != nil {
 		return err
 	}
-	if ctx.Err() != nil {
+	if ctx.Err() != nil { // renewSummaries may have stopped early without an error
 		return nil
 	}
 
@@ -119,8 +119,8 @@ func (s *Scheduler) replaceSummaries(ctx context.Context, district string, rows 
 	return s.store.Summarise(ctx, district, cursor.Summary, 0, 0, rows)
 }
 
-// renewOpenCases rebuilds the summaries of all open cases if the register has changed since the last
-// renewal, because a finding may depend on who serves now. It writes only those that differ.
+// renewOpenCases rebuilds the summaries of all open cases if the register or the program's edition has changed since
+// the last renewal, because a finding may depend on who serves now. It writes only those of changedSummaries.
 func (s *Scheduler) renewOpenCases(
 	ctx context.Context, worker *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
 ) error {

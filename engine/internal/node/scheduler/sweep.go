@@ -90,8 +90,8 @@ type sweepPass struct {
 	errs    concurrent.Errors
 }
 
-// startDueCases starts a goroutine for each case that is due, after a key. It reports whether it came to the last one,
-// which it does not if ctx ends or the lease is lost.
+// startDueCases starts a goroutine for each case that is due, after a key. It reports whether it came to the last one.
+// It reads no further page once ctx has ended or the lease is lost.
 func (p *sweepPass) startDueCases(ctx context.Context, after store.PageKey) (isComplete bool, err error) {
 	for ctx.Err() == nil && !p.fenced.Load() {
 		if err := p.scheduler.keepLease(ctx, p.worker); err != nil {

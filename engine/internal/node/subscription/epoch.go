@@ -87,8 +87,8 @@ func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool
 	return isParked, nil
 }
 
-// queueEpochs parks the first new epoch, and then moves the cursor of epochs. Without that cursor, an epoch is new if
-// the subscription has read nothing that was written in it.
+// queueEpochs parks the first new epoch that may have lost work, unless one is parked already, and then moves the
+// cursor of epochs. Without that cursor, an epoch is new if the session began at or before its position in the log.
 func (s *session) queueEpochs(ctx context.Context) error {
 	// Every round of a session comes here, so the cached register decides whether to ask the store.
 	state, err := s.dispatcher.registers.Get(ctx, s.district)
@@ -139,8 +139,8 @@ func (s *session) parkEpoch(ctx context.Context, seq int64) error {
 	return s.putParked(ctx, Parked{Subscription: s.sub.Name, District: s.district, Seq: seq, Since: now, Next: now})
 }
 
-// retryEpochs hands over the parked epoch and all later ones that may have lost work. It unparks the epoch unless one
-// of them fails.
+// retryEpochs hands over the parked epoch and all later ones that may have lost work, and then unparks the epoch. It
+// stops early at an error, or if an attempt parks one of them.
 func (s *session) retryEpochs(ctx context.Context, row Parked) error {
 	state, err := s.dispatcher.registers.Refresh(ctx, s.district)
 	if err != nil {

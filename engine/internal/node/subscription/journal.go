@@ -145,6 +145,7 @@ func (c *journalCache) extend(key store.Key, last *casefile.Entry) (Journal, boo
 		journal, ok = c.old[key]
 	}
 	cached := int64(len(journal.Entries))
+	// Entries are counted from 1, so the test of last.Seq only guards the index below.
 	if !ok || last.Seq < 1 || cached < last.Seq-1 {
 		return Journal{}, false
 	}

@@ -223,8 +223,8 @@ func (s *session) parkedRow(id uuid.UUID) (Parked, bool) {
 	return row, isParked
 }
 
-// findDue fills s.due with the parked cases that are to be tried now. It returns errRetryRequested if a retry was
-// requested after the session began.
+// findDue fills s.due with the parked cases that are to be tried now, provided that a scheduled retry has come due. If
+// it then finds that a retry was requested after the session began, it returns errRetryRequested instead.
 func (s *session) findDue(ctx context.Context) error {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
@@ -266,7 +266,8 @@ func (s *session) selectDue(now time.Time) {
 		}
 	}
 
-	// Fewer attempts go first, so that after a pause the case that caused it is not always the first.
+	// Among cases that are due at the same instant, as after a pause, fewer attempts go first. So the case that caused
+	// the pause is not always the first.
 	slices.SortFunc(due, func(a, b Parked) int {
 		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), record.CompareIDs(a.Case, b.Case))
 	})
@@ -281,8 +282,9 @@ func (s *session) selectDue(now time.Time) {
 	}
 }
 
-// retry handles the entries of a parked case to the end of its journal, and then erases its item. It must
-// not stop where this session has read the log, because an earlier one may have passed more under that item.
+// retry handles the entries of a parked case to the end of its journal, and then erases its items, unless the case is
+// parked again on the way. It must not stop where this session has read the log, because an earlier one may have passed
+// more under those items.
 func (s *session) retry(ctx context.Context, row Parked) error {
 	if row.Case == uuid.Nil { // epochs are parked as the entries of a case with this id
 		return s.retryEpochs(ctx, row)
@@ -326,9 +328,9 @@ func (s *session) unpark(ctx context.Context, row Parked, position int64) error 
 	return nil
 }
 
-// attempt hands a record or an epoch to the handler, and reports whether the case can go on. If the handler fails,
-// the case is parked. row is how the case is parked so far, or zero. An error means that the result of the attempt
-// was not stored.
+// attempt hands a record or an epoch to the handler, and reports whether the case can go on. After ErrRejected it
+// stores a dead letter, and the case goes on. Any other failure parks the case. row is how the case is parked so far,
+// or zero. An error means that the result of the attempt may not have been stored.
 func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (canGoOn bool, err error) {
 	// Attempts are counted for each entry, so another entry starts afresh.
 	if row.Seq != delivery.Seq {

@@ -50,7 +50,8 @@ func (p *handlerPool) add(task func()) {
 	}
 }
 
-// reinforce starts workers if a task has waited too long, and calls itself again later as long as any task waits.
+// reinforce starts workers, up to maxHandlers, if a task has waited too long. It calls itself again later as long as
+// any task waits.
 func (p *handlerPool) reinforce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

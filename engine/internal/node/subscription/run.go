@@ -42,9 +42,9 @@ type districtSnapshot struct {
 	subscribers []*subscriber
 }
 
-// busySubscribers returns the subscribers that have work in the logs as they were last planned, in
-// order of district and name. It reads the cursors of new ones and the metadata of changed registers, with few calls
-// for all of them. If that fails for some districts, it returns the error beside the subscribers that it knows of.
+// busySubscribers returns the subscribers that have work in the logs as they were last planned, sorted by district. It
+// reads the cursors of new ones and the metadata of changed registers, with few calls for all of them. If the cursors
+// of some districts cannot be read, it returns the error beside the subscribers that it knows of.
 func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, err error) {
 	if index := dp.byDistrict.Load(); index == nil || len(*index) == 0 {
 		return nil, nil
@@ -165,8 +165,8 @@ func (dp *Dispatcher) setStart(start func(*subscriber)) {
 	dp.start = start
 }
 
-// runSubscriber runs the sessions of a subscriber, until one ends and nothing has woken the subscriber meanwhile. A
-// session holds one of startSlots while it reads its backlog.
+// runSubscriber runs the sessions of a subscriber, until ctx ends, or one ends and no wakeup is left for this
+// goroutine. A session holds one of startSlots until it has read its backlog or begins to wait for a held lease.
 func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, startSlots concurrent.WorkSlots) {
 	for {
 		releaseSlot := sync.OnceFunc(startSlots.Take())

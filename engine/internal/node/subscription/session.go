@@ -51,10 +51,11 @@ type queueItem struct {
 	isRetry bool
 }
 
-// follow runs a session if the subscriber has work and no living node has its lease. It reports whether a handler was
-// called. With stayOpen, the session waits a while for more work.
+// follow runs a session, unless [session.prepare] finds that it need not or cannot run. It reports whether a handler
+// was called. With stayOpen, the session waits a while for more work.
 //
-// It calls caughtUp, perhaps several times, once it no longer has a backlog to read.
+// It calls caughtUp, perhaps several times, to let another session start: before it waits for a held lease, when it has
+// queued its backlog, and on return.
 func (dp *Dispatcher) follow(
 	ctx context.Context, subscriber *subscriber, caughtUp func(), stayOpen bool,
 ) (handled bool, err error) {
@@ -92,7 +93,8 @@ func (dp *Dispatcher) follow(
 	return s.handled.Load(), err
 }
 
-// prepare reads the cursor and the lease, and reports whether there is work and the lease can be taken.
+// prepare reads the cursor and the lease, and reports whether a session can run: the clock is trusted, deliveries are
+// not paused, there is work and the lease can be taken.
 func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, err error) {
 	now, err := s.dispatcher.clock.Now(ctx)
 	if clock.IsUntrusted(err) { // the clock logs that itself
@@ -250,17 +252,17 @@ func (s *session) noteReached() int64 {
 // Those of one batch are handed over in any order, so most gaps close by themselves.
 const gapDelay = time.Millisecond
 
-// dispatch is the main loop of a session. Each round announces new epochs, queues the new records of the log, and then
-// queues some of the retries that are due. An epoch is a record in the district's register which says that work may
-// have been lost, as in a restore. dispatch calls caughtUp whenever it has queued the backlog of the log, so that the
-// caller can let another session start.
+// dispatch is the main loop of a session. Each round announces new epochs if the subscription wants them, queues the
+// new records of the log, and then queues some of the retries that are due. Those epochs are records in the district's
+// register which say that work may have been lost, as in a restore. dispatch calls caughtUp whenever it has queued the
+// backlog of the log, so that the caller can let another session start.
 //
 // Without stayOpen, as in [Dispatcher.RunOnce], dispatch returns as soon as everything is queued. With stayOpen, as in
 // [Dispatcher.Run], it waits for more, until the session has been idle for a whole tick or another call of follow waits
 // for the subscriber. A busy log therefore needs no new lease for each record.
 //
 // It also returns nil when it finds that ctx has ended or that an epoch stays parked. An error ends the session, and a
-// later session goes on from the cursor. dispatch does not wait for the handlers of what it has queued; run does.
+// later session goes on from the cursor. Handlers may still be at work when dispatch returns; run waits for them.
 func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) error {
 	idle := time.NewTicker(s.dispatcher.leases.RenewalInterval())
 	defer idle.Stop()
@@ -269,13 +271,13 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 	readAtLastTick := int64(-1) // there has been no tick yet
 
 	for ctx.Err() == nil {
-		// The end is read before the epochs are announced. If it were read afterwards, it could lie in an epoch that
-		// began in between, whose entries would then be read before that epoch is announced.
+		// The end is read before the epochs are announced, so that the read of the store does not reach into an epoch
+		// that begins in between. It does not limit this node's own commits, which enqueueUnread takes from memory.
 		logEnd := s.knownLogEnd()
 
-		// After a restore, the handler must learn what was lost before it gets the entries that took its place. If the
-		// handler fails on an epoch, the epoch stays parked and the log must not be read. The session then ends, and
-		// a later one tries the epoch again when its retry is due.
+		// A handler that wants epochs must learn what was lost before it gets the entries that took its place. So the
+		// log is not read while an epoch stays parked, as after a failed attempt. The session then ends, and a later
+		// one tries the epoch again when its retry is due.
 		announced, err := s.announceEpochs(ctx)
 		if err != nil {
 			return err
@@ -299,8 +301,8 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 			return nil
 		}
 
-		// The node keeps its own commits in memory until noteReached reports that the session has passed them. Doing so
-		// after each page frees that memory between the renewals of the lease, which report it too.
+		// noteReached frees the node's own commits that the session has passed. Each renewal of the lease calls it, and
+		// this call after each page frees that memory in between.
 		if s.reader.Position()-readAtLastCleanup >= cursor.PageSize {
 			readAtLastCleanup = s.reader.Position()
 			s.noteReached()
@@ -313,7 +315,7 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 		if err != nil {
 			return err
 		}
-		// The remaining retries are due already, and no wakeup would announce them, so the next round starts at once.
+		// The remaining retries are due already, so the next round starts without waiting for a wakeup.
 		// A call of follow that waits for the subscriber therefore waits until all of them are queued.
 		if moreRetries {
 			continue
@@ -387,8 +389,9 @@ func (s *session) isIdle() bool {
 // nor the queue that all districts share.
 const maxUnstarted = 2 * maxHandlers
 
-// enqueue adds an item to the queue of its case. It waits while too many cases wait in the pool. On a
-// virtual clock it waits until the item is done, so that a scenario runs the same way every time.
+// enqueue adds an item to the queue of its case, and gives a new queue to the pool. Once in maxUnstarted new queues, it
+// first waits until the earlier ones have started. On a virtual clock it waits for the new queue to end, so that a
+// scenario runs the same way every time.
 func (s *session) enqueue(ctx context.Context, item queueItem) {
 	id := item.Case
 	s.mu.Lock()
@@ -451,8 +454,8 @@ func (s *session) dequeue(id uuid.UUID, err error) (hasMore bool) {
 	return true
 }
 
-// handleItem handles one queued item. A handler's failure parks the case, and is not returned. An error means that
-// the session cannot go on.
+// handleItem handles one queued item. A handler's failure is stored and not returned; see [session.attempt]. An error
+// means that the session cannot go on.
 func (s *session) handleItem(ctx context.Context, item queueItem) error {
 	// An epoch that pauses deliveries may have begun during the session.
 	isPaused, err := s.dispatcher.epochs.IsOutboundPaused(ctx, s.district)

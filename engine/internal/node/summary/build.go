@@ -21,8 +21,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Build builds the summaries of cases and of the voided cases that they replace, sorted by id. It also returns
-// the cases for which it has none. Every failure is added to errs.
+// Build builds the summaries of cases, sorted by id. It also returns those of ids for which it has none, and adds the
+// reasons to errs. The voided cases that these cases replace get summaries too, but their failures are not reported.
 func (s *Summariser) Build(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
 ) (rows []store.Summary, failed []uuid.UUID) {

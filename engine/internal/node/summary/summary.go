@@ -47,8 +47,8 @@ func New(s store.Store, machines *catalogue.Machines, cases *txn.Cases) *Summari
 	return &Summariser{store: s, machines: machines, cases: cases}
 }
 
-// Unsummarised returns the cases of a district whose summaries are missing or out of date,
-// sorted by id. A query must read these cases themselves.
+// Unsummarised returns the cases of a district that have entries after the summary cursor, or a summary that an older
+// program wrote, sorted by id. A query must read these cases themselves.
 func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, error) {
 	summarised, err := s.store.Cursor(ctx, district, cursor.Summary)
 	if err != nil {
@@ -96,7 +96,8 @@ func (s *Summariser) HasObsolete(ctx context.Context, log cursor.Log) (bool, err
 // Count is [store.Summaries.Count] without the confidential and the [store.Uncounted] cases. Every shared total comes
 // from here.
 //
-// To tell those cases apart it groups by Found as well, so a group may occur more than once.
+// Confidential cases are marked in Found, so Count may group by Found as well, and a group may then occur more than
+// once. Uncounted cases are told by their Outcome.
 func (s *Summariser) Count(
 	ctx context.Context, districts []string, now time.Time, by store.Grouping,
 ) (all map[string][]store.Count, err error) {

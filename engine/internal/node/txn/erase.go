@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Erase carries out an Erased entry. It removes the values to which the entry commits,
-// with the applicant's handle if the applicant is among them, and erases the same values
-// in the case's relatives. Their drafts go too. Repeating it changes nothing.
+// Erase carries out an Erased entry. It removes the values to which the entry commits, with the applicant's handle if
+// the applicant is among them, and the case's drafts. It does the same in the relatives that hold any of those values.
+// Repeating it is safe.
 func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry) error {
 	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
@@ -110,6 +110,7 @@ func (cs *Cases) erasedValues(ctx context.Context, key store.Key, entry *casefil
 	var values []casefile.Document
 	isErased := map[string]bool{} // by name
 	for _, stored := range private {
+		// EraseOwn removes the handle together with the applicant. An empty value has been erased already.
 		if stored.Name == store.HandleName || len(stored.Value) == 0 {
 			continue
 		}

@@ -197,9 +197,9 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		return false, err
 	}
 
-	// The store detects outdated input, and a command id that it has accepted before, only in a write. An empty
-	// decision writes nothing, and a rejected command does not write its own entry, so verify checks both here.
-	// An accepted command needs no such read, because write gets the same answers from the store.
+	// A write would detect outdated input, and a command id that was accepted before. But an empty decision writes
+	// nothing, and a rejected command does not write its own entry. So verify makes sure that the case was read from
+	// the store. For a rejection only, it then looks for an earlier acceptance and for a newer register.
 	hasEntries := len(tx.decision.Entries) > 0
 	if tx.rejected != nil || !hasEntries {
 		stale, err := tx.verify(ctx)
@@ -366,8 +366,8 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 }
 
 // verify rechecks a rejected command or an empty decision, because otherwise only a commit detects stale input. Both
-// count as stale unless the case was read from the store for this decision. A rejected command is also stale if the
-// register has grown. It may have been rejected because it was accepted before; then verify sets Result.First.
+// count as stale unless the case was read from the store for this decision. Then, if a rejected command was accepted
+// before, verify sets Result.First. Any other rejection is stale if the register has grown.
 func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	// A row from the cache or from the caller may be outdated, and a case to be opened may exist already. Reload
 	// always reads the store, so this happens at most once in a transaction.
