@@ -119,8 +119,8 @@ func mayHaveEndedRecently(row *store.Row, now time.Time) bool {
 	return mayBeFiledAgain && now.Sub(row.At) <= resubmissionWindow
 }
 
-// casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening, in every log of the
-// lineage. The store finds them by a keyed hash; see [applicantMatcher.handle].
+// casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening, at most
+// maxApplicantCases from each log of the lineage. The store finds them by a keyed hash; see [applicantMatcher.handle].
 func (m applicantMatcher) casesByHandle(ctx context.Context, req *request) ([]store.Key, error) {
 	if req.opening.Applicant == "" {
 		return nil, nil
@@ -150,6 +150,7 @@ func (m applicantMatcher) casesByHandle(ctx context.Context, req *request) ([]st
 
 // similarCases returns the cases of a lineage that may be an applicant's, hidden ones included: those that their
 // handle has found, those that a search finds, and those that were recently voided. The last changed comes first.
+// There are none if nothing is known of the applicant.
 func (m applicantMatcher) similarCases(
 	ctx context.Context, req *request, who applicant, byHandle []store.Key,
 ) ([]store.Row, error) {
@@ -203,7 +204,7 @@ func (m applicantMatcher) similarCases(
 func (m applicantMatcher) searchApplicant(
 	ctx context.Context, req *request, log string, who applicant,
 ) ([]uuid.UUID, error) {
-	// This search may miss the latest cases of an id that has many, but casesByHandle finds those.
+	// This search may miss the latest cases of an id that has many, but casesByHandle finds those of this procedure.
 	ids, err := m.searchEach(ctx, log, who.ids, maxApplicantCases)
 	if err != nil {
 		return nil, err
@@ -230,8 +231,9 @@ func (m applicantMatcher) searchApplicant(
 	return ids, nil
 }
 
-// searchRecent searches a log for a text that many cases have. It leaves out those whose summaries show that an
-// opening cannot resubmit them, so a common name does not cost more rows with every year.
+// searchRecent searches a log for a text that many cases have. Of the summarised cases it takes only those of the
+// opening's procedure that changed within resubmissionWindow, so a common name does not cost more rows with every year.
+// The result also has the cases of latestResubmissions, which need not have the text.
 func (m applicantMatcher) searchRecent(ctx context.Context, req *request, log, text string) ([]uuid.UUID, error) {
 	// Summaries lag behind the log. Its end is read first, or a case that is summarised meanwhile would be missed.
 	ids, err := m.latestResubmissions(ctx, log)
@@ -259,7 +261,7 @@ func (m applicantMatcher) searchRecent(ctx context.Context, req *request, log, t
 }
 
 // latestResubmissions returns the cases that the last entries of a log withdraw, refuse, or open after a namesake's
-// case, whoever their applicant is. It reads only entries that no summary covers yet, and at most maxLatestEntries.
+// case, whoever their applicant is. It starts after the summarised entries, at most maxLatestEntries before the end.
 func (m applicantMatcher) latestResubmissions(ctx context.Context, log string) ([]uuid.UUID, error) {
 	progress, err := m.Node.Scheduler.Progress(ctx, log)
 	if err != nil {

@@ -133,8 +133,8 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 	return c.engine.receiveWithinQuota(ctx, sender, c.engine.uploadQuota, r, call.Who.Person())
 }
 
-// receive writes an upload to attachments, or discards its content if attachments is nil. Only the uploader may hand
-// it in.
+// receive writes an upload to attachments, or discards its content if attachments is nil. It binds the file to the
+// uploader, which [executor.mayHandIn] checks later.
 func receive(
 	ctx context.Context, content io.Reader, attachments store.Attachments, random io.Reader, uploader string,
 ) (Attachment, error) {
@@ -239,8 +239,8 @@ func (h *fileHead) beginsWith(magic string) bool {
 	return true
 }
 
-// parseAttachment returns the files in a value of Command.Documents; OnPaper has none. The ID of a file
-// holds its salt and digest and, after a dot, its name.
+// parseAttachment returns the files in a value of Command.Documents: IDs separated by commas, or OnPaper, which has
+// none. The ID of a file holds its salt and digest and, after a dot, its name if it has one.
 func parseAttachment(text string) (files []record.File, ok bool) {
 	if text == OnPaper {
 		return []record.File{}, true

@@ -87,7 +87,7 @@ func (b *Batch) commandFor(i int, caseID string) Command {
 	return cmd
 }
 
-// findBatch checks a batch as far as that is possible without deciding anything, and returns its cases.
+// findBatch checks the command of a batch without deciding anything, and returns its cases in order.
 func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, error) {
 	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
@@ -99,7 +99,7 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, e
 			WithHint("send any other input to each case separately")
 	}
 
-	// Besides checking the command, this makes the lookups below hide the cases that its actor may not read.
+	// Besides checking the command, this limits the operator's lookups below to what the officer it names may see.
 	if _, err := exec.draftRequest(batch.Command); err != nil {
 		return nil, err
 	}

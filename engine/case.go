@@ -28,8 +28,8 @@ import (
 )
 
 // Case returns everything about a case: its holder, duty and due date, what the caller can do next,
-// its values, documents, related cases, findings and journal. It reads the case's row once and its
-// journal once. An external case has the lines of its lists instead of a journal.
+// its values, documents, related cases, findings and journal. An external case has the lines of its lists
+// instead of a journal.
 //
 // For an applicant it returns the summary without officers, the Progress, their own moves, and only the values,
 // documents and entries that came from them. They also get the documents of a move that issued the result or a
@@ -82,7 +82,8 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 		return doc, err
 	}
 
-	// The parts of a case are its descendants that need something from the applicant.
+	// The parts of a case are its descendants that need something from the applicant. An applicant has no right to
+	// those cases, so addPartsWithWords reads them as the operator.
 	isApplicant := c.Who.IsApplicant()
 	if isApplicant {
 		if err := c.addPartsWithWords(ctx, described); err != nil {
@@ -154,8 +155,8 @@ func (c call) addOfficeDetail(
 	return c.addFollowers(ctx, doc, key)
 }
 
-// nameAndContact returns the applicant's name and contact from a case that has its personal values. A child case takes
-// those that it lacks from a parent in the same district, if the caller may read both cases.
+// nameAndContact returns the applicant's name and contact from a case that has its personal values. A child case may
+// take those that it lacks from a parent in the same district, but only if the caller may read both cases.
 func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (name, contact string, err error) {
 	name = described.Applicant()
 	contact = described.Values()[procedure.Phone]
@@ -187,7 +188,8 @@ func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (na
 }
 
 // askingOffice returns the title of the unit that held the parent of a case when it requested the case or, if that is
-// in another district, of the district. It returns "" if there is no parent, or the parent's journal is corrupt.
+// in another district, of the district. It returns "" if there is no parent, or if the request is not found in a local
+// parent's journal. A corrupt journal is searched as far as it could be read.
 func (c call) askingOffice(ctx context.Context, described *presenter.Case) (string, error) {
 	parent := described.File.Parent
 	switch {
@@ -216,8 +218,8 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 }
 
 // earlierObjection returns [view.CaseDetail.EarlierObjection]: a notice for an open request for an opinion, if the same
-// office has objected to the parent case before. It reveals nothing of the parent but the office's own answer, and
-// is "" if the parent's district does not answer, or if either case is missing or corrupt.
+// office has a standing objection to the parent case. It reveals nothing of the parent but the office's own answer, and
+// is "" if the parent's district does not answer, or if the parent or the earlier request is missing or corrupt.
 func (c call) earlierObjection(ctx context.Context, described *presenter.Case) (string, error) {
 	ref := described.File.Parent
 	if ref.Case == "" || described.File.Ended() || !c.Answers(ctx, ref.District) {
@@ -366,7 +368,7 @@ func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) er
 }
 
 // addFollowers adds the cases that follow a case, and the numbers of those cases and of the case that it follows.
-// They may be in any log of the lineage.
+// They may be in any log of the lineage. Followers and numbers of cases that are hidden from the caller are left out.
 func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, key store.Key) error {
 	logs, err := c.Districts.LineageLogs(ctx, key.District)
 	if err != nil {

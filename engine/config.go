@@ -133,7 +133,8 @@ type Plugin interface {
 	Attach(ctx context.Context, e *Engine) error
 }
 
-// withDefaults returns the configuration with a default for each field that is not set.
+// withDefaults returns the configuration with the defaults that Open needs. Other fields, such as Calendars and
+// Indicators, stay nil if they are not set.
 func (c Config) withDefaults() Config {
 	if c.Procedures == nil {
 		c.Procedures = func(string) ([]byte, error) { return nil, nil }
@@ -207,7 +208,7 @@ func (c Config) disabledBuiltins() (disabled []string) {
 	return disabled
 }
 
-// validate returns one ErrInvalid that names every error of a configuration, a line each, or nil. The configuration
+// validate returns one ErrInvalid that names every error that it finds, a line each, or nil. The configuration
 // must have its defaults. filesErr is the error of reading Config.Files, or nil.
 func (c Config) validate(filesErr error) error {
 	var lines []i18n.Text

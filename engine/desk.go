@@ -72,8 +72,7 @@ var (
 )
 
 // checkOtherDesk refuses a request from another district's desk, unless the officer is at the desk of the case and asks
-// for no more than a move of the procedure. It comes before anything that the request names is looked up. Package
-// casefile decides which moves are a desk's.
+// for no more than a move of the procedure. Package casefile decides which moves are a desk's.
 func (x executor) checkOtherDesk(ctx context.Context, req *request, m *procedure.Machine, file *casefile.Case) error {
 	if !req.isFromOtherDesk() {
 		return nil

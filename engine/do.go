@@ -100,7 +100,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find findCaseF
 
 	// Only now is the case's district known. If the sender is a desk of another district, this renames the actor to
 	// "district:id", because the plain id may be somebody else's there. Later checks recognise a desk by that form.
-	// It does nothing unless admitDesks took effect above, so not for Admit, nor for a service or the operator.
+	// It does nothing for Admit or a service, for which desks were not let in above, nor for the operator.
 	if err := exec.qualifyActor(ctx, req, req.key.District); err != nil {
 		return Result{}, err
 	}
@@ -167,7 +167,7 @@ func (x executor) doOwn(ctx context.Context, req *request) (Result, error) {
 		return result, err
 	}
 
-	// The entry is durable now. Two kinds of entry also have an effect outside their own journal.
+	// The entry is durable now. Two kinds of entry need a further step here, outside their own journal.
 	switch result.Entry.Kind {
 	case casefile.Voided:
 		// rememberVoided writes a note by which the applicant's next case finds this one. If that fails, the command
@@ -263,7 +263,7 @@ func (x executor) closeChildren(ctx context.Context, key store.Key, exclusion *c
 	}
 }
 
-// execute is the write path of every command: load, prepare, decide, commit, answer.
+// execute is the write path of a command on a case that has, or gets, a journal: load, prepare, decide, commit, answer.
 func (x executor) execute(ctx context.Context, req *request) (Result, error) {
 	if err := x.checkAttachments(ctx, req); err != nil {
 		return Result{}, err
@@ -373,8 +373,8 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 	machine := loaded.Machine
 	isOpening := req.newCase != nil
 
-	// A hidden case does not exist for the caller. An opening has no case to hide yet, and a
-	// migration also moves the cases that its sender may not see.
+	// A hidden case does not exist for the caller. An opening is exempt, because it asks for a new case. So is a
+	// migration, which also moves the cases that its sender may not see.
 	isHidden, err := x.Rights.IsHidden(ctx, machine, loaded.Case)
 	if !isOpening && req.migration == nil {
 		if err != nil {
@@ -390,7 +390,8 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 		return nil, err
 	}
 
-	// A trial runs a draft of a procedure in a scratch store, and the draft need not be in force yet.
+	// A trial runs a draft of a procedure in a scratch store, and skips all three checks. The draft need not be in
+	// force yet, for one.
 	if isOpening && !x.Node.Epochs.IsTrial() {
 		err := cmp.Or(
 			x.Rights.CheckOpening(machine),
@@ -415,8 +416,8 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 	return cmd, checkReceipt(cmd, machine, loaded.Calendar)
 }
 
-// checkAttachments rejects a command with an attachment that the caller has not uploaded, that was handed in before,
-// or that is about to be removed. The retry of an accepted command passes the last two checks.
+// checkAttachments rejects a command with an attachment that is not the caller's to hand in, or that is missing, was
+// handed in before or has expired. The retry of an accepted command passes despite the last three.
 func (x executor) checkAttachments(ctx context.Context, req *request) error {
 	if x.Node.Attachments == nil { // Config.Attachments is not set, so no upload was stored
 		return nil
@@ -460,6 +461,7 @@ func (x executor) whyUploadIsUnusable(ctx context.Context, name string, file rec
 	}
 	closeErr := upload.Close()
 
+	// The file was opened only for its state, so a failure to close it does not make a waiting upload unusable.
 	isWaiting := !upload.Attached && x.Config.Now().Sub(upload.Stored) < txn.AttachmentLife
 	switch {
 	case isWaiting:

@@ -32,7 +32,7 @@ type draft struct {
 }
 
 // SaveDraft keeps a form that the caller has filled in for an event of a case, but not sent. A nil
-// form deletes the draft. Nobody else can read a draft. It is deleted after a week, or when
+// form deletes the draft. Nobody else can read a draft. It expires after a week, and is deleted when
 // anything in the case is erased.
 //
 // The error is ErrInvalid for an event that is not among the case's next ones or a form of more
@@ -108,7 +108,7 @@ func (c *Client) checkIsNext(ctx context.Context, key store.Key, event string) e
 }
 
 // makeRoomForDraft checks that the caller may keep a draft under a name. It returns the items that delete the
-// district's expired and unreadable drafts.
+// district's other drafts that are expired or unreadable.
 func (c call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Item, err error) {
 	items, err := kv.Draft.Items(ctx, c.Store, district)
 	if err != nil {
@@ -148,7 +148,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 		return nil, err
 	}
 
-	// Most forms have no draft, so the case is not read until one is found.
+	// Most forms have no draft. For an id in the client's own lineage, findCaseToChange avoids reading the case.
 	key, err := call.commands().findCaseToChange(ctx, ref)
 	if err != nil {
 		return nil, err

@@ -51,7 +51,8 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 }
 
 // duplicates returns the sorted numbers of the open cases that have the procedure of described, and the applicant or a
-// file of an opening. It leaves out the case with the id self, and those whose personal values the caller may not read.
+// file of an opening, among those that a search of its district finds. It leaves out the case with the id self, and
+// those whose personal values the caller may not read.
 func (m applicantMatcher) duplicates(
 	ctx context.Context, described *presenter.Case, self string, opening *request,
 ) ([]string, error) {

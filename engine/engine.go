@@ -27,11 +27,12 @@ type Engine struct {
 // engineHandle lets the features reach the core. It is an alias so that the embedded field is not exported.
 type engineHandle = core.Handle[*core.Engine]
 
-// Open returns an engine over a store. It starts nothing: timers fire and child cases open only while [Engine.Run]
-// runs or when [Engine.RunOnce] is called. It writes only what Config.Files, Config.Definitions and Config.Plugins
-// add, unless the store has been rolled back, in which case it begins an epoch; see package backup. Open reports all
-// errors of the configuration together, in one ErrInvalid. The error for an invalid file carries a *source.Error,
-// which lists the problems.
+// Open returns an engine over a store. It starts nothing: background work, such as firing timers and opening child
+// cases, is left to [Engine.Run] and [Engine.RunOnce]. It writes only what Config.Files, Config.Definitions and
+// Config.Plugins add, unless the store has been rolled back, in which case it begins an epoch; see package backup.
+// Open reports the invalid fields of the configuration together, in one ErrInvalid, and checks the procedures and
+// districts only after that. The error for a file with invalid content carries a *source.Error, which lists the
+// problems.
 func Open(ctx context.Context, config Config) (*Engine, error) {
 	// The files are read before the defaults are set, because their warnings must not go to the silent default log.
 	own, filesErr := readOwnFiles(&config)

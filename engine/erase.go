@@ -53,8 +53,8 @@ func (x executor) erase(ctx context.Context, req *request) (Result, error) {
 }
 
 // eraseExternal erases the applicant's name and telephone number from all lists of an external case, including lists
-// that are loaded later. An external case has no journal, so the register records the erasure. Whoever may read the
-// values may erase them.
+// that are loaded later. An external case has no journal, so the register records the erasure. The caller needs the
+// right to move cases, and must be allowed to read the values.
 func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (Result, error) {
 	found, err := x.Find.Case(ctx, ref, auth.OpCaseDo)
 	if err != nil {
@@ -152,8 +152,8 @@ func erasedValue(m *procedure.Machine, value store.PrivateValue) casefile.Docume
 	return erased
 }
 
-// erasableValues returns the remaining personal values of a case as candidates. nameField
-// is the field with the applicant's name.
+// erasableValues returns, as candidates, what remains to be erased in a case: its applicant, personal fields, documents
+// and reasons, but not the reason of an erasure. nameField is the field with the applicant's name.
 func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) match.Candidates {
 	var erasable match.Candidates
 	addOnce := func(id string, title i18n.Text) {

@@ -20,7 +20,7 @@ import (
 // Feed returns at most limit entries of the log of the client's district, after a position (zero
 // for the beginning), in order. Positions count from 1 in commit order, so a caller that continues
 // from the last one misses nothing. Events have no personal values. A limit below 1 is an
-// ErrInvalid. The entries of confidential cases that the caller may not read are omitted, so
+// ErrInvalid. The entries of confidential cases that are hidden from the caller are omitted, so
 // positions may have gaps. A position that a restore or a failover has lost is an ErrGone.
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
@@ -44,7 +44,8 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		return nil, err
 	}
 
-	// The end of the log is not read here, so this rejects only a position that a later epoch has lost.
+	// The end of the log is not read here, so this rejects only a position that was lost: its epoch is unknown, or the
+	// next epoch began before it.
 	if err := checkFeedID(state, math.MaxInt64, after); err != nil {
 		return nil, err
 	}

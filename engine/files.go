@@ -35,7 +35,7 @@ type File = source.File
 
 // LookupIn returns a function for Config.Procedures that finds the procedures among files, by NAME or NAME@VERSION.
 // NAME alone finds the first file that declares it. The files are read once, on first use, because a folder may hold
-// those of a whole province.
+// those of a whole province. Asking for a NAME@VERSION that two files declare gives a [source.DuplicateError].
 func LookupIn(files iter.Seq[File]) source.Lookup {
 	found := map[string]File{}       // by NAME and NAME@VERSION
 	duplicates := map[string]error{} // by NAME@VERSION
@@ -203,7 +203,7 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
 		}
 	}
 
-	// A district that was formed by a merger is loaded after those that it continues.
+	// The districts that continue others are loaded last, so that they come after those that no merger has formed.
 	var (
 		first, merged []ownDistrict
 		ids           []string
@@ -249,9 +249,10 @@ type ownDistrict struct {
 	procedures []catalogue.Published // of Config.Files and Config.Definitions
 }
 
-// newerVersions compares the procedures of Config.Files with those that a district runs. follow has the versions that
-// the district should now run, because its file names none. unused has any other that is newer. current is the
-// district as the store has it.
+// newerVersions finds the procedures of the program that are newer than those that a district runs. follow has the
+// highest version of each that the district should now run, because its file names none. unused has those that it
+// cannot follow: the file does not leave the version open, one was adopted, or they have not taken effect. current is
+// the district as the store has it.
 func (e *Engine) newerVersions(
 	ctx context.Context, own ownDistrict, current *organisation.File,
 ) (follow map[string]int, unused []catalogue.Published, err error) {
@@ -324,7 +325,8 @@ func (e *Engine) followOwnVersions(ctx context.Context, own ownDistrict, log *sl
 		return err
 	}
 
-	// The stored district is loaded again, and not the program's file, so that only the versions change.
+	// The stored district is loaded again, and not the program's file, so that only the versions change. KeepsRules
+	// keeps its calendar and indicators, and AllowsVacancies makes a role that nobody has a mere warning.
 	setVersions(current, follow)
 	file := File{Name: source.Generated, Text: source.FormatDistrict(current)}
 	_, err = e.core.Districts.Load(ctx, file, districts.LoadOptions{
@@ -373,7 +375,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside
 			return nil
 		}
 
-		// Unless its load was interrupted, the file differs from the stored district without a higher revision.
+		// Unless its load was interrupted, the district did not come from this file, whose revision is no higher.
 		wasInterrupted := string(stored) == unfinished && revision == state.Revision
 		if !wasInterrupted {
 			log.WarnContext(ctx, "the district was not loaded from this file and calendar, and stays as it is; to load them, write «revision: "+

@@ -14,7 +14,7 @@ import (
 )
 
 // replay answers a command whose id was accepted before with the entry made then, provided
-// that the content is the same.
+// that checkIsRetry takes it for a retry.
 func (x executor) replay(ctx context.Context, req *request, first store.Record) (Result, error) {
 	entry, private, err := x.readCommand(ctx, req.key.District, first)
 	if err != nil {
@@ -51,8 +51,8 @@ func (x executor) replay(ctx context.Context, req *request, first store.Record) 
 	return result, nil
 }
 
-// checkIsRetry returns an ErrConflict unless a request repeats the command that was accepted under its id. caseID,
-// first and private are the case, the entry and the private values of that command.
+// checkIsRetry returns an ErrConflict unless a request passes as a repeat of the command that was accepted under its
+// id. caseID, first and private are the case, the entry and the private values of that command.
 func (x executor) checkIsRetry(
 	ctx context.Context, req *request, caseID uuid.UUID, first *casefile.Entry, private []store.PrivateValue,
 ) error {

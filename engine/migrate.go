@@ -49,7 +49,8 @@ type Migration struct {
 // Step, holder, values and counts are unchanged. A running limit is counted again from its start; one
 // that has run out does not change. A case that does not fit the new version keeps its version, and
 // the response says why; package casefile has the rules. The response names the cases that the caller
-// may see. It counts all cases, except confidential ones that the caller or migration.By may not read.
+// may see. It counts all cases, except those that end or migrate meanwhile, and confidential ones that are hidden
+// from the caller or from migration.By.
 //
 // An unknown version is ErrNotFound. Equal versions, a blank reason and States that do not fit the versions are
 // ErrInvalid.
@@ -221,8 +222,9 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	return nil
 }
 
-// migrateCase tries the migration of a case in memory, and then records it if it is to be applied. It counts the case
-// in the response, and with mayList also names it there.
+// migrateCase tries the migration of a case in memory, and then records it if it is to be applied and was not refused.
+// Unless the case is hidden, or has ended or migrated meanwhile, it counts the case in the response, and with mayList
+// also names it there.
 func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by string, mayList bool) error {
 	req, err := x.newRequest(ctx, by, record.CaseKey(stored.District, stored.ID))
 	if err != nil {
@@ -237,7 +239,7 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 		done, err := x.execute(ctx, req)
 		refused, isRefused := errors.AsType[*RefusedError](err)
 		switch {
-		case isRefused: // somebody has just changed the case
+		case isRefused: // the trial passed, but the case may have changed since
 			result = presenter.MigrationResult{Refusal: refused.Refusal}
 		case err != nil:
 			return err

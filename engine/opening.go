@@ -44,6 +44,8 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 	return c.engine.observeCommand(ctx, casefile.EventOpen, func() (Result, error) { return c.openCase(ctx, o) })
 }
 
+// openCase is [Client.OpenCase] without the report to Config.Observe. It settles the id, the key, the predecessor and
+// the version of the new case, and then executes the opening.
 func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) {
 	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
@@ -151,7 +153,8 @@ func (x executor) openingID(req *request, id uuid.UUID) uuid.UUID {
 	return record.ParseID(id.String() + "/" + req.key.District)
 }
 
-// link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key.
+// link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key, unless
+// the opening gives another.
 func (x executor) link(ctx context.Context, req *request) (err error) {
 	var earlier txn.StoredCase
 	if req.opening.Follows != "" {
@@ -181,7 +184,7 @@ func (x executor) link(ctx context.Context, req *request) (err error) {
 }
 
 // openByKey gives the opening of a request the id that its key stands for. If an earlier district of the lineage has
-// a case with that key, the opening goes there and becomes a replay.
+// a case with that key, the opening goes there, and becomes a replay or a conflict.
 func (x executor) openByKey(ctx context.Context, req *request) error {
 	district := req.key.District
 	key := norm.NFC.String(req.opening.Key)
@@ -229,8 +232,8 @@ func errKeyInUse(key string) error {
 		WithHint("read that case, or use another key; if it was voided, name it as the case that this one follows")
 }
 
-// openAsReplacement gives the opening of a request the key of a voided case, and an id that derives from both. So
-// a voided case has one replacement, and a late retry of the voided case's opening still gets its first answer.
+// openAsReplacement gives the opening of a request the key of a voided case, and an id that derives from both. So only
+// one replacement gets that key, and a late retry of the voided case's opening still gets its first answer.
 func (x executor) openAsReplacement(ctx context.Context, req *request, voided *casefile.Case) error {
 	// The command may have been accepted under its own id while the earlier case was still open. Its retry keeps
 	// that id, and so gets the first answer.
@@ -250,7 +253,7 @@ func (x executor) openAsReplacement(ctx context.Context, req *request, voided *c
 	}
 	district := req.key.District
 	if len(holders) > 1 {
-		// The replacement exists already. The opening goes to its district, and becomes a replay.
+		// The replacement exists already. The opening goes to its district, and becomes a replay or a conflict.
 		district = holders[1].District
 	}
 

@@ -22,8 +22,8 @@ import (
 
 // Options returns what the caller can do to a case now or, if ref is empty, how they can open a
 // case of o.Procedure. Each option has the form of its event, given what o has filled in so far. An
-// available option will be accepted once its form is complete; an unavailable one says why it would
-// be refused. A command must leave out whatever the form does not ask for.
+// option is available if the rules allow it now, given a complete form; an unavailable one says why it
+// would be refused. A command must leave out whatever the form does not ask for.
 //
 // If o names an event, only that option is returned. An unknown event is a [*RefusedError], as is
 // an officer's event if an applicant asks. For the operator without an Actor, who may act is not
@@ -137,8 +137,8 @@ func (x executor) nextMoves(ctx context.Context, subject *presenter.Case) ([]vie
 
 var noPartInCases = i18n.T("this post does not handle cases here")
 
-// options returns what the actor of a request can do to a case. Every response that shows options gets them here. It
-// checks in the same order as Do: first the caller's right, then the procedure.
+// options returns what the actor of a request can do to a case that is not external. An option that the actor's post or
+// the procedure does not allow carries its refusal.
 func (x executor) options(ctx context.Context, req *request, subject *presenter.Case) ([]view.Option, error) {
 	req.key = record.CaseKey(subject.File.District, subject.File.ID)
 
@@ -208,7 +208,8 @@ func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject 
 		return true, nil
 	}
 
-	// The caller's id means nobody in this district, or somebody else. The actor Engine gets anybody's forms.
+	// The caller has no part in the cases here, and their id may even be somebody else's. The actor Engine gets
+	// anybody's forms.
 	req.cmd.Actor = casefile.Engine
 	req.cmd.For = ""
 
@@ -229,8 +230,8 @@ func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject 
 func (x executor) loadForms(ctx context.Context, req *request, subject *presenter.Case) ([]casefile.Option, error) {
 	event := req.cmd.Event
 
-	// The errors of these lookups would tell an outsider about the case. The empty case of an opening has nothing to
-	// look up.
+	// The errors of the lookups that mayLookUp guards would tell an outsider about the case. The empty case of an
+	// opening has nothing to look up.
 	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
 	if mayLookUp && event == Erase && req.cmd.Field != "" {
 		if _, err := x.selectErased(ctx, req, subject); err != nil {

@@ -82,7 +82,7 @@ func (x executor) follow(ctx context.Context, req *request, earlier txn.StoredCa
 		return nil
 	}
 
-	// The new case takes over the receipt and the lateness of a voided one, so it must not be somebody else's.
+	// The new case may take over the receipt and the lateness of a voided one, so it must not be somebody else's.
 	theirs, err := x.applicants().applicantOf(ctx, earlier, earlier.Seq)
 	if err != nil {
 		return err
@@ -115,9 +115,9 @@ func errMayNotFollow() error {
 		WithHint("open a new case, and state when it was received")
 }
 
-// recognise stores a handle of Opening.Applicant, a keyed hash, with the opening. Unless the caller named a case
-// to follow, it makes the new case follow the applicant's latest case of this procedure that was
-// recently withdrawn or refused, or their case of any procedure that was recently voided.
+// recognise stores a handle of Opening.Applicant, a keyed hash, with an opening that names one. Unless the caller named
+// a case to follow, it makes the new case follow the first of the applicant's cases that inferPredecessor accepts: one
+// of this procedure that was recently withdrawn or refused, or one of any procedure that was recently voided.
 // It may be a new matter all the same, which only people can tell. A withdrawn or refused case that
 // matches by name alone is not followed, but only recorded for the finding refiled.
 func (x executor) recognise(ctx context.Context, req *request) error {

@@ -74,7 +74,7 @@ type triedReceipt struct {
 }
 
 // tryReceipt takes the earlier receipt out of an opening, and decides both without writing anything. It returns an
-// error if the receipt would be refused, but not if the opening would.
+// error if the receipt would be refused and is no retry, but not if the opening would be refused.
 func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedReceipt, err error) {
 	empty, err := x.Node.Cases.Peek(ctx, req.target())
 	if err != nil {

@@ -57,8 +57,8 @@ type request struct {
 	versions                     casefile.ReceiptVersions
 }
 
-// newRequest validates a command as far as that is possible without its case, and fixes its
-// actor, its time and its id. The caller sets the key.
+// newRequest makes some checks of a command that need no case, and fixes its actor, its time and its id. The caller
+// sets the key.
 func (x executor) newRequest(ctx context.Context, cmd Command) (*request, error) {
 	req, err := x.draftRequest(cmd)
 	if err != nil {
@@ -119,7 +119,8 @@ func (x executor) checkRightToMove(ctx context.Context) error {
 	return x.With(x.Request).Rights.Check(ctx, auth.OpCaseDo, x.Who.District, "")
 }
 
-// draftRequest is newRequest for a command that will not be sent, and so needs no id.
+// draftRequest checks the actor, the base and the channel of a command, and returns a request that has no id yet. That
+// is enough for a command that will only be tried.
 func (x executor) draftRequest(cmd Command) (*request, error) {
 	who := x.Who
 	base, isValidBase := record.ParseBase(cmd.Base)
@@ -237,8 +238,8 @@ func (r *request) open(district string, opening *Opening) {
 	r.newCase = &casefile.Case{ID: r.id.String(), District: district}
 }
 
-// separateAmounts moves the values that name a clock to Amounts. It refuses a value that names
-// a document.
+// separateAmounts moves the values that name a clock to Amounts, where an amount that is given already wins. It refuses
+// a value that names a document. A value that names a field always stays, even if a clock has that name too.
 func (c *Command) separateAmounts(machine *procedure.Machine) error {
 	for _, name := range slices.Sorted(maps.Keys(c.Values)) {
 		if machine.Field(name) != nil {

@@ -33,8 +33,8 @@ func (r *request) digest(private []store.PrivateValue) (digest [32]byte, salted 
 	return journal.Digest(salt, content[:]), len(salts)
 }
 
-// contentHash returns the SHA-256 of everything that distinguishes one command from
-// another. The time, the base and the channel are not part of it.
+// contentHash returns the SHA-256 of the content by which one command is told from another with the same id. Not every
+// field is part of it: the time, the base and the channel, for example, may differ in a retry.
 //
 // Stored digests depend on the tags and on their order. If those changed, a retry would no longer be recognised.
 func (r *request) contentHash() [32]byte {

@@ -15,7 +15,7 @@ import (
 
 // Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
-// It reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
+// The Warning of an opening names likely duplicates, unless the result is for an applicant.
 func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, err error) {
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
 	if err != nil {
@@ -85,7 +85,8 @@ func (c call) addChangesSince(ctx context.Context, then *presenter.Case, doc *vi
 	}
 }
 
-// caseAfter returns the case as the command of a result left it, if the caller may see the case.
+// caseAfter returns the case as the command of a result left it, if the caller has the right to see cases there. A case
+// that the result carries is not read again, so only one that is rebuilt is checked for being hidden.
 func (c call) caseAfter(ctx context.Context, result *Result) (txn.StoredCase, error) {
 	if after := result.after; after != nil {
 		if err := c.Rights.CheckCase(ctx, auth.OpCaseShow, record.CaseKey(after.District, after.ID)); err != nil {

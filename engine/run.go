@@ -100,7 +100,7 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 			return err
 		}
 
-		// Find the next retry. One that is due already is another engine's work.
+		// Find the next retry. One that is due already needs no move of the clock.
 		stop := end
 		for _, parked := range allParked {
 			retryAt := calendar.Later(parked.Next, now.Add(minRetryWait))

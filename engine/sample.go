@@ -89,7 +89,7 @@ func (c call) draw(ctx context.Context, district string, query *Query) ([]listin
 		return nil, nil, err
 	}
 
-	// Every matching case takes part, except external ones.
+	// Every matching case within the bounds takes part, except external ones.
 	query.Own = true
 	query.Limit = 0
 	var lots []lot
@@ -175,7 +175,7 @@ func (c call) sealedLots(ctx context.Context, query Query, bounds map[string]int
 }
 
 // sealedCases returns how many entries each case has among the first size entries of a log. It returns ErrConflict if
-// those entries or the register disagree with a seal of that size.
+// the log has fewer entries, or if those entries or the register disagree with a seal of that size.
 func (c call) sealedCases(
 	ctx context.Context, log string, size int64, seals []seal.Checkpoint,
 ) (map[store.Key]int64, error) {
@@ -236,8 +236,9 @@ func (c call) loadDrawn(ctx context.Context, query *Query, drawn []lot) ([]listi
 	return page, folded.completePage(ctx, query, page)
 }
 
-// sampleBounds returns up to which position a sample draws from each log of a district's lineage, or of all districts
-// for "". If upTo is empty, these are the ends of the logs. Otherwise only the logs that it names take part.
+// sampleBounds returns up to which position a sample draws from each log that the caller may list, in a district's
+// lineage or, for "", in all districts. If upTo is empty, these are the ends of the logs. Otherwise only the logs that
+// it names take part.
 func (c call) sampleBounds(ctx context.Context, district string, upTo map[string]int64) (map[string]int64, error) {
 	logs, err := c.LogsInScope(ctx, c.Source, district)
 	if err != nil {

@@ -26,8 +26,8 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 //
 // The name identifies a durable subscription, and has up to 64 letters, digits, dots, hyphens and
 // underscores. A new subscription starts with the next commit. An existing one resumes where it
-// stopped, so no event is missed while the program is down. Handlers are called by [Engine.Run],
-// [Engine.RunOnce] and [Engine.Advance], and must call none of them. Engines that share a store
+// stopped, so no event is missed while the program is down. Handlers are called by [Engine.Run], [Engine.RunOnce],
+// [Engine.Advance] and [Engine.Retry], and must not call the first three. Engines that share a store
 // divide the districts of a name among those that have subscribed to it.
 //
 // Each event is delivered at least once, and those of a case in order. After a crash a case may begin
@@ -97,7 +97,7 @@ func checkSubscription(name string, lacksHandler bool) error {
 // Retry resumes a paused subscription on any engine, and schedules its parked cases and dead letters for an
 // immediate retry. A case with a dead letter restarts at the rejected event. name is the name given to
 // [Engine.On], or the task of [Engine.Work]. Running engines retry within Config.Poll. If this engine is not
-// running, it retries its own subscription before it returns. It is not an error if there is nothing to retry.
+// running, it runs its own subscriptions before it returns. It is not an error if there is nothing to retry.
 func (e *Engine) Retry(ctx context.Context, name string) error {
 	allParked, parkedErr := e.core.Districts.Parked(ctx, "")
 	letters, lettersErr := e.core.Districts.DeadLetters(ctx, "")

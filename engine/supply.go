@@ -41,13 +41,14 @@ type Upload struct {
 // after it. files is not read unless the code is right and the case has [view.Progress.Uploads].
 //
 // base is the Base of the progress that the applicant saw, or "" for the current one. If somebody has acted on the
-// case since, the error is ErrConflict, because the files may answer an earlier request.
+// case since, the call fails, because the files may answer an earlier request. The error is usually ErrConflict, but
+// may be ErrInvalid if the case no longer waits for those documents.
 //
 // If a descendant of the case asks for the documents, the move is made there. Of several that wait, it is made in the
 // one that base belongs to, so files never reach another office than the applicant meant.
 //
 // Each of the uploads needs at least one file, which is a picture or a PDF. Anything else, or more than the limits
-// allow, is an ErrInvalid or an ErrQuota, and changes nothing. An error of files is returned as it is.
+// allow, is an ErrInvalid or an ErrQuota, and leaves the case unchanged. An error of files is returned as it is.
 func (e *Engine) Supply(
 	ctx context.Context, number, code, base string, files iter.Seq2[Upload, error], lang i18n.Lang,
 ) (doc view.Progress, err error) {

@@ -109,7 +109,7 @@ func (e *Engine) receiveWithinQuota(
 	return stored, nil
 }
 
-// releaseUploads drops the uploads that have expired. Once a quarter of the quota is used, it also
+// releaseUploads drops the uploads that have expired. Once over a quarter of the quota is used, it also
 // asks the store which have been handed in, through any engine.
 func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) error {
 	now := e.core.Config.Now()

@@ -36,7 +36,7 @@ const (
 // "task:" and the task. A dead letter is deleted when a later run succeeds. The error's text is
 // stored and logged, so it must quote no personal value. Retries end when the state's time limit
 // fires its move "after: expiry". The time in the state is charged to no officer. A task that no
-// published version of a procedure has is an ErrNotFound. Everything else is as for On.
+// published version of a procedure has is an ErrNotFound. The other errors are as for On.
 func (e *Engine) Work(
 	ctx context.Context, task string, h func(context.Context, view.CaseDetail) (Command, error),
 ) error {

@@ -45,7 +45,8 @@ type act struct {
 // isList reports whether the act is about a decision or several files, and so may cover several procedures.
 func (x *act) isList() bool { return x.req.Decision != "" || len(x.req.Files) > 1 }
 
-// findSubjects records the plans whose date has come, and then makes a rollout of each procedure or of the calendar.
+// findSubjects makes a rollout of each procedure or of the calendar. Except in a dry run, it first tries to record the
+// plans whose date has come.
 func (x *act) findSubjects(ctx context.Context) (err error) {
 	if x.now, err = x.Districts.Now(ctx); err != nil {
 		return err
@@ -213,7 +214,7 @@ func (x *act) check(ctx context.Context) error {
 // errNoTarget returns the error for a call that concerns no district.
 func (x *act) errNoTarget() error {
 	what := x.subjectText()
-	// A rollout is amended if it has left some district alone, because that district has a higher version.
+	// A rollout of a list is amended if one of its districts has a later version already.
 	areAllAmended := !slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return !r.isAmended })
 
 	err := &errs.Error{Kind: errs.ErrNotFound}
@@ -536,7 +537,8 @@ func (x *act) subjectText() i18n.Text {
 	return i18n.T("version %d of «%v»", r.Version, r.subject.Title)
 }
 
-// recordWithdrawals records in every district the bars that the act puts on versions, or lifts.
+// recordWithdrawals records the bars that the act puts on versions, or lifts, in every district that has not left this
+// database, whether or not the act concerns it.
 func (x *act) recordWithdrawals(ctx context.Context) error {
 	var changes []register.Withdrawal
 	for _, r := range x.rollouts {
