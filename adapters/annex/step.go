@@ -50,8 +50,8 @@ func (t *table) readSteps() (steps []step, closing *row) {
 
 		next := cols.stepOf(tableRow)
 		isLastRow := tableRow.line == t.rows[len(t.rows)-1].line
-		// A last row that holds nothing but a time is a total without a label. If it has merged cells, it continues the
-		// row above instead.
+		// After the steps, a last row that holds nothing but a time is a total without a label. A row with merged
+		// cells is not, because their text comes from a row above.
 		endsWithTime := len(steps) > 0 && isLastRow && tableRow.text() == next.Time && tableRow.merged == 0
 		switch {
 		case isTotal(tableRow), endsWithTime:
@@ -204,8 +204,8 @@ func stepName(duty string, earlier []step) string {
 	return name
 }
 
-// dropGroups removes the rows that only head their sub-steps: those without a role and a time, and
-// those whose time is that of their sub-steps and would be counted twice.
+// dropGroups removes the rows that only head their sub-steps: those without a role and a time, and those whose time
+// is taken for the sum of their sub-steps, which would be counted twice.
 func (t *table) dropGroups(steps []step, total amount) []step {
 	var kept []step
 	exceeds := !total.isZero() && sum(steps) > total.minutes()

@@ -29,7 +29,8 @@ func readHeadings(headings row) (columns, bool) {
 	}
 	cols.searchOtherHeadings(&candidates)
 
-	// A column such as "Trình tự" or "Các bước" holds whichever of label and duty no other does.
+	// A column such as "Trình tự" or "Các bước" may hold the label or the duty. So if one of the two has several
+	// candidates and the other has none, they share them.
 	labels, duties := candidates.labels, candidates.duties
 	switch {
 	case len(labels) == 0 && len(duties) > 1:
@@ -54,8 +55,8 @@ func readHeadings(headings row) (columns, bool) {
 		cols.label = at(labels, len(labels)-1)
 	}
 
-	// Headings name at least three of the four main columns. A row that begins with a label, such as "1.", is a step,
-	// even if its cells begin with the words of headings.
+	// Headings name at least three of the four main columns. A row that begins with a label, such as "1.", is no row
+	// of headings, even if its cells begin with their words.
 	found := 0
 	for _, i := range []int{cols.label, cols.duty, cols.role, cols.time} {
 		if i >= 0 {
@@ -92,7 +93,7 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 		case begins(plain, "trinh tu", "cong viec", "nhiem vu", "quy trinh", "ten cong viec"):
 			found.duties = append(found.duties, column)
 		// A heading that names a person comes before one that names only an agency. An agency that is consulted
-		// ("phối hợp") does not do the step.
+		// ("phối hợp") does not do the step, and "đơn vị tính" is a unit of measure.
 		case begins(plain, "trach nhiem", "nguoi", "phan cong", "can bo", "cong chuc", "chuc danh"),
 			begins(plain, "don vi", "co quan", "bo phan") && has(plain, "nguoi", "ca nhan", "can bo"):
 			found.roles = slices.Insert(found.roles, 0, column)
@@ -190,6 +191,7 @@ type finder struct {
 	split    int // how many of pending stand before those headings
 }
 
+// findTables divides the rows of a sheet into tables of steps, each with the text that introduces it.
 func findTables(rows []row) []*table {
 	f := &finder{}
 	for _, r := range rows {
@@ -392,7 +394,8 @@ func (t *table) noteTextAfter(text []row, isLast bool) {
 }
 
 // readTextAbove reads the rows between the table before, which may be nil, and the title of t. If that title names only
-// a case, which here is one variant of a procedure, it sets t.parent to the title of the procedure.
+// a case, which here is one variant of a procedure, and has no national code, it looks for the title of the procedure
+// and puts it in t.parent.
 func (t *table) readTextAbove(text []row, before *table) {
 	hasCode := nationalCode().MatchString(t.title)
 	if !isCase(t.title) {

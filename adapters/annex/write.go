@@ -402,6 +402,7 @@ func (f *procedureFile) outsideRoles(steps []step) {
 	}
 }
 
+// step writes one entry under "steps:", without the optional keys for which the step has no value.
 func (f *procedureFile) step(s *step) {
 	duty := cmp.Or(s.duty, s.label, s.Role, s.name)
 	if s.section != "" {

@@ -67,9 +67,9 @@ func (c *call) uploadAttachment(
 	return render.UploadedAttachment{ID: uploaded.ID, Type: uploaded.Type, Size: uploaded.Size}, nil
 }
 
-// mountDownload mounts the download of an attachment, byte for byte as it was uploaded. A
-// browser cannot execute the response: its type comes from a short allow list, and its
-// Content-Security-Policy permits nothing.
+// mountDownload mounts the download of an attachment, byte for byte as it was uploaded. So that an upload cannot run
+// as a page of this site, its type comes from a short allow list, and its Content-Security-Policy permits nothing
+// except what a browser needs to display a PDF.
 func mountDownload(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
 		Description: "The file, as an image, a PDF, an office document or application/octet-stream",

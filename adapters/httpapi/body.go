@@ -176,7 +176,7 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 	}
 	place = objectPlace + "." + name
 
-	// Names that differ only in case or normalisation would collide later.
+	// Names that differ only in case or normalisation could collide later.
 	folded := strings.ToLower(norm.NFC.String(name))
 	if seen[folded] {
 		return "", sc.fail(place, "the field appears twice")

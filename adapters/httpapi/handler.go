@@ -121,7 +121,8 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 				return nil, c.toProblem(err)
 			}
 
-			// A program outside Viet Nam gets JSON of the same shape, but no Vietnamese unless it asks for that.
+			// If the district is not in Viet Nam's time zone, the JSON has the same shape, but no Vietnamese unless
+			// that is the language of the request.
 			if isBilingual && c.lang.Known() != i18n.VI && !c.zone("").IsVietnam() {
 				doc = view.InEnglish(doc).(O)
 			}

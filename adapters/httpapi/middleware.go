@@ -155,8 +155,8 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 			return
 		}
 
-		// An anonymous caller gets little time to send a body. A handler allows more once it has checked a code
-		// or a link.
+		// An anonymous caller gets little time to send a body. Some handlers allow more once they have checked a
+		// code or a link.
 		isAnonymous := state.caller.District == ""
 		if isAnonymous && r.ContentLength != 0 {
 			control := http.NewResponseController(w)

@@ -78,7 +78,7 @@ func enumSchema(name string, described description) *huma.Schema {
 }
 
 // describeProperty returns the complete schema of a field, given the one that huma has made.
-// A pointer may be null unless it is omitted instead. An array is never null unless its field
+// A pointer may be null unless it is omitted instead. A slice is never null unless its field
 // has the tag nullable:"true".
 func describeProperty(schema *huma.Schema, field reflect.StructField, described propertyDescription) *huma.Schema {
 	if described.Description != "" {

@@ -83,8 +83,8 @@ func (s *server) factorSeed(r *http.Request) string {
 	return c.Value
 }
 
-// showInvitation shows the form of an invitation, with formErr if an attempt has failed. It also sets or renews the
-// cookie with the seed of the second factor.
+// showInvitation shows the form of an invitation, with formErr if an attempt has failed. With the form it sets or
+// renews the cookie that has the seed of the second factor. An invalid link gets the sign-in page with an error.
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
 	if errors.Is(err, engine.ErrUnauthenticated) {

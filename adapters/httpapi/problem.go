@@ -46,8 +46,9 @@ func (c *call) invalid(place string, msg i18n.Msg, args ...any) *wire.Problem {
 	return problem
 }
 
-// toProblem converts an error to a redacted problem in the caller's language. A problem is returned as it is. The
-// details of an unexpected server error are logged, not returned.
+// toProblem converts an error to a problem in the caller's language, and redacts the messages that may quote the
+// input. A problem is returned as it is. The details of an unexpected server error are not returned; they are logged
+// unless the request's context has ended.
 func (c *call) toProblem(err error) *wire.Problem {
 	if problem, ok := errors.AsType[*wire.Problem](err); ok {
 		return problem
@@ -126,8 +127,8 @@ func (c *call) refusalProblem(r view.RefusalDetail) *wire.Problem {
 // maxFaults limits the validation errors in one problem.
 const maxFaults = 100
 
-// transform is huma's response hook. It turns a document into text if the caller accepts
-// text/plain, and huma's validation errors into a Problem.
+// transform is huma's response hook. It turns a document into text if the caller prefers text/plain and the document
+// has such a form, and huma's validation errors into a Problem.
 func (s *server) transform(ctx huma.Context, _ string, body any) (any, error) {
 	c, inCall := ctx.Context().Value(callKey{}).(*call)
 	if !inCall {

@@ -32,8 +32,8 @@ func ParsePublicURL(address string) (*url.URL, bool) {
 	return u, isWeb && !hasExtras && isCleanPath && basePath.MatchString(u.EscapedPath())
 }
 
-// arrive returns a request as the handlers see it: with an id, with the client's IP address as
-// RemoteAddr, and without the base in its path. A proxy may have removed the base already.
+// arrive returns a request as the handlers see it: with an id, with the client's IP address as RemoteAddr if the
+// connection has one, and without the base in its path. A proxy may have removed the base already.
 func (s *server) arrive(r *http.Request) *http.Request {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	hasPeer := err == nil // false on a Unix socket, for example

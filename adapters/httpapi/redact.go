@@ -58,9 +58,8 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 // echo.
 var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 
-// redact replaces the caller's input in a message with an ellipsis, except for the names that
-// the procedure declares; machine may be nil. It also returns the place of the first input that the
-// message quotes.
+// redact replaces the caller's input that a message quotes with an ellipsis, except for the names that the procedure
+// declares; machine may be nil. It also returns the place of one of the quoted inputs, or "" if it finds none.
 func (c *call) redact(message string, machine *procedure.Machine) (redacted, place string) {
 	// An input with a closing mark of its own would end its quotation early for quotedPattern, so it goes first.
 	for _, input := range c.inputs() {

@@ -10,7 +10,7 @@ import (
 )
 
 // identify returns the sender of a request, from its bearer token or session cookie.
-// Without either, or with an expired session, it returns the zero Identity and no error.
+// Without either, or with a session that is not valid, it returns the zero Identity and no error.
 func (s *server) identify(r *http.Request) (engine.Identity, error) {
 	scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if strings.EqualFold(scheme, "Bearer") {
@@ -31,7 +31,7 @@ func (s *server) identify(r *http.Request) (engine.Identity, error) {
 
 	who, err := authenticate(r.Context(), cookie.Value)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return who, nil // the session has expired; they can sign in again
+		return who, nil // the session has expired or is unknown; they can sign in again
 	}
 	return who, err
 }

@@ -204,7 +204,8 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) error {
 	return s.addSignInChoices(r, page)
 }
 
-// addSignInChoices adds the identity provider, the districts and, in a demo, the officers whom a visitor can play.
+// addSignInChoices adds the identity provider, if any, and the districts. If the visitor may impersonate, as in a demo
+// on loopback, it also adds the officers whom they can play.
 func (s *server) addSignInChoices(r *http.Request, page *signInPage) error {
 	lang := web.PageLanguage(r)
 	if s.openID != nil {

@@ -49,6 +49,7 @@ type openIDClient struct {
 // providerTimeout limits each request to the provider.
 const providerTimeout = 10 * time.Second
 
+// newOpenIDClient checks that the configuration is complete, without contacting the provider.
 func newOpenIDClient(config *OpenID) (*openIDClient, error) {
 	hasAllEndpoints := config.AuthURL != "" && config.TokenURL != "" && config.KeysURL != ""
 	hasAnyEndpoint := config.AuthURL != "" || config.TokenURL != "" || config.KeysURL != ""
@@ -78,7 +79,9 @@ func withHTTPClient(ctx context.Context) context.Context {
 	return oidc.ClientContext(ctx, &http.Client{Timeout: providerTimeout})
 }
 
-// discover returns the provider and the OAuth2 configuration for it.
+// discover returns the provider and the OAuth2 configuration for it. Unless the provider's endpoints are known, it
+// fetches them from the issuer and keeps them. The scope is "email" if the login comes from that claim, which the scope
+// "profile" does not include.
 func (c *openIDClient) discover(ctx context.Context, redirectURL string) (*oidc.Provider, *oauth2.Config, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

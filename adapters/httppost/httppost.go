@@ -139,7 +139,8 @@ func (s *Sender) wantsProxy(req *http.Request) bool {
 var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
 
 // Check validates an address without resolving its host name. It returns an error if the address is not an HTTP or
-// HTTPS URL, and [ErrInternal] or [ErrPlain] if the URL alone shows that [Sender.Send] would return that error.
+// HTTPS URL, or if its host ends in a number without being an IP address. It returns [ErrInternal] or [ErrPlain] if
+// the URL alone shows that the address may not be reached.
 func (s *Sender) Check(address string) error {
 	u, err := url.Parse(address)
 	if err != nil {
@@ -176,8 +177,9 @@ func (s *Sender) Check(address string) error {
 //
 // Send succeeds only if the receiver responds with a 2xx status within 15 seconds. It follows no redirect. The statuses
 // 400, 409, 413 and 422 concern the message, and give an *errs.RejectedError. Any other failure of the post gives an
-// *errs.UnreachableError with the receiver's Retry-After. That matches [ErrInternal] or [ErrPlain] if the address may
-// not be reached. An error never quotes the response, nor the path and query of the address, which may be secret.
+// *errs.UnreachableError, with the receiver's Retry-After if there is one. That error matches [ErrInternal] or
+// [ErrPlain] if the address may not be reached. An error quotes neither the body of the response, nor the path and
+// query of the address, which may be secret.
 func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -72,8 +72,8 @@ func parseWritten(text string) (externallist.Moment, bool) {
 	return externallist.Moment{Date: date, Clock: minutes}, ok
 }
 
-// findDate finds a date in lower-case text and returns its byte range, or -1 if there is
-// none.
+// findDate finds a date in lower-case text and returns its byte range. The range is -1 if nothing looks like a date,
+// or if the match is a day that does not exist.
 func findDate(text string) (date calendar.Date, from, to int) {
 	match := yearFirst.FindStringSubmatchIndex(text)
 	isYearFirst := match != nil
@@ -104,8 +104,8 @@ func findDate(text string) (date calendar.Date, from, to int) {
 	return date, match[2], match[3]
 }
 
-// timeOfDay parses the minutes after 00:00 from the text around a date. It returns 0 if
-// there is no time, and for 24:00, the end of the date.
+// timeOfDay parses the minutes after 00:00 from the text around a date. It returns 0 if there is no time, and for
+// 24:00, the end of the date. It reports false for a time that does not exist.
 func timeOfDay(left, right string) (int, bool) {
 	match := clockAfter.FindStringSubmatch(right)
 	if match == nil {

@@ -176,7 +176,8 @@ func (e *evidence) isTotalWrong(cases int) bool {
 	return len(e.totals) == 1 || slices.Max(e.totals) > e.rows
 }
 
-// doubts returns the ways in which the file contradicts itself.
+// doubts returns the reasons to distrust the list or some of its cases. Swapped dates and hidden rows are reported
+// only for the cases in progress.
 func (e *evidence) doubts(cases []externallist.Case) (all []externallist.Doubt) {
 	// A stated total is the better evidence, so the page numbers count only if there is none.
 	if e.isTotalWrong(len(cases)) {

@@ -104,12 +104,12 @@ type file struct {
 
 // Open reads lists. A folder stands for all lists in it, and a file also brings in the
 // lists of earlier days in its folder. A list's day is the date in its name, or else
-// today if that is not 0, or else the day of its last change. Lists after today are not
-// read. The corrections apply to all files and override those stored in a folder.
+// today if that is not 0, or else the day of its last change. Unless today is 0, lists after it
+// are not read. The corrections apply to all files and override those stored in a folder.
 //
-// The error is a *FileError if there is nothing to read, or if no file of the latest day is a list:
-// an older list must not be mistaken for today's. An unrelated table without a date in its name
-// does not count as a day.
+// Among other failures, it returns a *FileError if there is nothing to read, or if no file of the latest day is a
+// list: an older list must not be mistaken for today's. An unrelated table that was found in a folder and has no date
+// in its name does not count as a day.
 func Open(names []string, today calendar.Date, corrections Corrections) (*Folder, error) {
 	asked, err := listFiles(names, today)
 	if err != nil {
@@ -302,7 +302,8 @@ func readAll(files []file, corrections Corrections) (*Folder, error) {
 	folder := &Folder{}
 	for i, f := range files {
 		if errs[i] != nil {
-			// An unrelated table gets no day, or Open would take it for a failed list of the latest day.
+			// An unrelated table that merely lies in the folder, with no date in its name, gets no day. Otherwise Open
+			// could take it for a failed list of the latest day.
 			if errors.As(errs[i], new(*noListError)) && f.incidental {
 				f.day = 0
 			}
@@ -370,8 +371,9 @@ func Sample() (*Folder, error) {
 // maxWarnings is the number of warnings shown for one list. The rest are only counted.
 const maxWarnings = 5
 
-// Notes describes the skipped files, except the one that err from [Open] names, and the
-// warnings of the latest lists. Warnings of earlier lists were shown on their own day.
+// Notes describes the skipped files, except the one that err from [Open] names, and the files of the same day that
+// were not asked for. For the lists of the latest day it adds which are later downloads, and their first warnings.
+// The warnings of an earlier list belong to its own day.
 func (f *Folder) Notes(err error) []i18n.Text {
 	var notes []i18n.Text
 	for i := range f.Skipped {

@@ -148,7 +148,7 @@ func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []s
 	if r.layout != nil {
 		code, _, _ := strings.Cut(r.layout.value(row.Cells, Code), " ")
 		if codePattern.MatchString(code) {
-			// The list shows the columns of a header only once a case is found under it.
+			// The columns of a header are added to the list at the first case under it.
 			if !r.layout.hasCases {
 				r.layout.hasCases = true
 				r.list.addColumns(r.layout)

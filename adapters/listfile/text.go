@@ -81,7 +81,7 @@ func readCSV(text string) (*officefile.Book, error) {
 	return largest, nil
 }
 
-// splitCSV reads text with one separator. It also reports whether the text ends inside a row.
+// splitCSV reads text with one separator. It also reports whether the text seems to end inside the row of a case.
 func splitCSV(text string, separator rune) (book *officefile.Book, truncated bool, err error) {
 	reader := csv.NewReader(strings.NewReader(text))
 	reader.Comma = separator

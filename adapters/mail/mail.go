@@ -44,10 +44,9 @@ type Sender struct {
 
 // NewSender returns a sender that uses a server, without connecting to it.
 //
-// With the scheme smtp, by default at port 587, the server must offer STARTTLS. With smtps, by default at
-// 465, it must speak TLS from the start. Its certificate is checked. Only a server on this machine, or one
-// with the scheme smtp+plain, by default at 25, gets the messages in the clear; no password goes to another
-// machine that way.
+// With the scheme smtp, by default at port 587, a server on another machine must offer STARTTLS. With smtps, by
+// default at 465, any server must speak TLS from the start. Its certificate is checked. The messages go in the clear
+// only with smtp to this machine, or with smtp+plain, by default at 25; no password goes to another machine that way.
 //
 // from is an address, perhaps with a name: "Ward <motcua@ward.example>". The default name is the district's. The
 // sender greets the server with the domain of that address, because many servers refuse a machine's short name.
@@ -118,9 +117,9 @@ func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.fro
 // SendNotification makes one attempt to send a notification by e-mail. Its Message-ID is the same at every
 // attempt. An error names no recipient, and quotes only the code of the server's reply to a message.
 //
-// The error is an *errs.RejectedError if the recipient's address is invalid, or if the server has refused the recipient
-// or the message permanently. It is a plain error if the server has deferred only this message, or if the client's
-// options are invalid. Any other failure is an *errs.UnreachableError.
+// The error is an *errs.RejectedError if the recipient's address is invalid, or if the server has refused the message
+// permanently for a reason that concerns only it or its recipient; see classify. It is a plain error if the server has
+// deferred only this message, or if the client's options are invalid. Any other failure is an *errs.UnreachableError.
 func (s *Sender) SendNotification(ctx context.Context, notification view.Notification) error {
 	message, err := s.compose(notification)
 	if err != nil {
@@ -195,7 +194,8 @@ func classify(failure *mail.SendError, recipient string) error {
 	var isAboutAddress, isAboutMessage bool
 	switch failure.Reason {
 	case mail.ErrSMTPRcptTo:
-		// Without an enhanced status the basic code decides, unless the words blame this client.
+		// Without an enhanced status the basic code decides, unless the words blame this client. 450 always counts as
+		// a busy mailbox.
 		goesByCode := status == "" && !aboutClient.MatchString(answer)
 		isUnknownMailbox := goesByCode && slices.Contains([]int{501, 550, 551, 553}, code)
 		isFullMailbox := goesByCode && (code == 452 || code == 552)

@@ -252,7 +252,7 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 				return fmt.Errorf("district %q: %w", name, store.ErrFenced)
 			}
 			d.lease.owner = owner
-			d.lease.fence++ // the changes of the previous owner fail from now on
+			d.lease.fence++ // changes with the previous fence fail from now on
 		}
 
 		d.lease.until = now.Add(life)

@@ -49,11 +49,12 @@ type watch struct {
 // blocks vacuum, and on Citus the workers that do not answer or have unsafe settings. With an error it returns those
 // that it has found so far.
 //
-// Call it every few seconds, because most problems are timed from the first call that saw them. If commits wait for a
-// standby, it commits an empty message every ten seconds, about 100 bytes of WAL, so that an idle server detects a
-// failure too. While that standby is unresponsive, the store then refuses writes at once.
+// Call it every few seconds, because most problems are timed from the first call that saw them. If commits need a
+// standby and none is waiting, it commits an empty message at most every ten seconds, about 100 bytes of WAL, so that
+// an idle server detects a failure too. While that standby is unresponsive, the store then refuses writes at once.
 //
-// It also asks all hosts of the URL for their timelines, and moves the store to a later one.
+// Unless the store borrows its connections from a pool, Alerts also asks all hosts of the URL for their timelines, and
+// moves the store to a later one.
 //
 // Alerts writes nothing else. On Citus it finds no locked district; the engine does, at the first write.
 func (s *Store) Alerts(ctx context.Context) ([]view.Alert, error) {
@@ -289,7 +290,7 @@ func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
 		}
 		defer func() { _ = tx.Rollback() }() // undoes the switch of role
 
-		// Only the role that logged in may see what its sessions wait for.
+		// The query runs as the role that logged in, because that role may see what its own sessions wait for.
 		if _, err := tx.ExecContext(ctx, sqlAsLogin); err != nil {
 			return err
 		}

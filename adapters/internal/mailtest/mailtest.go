@@ -149,6 +149,7 @@ func (s *session) scripted(step string) error {
 	return &smtp.SMTPError{Code: code, EnhancedCode: enhanced, Message: "as scripted"}
 }
 
+// Data decodes and records a message, unless the test has scripted a failure for this stage.
 func (s *session) Data(r io.Reader) error {
 	received, err := mail.ReadMessage(r)
 	if err != nil {

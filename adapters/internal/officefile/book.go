@@ -130,7 +130,7 @@ func (b *Book) Put(line, column int, text string) error {
 	return nil
 }
 
-// fillMerged copies the text of each merged cell into all its rows.
+// fillMerged copies the text of each merged cell into the rows that it covers. It adds no row that was not stored.
 func (b *Book) fillMerged() error {
 	filled := 0
 	for _, sheet := range b.Sheets {

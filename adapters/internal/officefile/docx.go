@@ -194,7 +194,7 @@ func (w *wordReader) writeRows() error {
 		w.line++
 		column := -1
 		for _, cell := range row {
-			// In a shorter row, a cell goes to the column of the widest row in which it starts.
+			// In a shorter row, a cell goes to the column of the widest row in which it starts, or to the next free one.
 			column++
 			for len(row) < len(widest) && column+1 < len(widest) && widest[column+1].start <= cell.start {
 				column++

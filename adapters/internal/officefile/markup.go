@@ -118,6 +118,7 @@ type xmlReader struct {
 	whole        bool // the workbook has ended
 }
 
+// visit reads one token of the workbook. A row or a cell without an index follows the one before.
 func (x *xmlReader) visit(token *markup) error {
 	switch {
 	case token.isText():

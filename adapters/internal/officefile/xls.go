@@ -93,14 +93,14 @@ func (w *workbook) read(stream []byte) error {
 		switch {
 		case id == recBegin:
 			w.depth++
-			// The workbook's own substream is no sheet, so w.sheets lacks its offset. A nested substream is a chart.
+			// The workbook's own substream is no sheet, so w.sheets lacks its offset. Nor is a nested one, like a chart.
 			if sheet, ok := w.sheets[at]; ok && w.depth == 1 {
 				w.book.addSheet(sheet.Name)
 				w.book.current().IsHidden = sheet.IsHidden
 			}
 		case id == recEnd:
 			w.depth--
-		case w.depth == 1: // deeper records belong to a chart
+		case w.depth == 1: // deeper records belong to an embedded object, such as a chart
 			if err := w.readRecord(id, &recordReader{parts: parts}); err != nil {
 				return err
 			}
@@ -244,7 +244,7 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 	case recRK:
 		text = formatRK(record.u32())
 	case recFormula:
-		// 0xFFFF in the top bits marks a text, which follows, or no value.
+		// 0xFFFF in the top bits marks a result that is no number. If it is a text, a later record has it.
 		if value := record.f64(); math.Float64bits(value)>>48 != 0xFFFF {
 			text = formatNumber(value)
 		}

@@ -31,7 +31,8 @@ type Server struct {
 	Env map[string]string
 }
 
-// Start starts a server on loopback, which takes some seconds, and stops it when the test ends.
+// Start starts a server on loopback, which takes some seconds, and stops it when the test ends. It skips the test
+// unless the variable [EnvEnable] is set.
 func Start(t testing.TB) *Server {
 	t.Helper()
 	if os.Getenv(EnvEnable) == "" {

@@ -174,6 +174,7 @@ func (r *Reader) Due(
 	for i := range page {
 		swept := &page[i]
 		id := swept.CaseID.UUID
+		// The bound is part of the page key, so the sweep cannot get past a row in which it is damaged.
 		if swept.SweepAt.Invalid {
 			why := InvalidColumn("cases.sweep_at")
 			return nil, next, false, &store.CorruptError{District: district, Case: id, Why: why}
@@ -183,7 +184,7 @@ func (r *Reader) Due(
 		row, err := swept.Row(district)
 		switch {
 		case err != nil:
-			// One damaged row must not stop the sweep. The caller gets the error when it reads that case.
+			// Other damage to a row must not stop the sweep. The caller gets the error when it reads that case.
 			due = append(due, store.Row{District: district, Case: id})
 		case !row.Wake.IsZero() && !row.Wake.After(now):
 			due = append(due, row)
