@@ -45,7 +45,7 @@ func (s *Store) CommitWith(
 			return err
 		}
 		if outcome.Kind != store.Won {
-			return errNotWon
+			return errNotWon // rolls back what first has written
 		}
 		return b.finish()
 	})

@@ -420,16 +420,16 @@ var ErrUnfinished = errors.New("its -wal file holds commits, and its folder is n
 const immutable = "immutable"
 
 // chooseReadMode picks a way to read the file that leaves it and its folder as they were. By default
-// even a read-only connection leaves a -wal and a -shm behind.
+// even a read-only connection leaves a -wal and a -shm behind. It follows the last of these rules that applies:
 //
 //   - Normally the file is opened read-write but never written. SQLite then removes its extra files
 //     when the last connection closes.
 //   - If the -wal holds commits, closing the last read-write connection would merge them into the
 //     file, so it is opened read-only. The -wal and -shm belong to another process, running or
 //     killed.
-//   - A -wal without a -shm means that somebody copied the file and its -wal. A temporary copy of
+//   - A -wal with commits but without a -shm means that somebody copied the file and its -wal. A temporary copy of
 //     both is read.
-//   - If the file or its folder is read-only, nobody can write, so the file is read without locks.
+//   - If the file or its folder is read-only, nobody is expected to write, so the file is read without locks.
 //     Commits in a -wal would be missed that way, so they cause ErrUnfinished.
 //
 // If it makes a copy, it sets c.Path to it and returns its folder.

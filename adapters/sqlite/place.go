@@ -76,8 +76,10 @@ func (p *place) check() error {
 // data.
 const partSuffix = ".part"
 
-// Rescue returns "" and nil while the database is in its place. Otherwise it returns [ErrDisplaced], and saves all that
-// was committed as a new database next to the path, once. file names that database, and is "" if it could not be saved.
+// Rescue saves all that was committed as a new database next to the path, once, if the database or its -wal was
+// deleted, moved or replaced. file names the new database, or is "" if none was saved; a file that was overwritten or
+// is damaged is not saved. In all these cases the error is [ErrDisplaced].
+//
 // Call Rescue before Close, which discards a deleted file.
 func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	release, err := s.lockWriter(ctx)

@@ -10,7 +10,7 @@ import (
 )
 
 // emptyWAL checkpoints and truncates the WAL, which holds older copies of erased rows. It fails if a reader holds an
-// old snapshot for longer than the busy timeout; those copies then stay until the next checkpoint.
+// old snapshot for longer than the busy timeout; those copies then remain.
 func (s *Store) emptyWAL(ctx context.Context) error {
 	if s.isView { // Atomically does it in the end
 		return nil

@@ -105,7 +105,8 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	return s.observe(err)
 }
 
-// transact runs do in a transaction, and commits it unless do fails or panics. The caller holds the write lock.
+// transact runs do in a transaction, and commits it unless do fails or panics. It returns [ErrDisplaced] if the file is
+// found displaced beforehand, or after the commit. The caller holds the write lock.
 func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error {
 	if err := s.place.check(); err != nil {
 		return err
@@ -356,7 +357,7 @@ func storeErrorFor(err error) error {
 		return store.ErrCorrupt
 	case lib.SQLITE_CONSTRAINT: // values and keys are checked before they are written, so the stored rows are wrong
 		return store.ErrCorrupt
-	case lib.SQLITE_ERROR: // a table or column that a statement names is missing
+	case lib.SQLITE_ERROR: // the generic code, which a statement gets if a table or column that it names is missing
 		return store.ErrCorrupt
 	case lib.SQLITE_FULL:
 		return store.ErrNoSpace

@@ -113,7 +113,8 @@ func (t *tx) moveCursor(district districtRow, reader string, from, to int64) (er
 	return nil
 }
 
-// PutItems implements [store.Items]. Old values are overwritten, and personal ones leave no copy, as in Erase.
+// PutItems implements [store.Items]. If it removes an old value, it empties the WAL. If that item has IsErasure, it
+// also clears the copies that SQLite may have left in the pages of the items, as Erase does.
 func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
 	if err := store.CheckItems(district, items); err != nil {
 		return err

@@ -208,7 +208,8 @@ func (a *administration) showAdmin() error {
 const maxAlertRows = 5
 
 // alertRows returns the alerts on which somebody must act now, as far as the user may see them.
-// It omits the one that would only send the user to the approval form on the same page.
+// It omits the one that would only send the user to the approval form on the same page, and shows at most
+// maxAlertRows of each kind from other districts.
 func (a *administration) alertRows(hasApprovalForm bool) []adminRow {
 	if a.Alerts == nil { // the server was configured without a source of alerts
 		return nil
@@ -365,7 +366,7 @@ func (a *administration) officerRow(id, name string) adminRow {
 	}
 }
 
-// calendarSection has a row for this year and for the next, followed by the days that the district has closed.
+// calendarSection has the rows of this year and the next, followed by the district's recent and coming closures.
 func (a *administration) calendarSection() adminSection {
 	section := adminSection{Title: a.say("Days off"), Actions: []link{a.link("Close a day", "/admin/closure")}}
 	for year := a.today.Year(); year <= a.today.Year()+1; year++ {
@@ -390,7 +391,8 @@ func (a *administration) calendarSection() adminSection {
 	return section
 }
 
-// yearRow returns the row for the days off of a year. It reports false if the calendar ends before that year.
+// yearRow returns the row for the days off of a year. It reports false if the year is not provisional and the calendar
+// does not cover all of it.
 func (a *administration) yearRow(year int) (adminRow, bool) {
 	row := adminRow{Title: a.say("Year %d", year)}
 	editURL := a.url("/admin/year", "year", strconv.Itoa(year))

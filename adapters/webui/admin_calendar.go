@@ -76,7 +76,8 @@ func hasClosureOn(closures []calendar.Closure, day calendar.Date) bool {
 
 func compareClosureDates(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }
 
-// findListed adds to the preview the cases of the latest official list that are due on closed days.
+// findListed adds to the preview the cases that the latest official list shows in progress, and due from one date to
+// another, both included.
 func (c *change) findListed(from, to calendar.Date) error {
 	if from == 0 { // the form has no date yet
 		return nil
@@ -138,8 +139,8 @@ func (c *change) reopenDay() error {
 	return nil
 }
 
-// editYear takes the days off and the swapped days of a year. If the year is provisional they replace
-// the proposed ones, and otherwise they come on top of the common calendar.
+// editYear takes the district's own days off and swapped days of a year. If the year is provisional, they replace the
+// ones that the common calendar proposes.
 func (c *change) editYear() error {
 	year, _ := strconv.Atoi(c.r.URL.Query().Get("year"))
 	inForce, err := c.cal.Year(year)
@@ -180,7 +181,8 @@ func (c *change) editYear() error {
 	swapped := c.ask("worked", "long", c.say("Days worked by swap"), strings.Join(swaps, "\n")).
 		hint(c.say("One day on each line, like: %s instead of %s", february(20), february(19)))
 
-	// The answers replace what the file has for the year. The days off come first, because readSwaps looks them up.
+	// The answers replace what the file has for the year, except the closures of part of a day. The days off come
+	// first, because readSwaps looks them up.
 	file.Closures = slices.DeleteFunc(file.Closures, isWholeDayOfYear)
 	file.Closures = append(file.Closures, readClosures(off, year, closed, zone)...)
 	file.Worked = slices.DeleteFunc(file.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
@@ -269,7 +271,7 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 			swap = known[i] // it keeps its title
 		}
 
-		// The day off is either in the file, or a weekday on which the calendar is closed already.
+		// The day off must be in the file, or be a weekday on which the calendar is closed already.
 		isListed := hasClosureOn(c.file.Closures, dayOff)
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {

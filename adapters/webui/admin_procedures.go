@@ -104,7 +104,7 @@ func (c *change) switchProcedure(name string, on bool, version int) {
 	}
 }
 
-// adopt makes the adoptions of a change, and says what they do.
+// adopt makes the adoptions of a change or, with dryRun, only checks them. It returns a line on what each does.
 func (c *change) adopt(dryRun bool) ([]string, error) {
 	var lines []string
 	for _, adoption := range c.adoptions {
@@ -112,7 +112,8 @@ func (c *change) adopt(dryRun bool) ([]string, error) {
 		adoption.DryRun = dryRun
 		doc, err := admin.For(c.client).Adopt(c.ctx(), adoption)
 		if err != nil {
-			// A dry run does not see the edited file, which will be loaded first and fill the missing roles.
+			// A dry run does not see the edited file, which will be loaded first and fill the missing roles. If the
+			// change has a date, the file may only be planned, so the error stands.
 			districts := doc.Districts
 			lacksOnlyRoles := len(districts) == 1 && districts[0].Unfilled != nil && districts[0].Problems == nil
 			willBeFilled := dryRun && c.on == 0 && lacksOnlyRoles

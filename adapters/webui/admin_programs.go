@@ -64,7 +64,7 @@ func (a *administration) tokens() error {
 
 	account := a.Access.As(a.user, a.lang)
 	district := a.district.District
-	var postErr error // showPrograms reports it, on the page with the list
+	var postErr error // showPrograms reports a refusal on the page with the list
 	switch {
 	case form.posted.Has("revoke"):
 		postErr = account.RevokeToken(a.ctx(), district, form.posted.Get("revoke"))
@@ -170,7 +170,7 @@ func (a *administration) webhooks() error {
 	hooks := webhook.For(a.client)
 	var postErr error
 	switch {
-	case form.posted.Has("change"):
+	case form.posted.Has("change"): // the button of a row, which only opens the form for that webhook
 		return a.redirectToWebhooks("change", form.posted.Get("change"))
 	case form.posted.Has("remove"):
 		dropped, err := hooks.Remove(a.ctx(), form.posted.Get("remove"))

@@ -94,7 +94,8 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	var ofOutside []neededRole
 	ofBody := map[string][]neededRole{}
 	for _, role := range c.neededRoles(list) {
-		// The roles of one body share a question, which is asked below.
+		// The roles of one body share a question, which is asked below. One that is bound to units by its own name is
+		// treated like any other role.
 		if _, body := procedure.SplitRole(role.Name); body != "" && c.boundTo(role.Name) == nil {
 			ofBody[body] = append(ofBody[body], role)
 			continue
@@ -169,8 +170,8 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 	return unit
 }
 
-// fillRanks gives the ranks of a body's roles that nobody in its units has: the unit's head becomes a head, and its
-// other people officers. It asks who has any rank that is still missing.
+// fillRanks gives the ranks of a body's roles that need a person and that nobody in its units has: the unit's head
+// becomes a head, and its other people officers. It asks who has any such rank that is still missing.
 func (c *change) fillRanks(body string, roles []neededRole) {
 	units := c.boundTo(body)
 	for _, role := range roles {
@@ -236,7 +237,7 @@ func (c *change) wholeUnits() (choices []view.Choice) {
 	return choices
 }
 
-// posts returns each officer with their unit. Namesakes are told apart by their logins.
+// posts returns a choice for each post, except those in outsideUnit. Namesakes are told apart by their logins.
 func (c *change) posts() []view.Choice {
 	people := c.file.People()
 	namesakes := map[string]int{}

@@ -118,7 +118,8 @@ func (c *change) movePost(officer, from, to string, isHead bool, roles *input) {
 		c.file.Unit(to).Head = officer
 	}
 
-	// SetPost binds the unit to each role. A rank in a body must not bind it to the plain role of that name.
+	// SetPost binds the unit to the roles that the officer gains. A rank in a body must not bind it to the plain role
+	// of that name, so that role's binding is restored, unless it has the unit already.
 	for _, role := range slices.Sorted(maps.Keys(c.district.Roles)) {
 		rank, body := procedure.SplitRole(role)
 		getsRankInBody := body != "" && slices.Contains(c.boundTo(body), to) && roles.Has(rank)
@@ -344,7 +345,7 @@ func (c *change) askBodies(unit string) *input {
 	var choices []view.Choice
 	var current []string
 
-	// A body gets the title of its first role. In reverse order, an officer comes before a head.
+	// A body gets the title of its last role by name, so that of an officer is preferred to that of a head.
 	for _, role := range slices.Backward(slices.Sorted(maps.Keys(c.district.Roles))) {
 		_, body := procedure.SplitRole(role)
 		if body == "" || hasChoice(choices, body) {

@@ -45,7 +45,8 @@ func (req *request) postCommand() error {
 			return req.renderRefusal(ref, err)
 		}
 	}
-	// The form has "claim" if no officer held the case. The claim adds an entry, so the move needs the base after it.
+	// The form of a holder's move has "claim" if no officer held the case. The claim adds an entry, so the move needs
+	// the base after it.
 	if form.Has("claim") {
 		cmd.Base = req.claimFor(ref, cmd)
 	}
@@ -139,7 +140,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		form = nil
 	}
 
-	// The answer is the page from which the form was sent.
+	// A form of the counter, the desk or the corrections returns to that page, and any other to the case's page.
 	_, status := web.Classify(cause)
 	page, _, _ := strings.Cut(req.r.PostForm.Get("from"), "?")
 	switch page {
@@ -209,7 +210,7 @@ func (req *request) explainRefusal(refusal *view.RefusalDetail, form *moveForm) 
 }
 
 // doneBanner confirms the user's entry in a case that the query of a redirect names (?done and
-// ?seq). It returns nil if the query names none.
+// ?seq). It returns nil unless the query names an entry that the user has made in c.
 func (req *request) doneBanner(c *view.CaseDetail) *banner {
 	query := req.r.URL.Query()
 	seq, _ := strconv.Atoi(query.Get("seq")) // an outdated URL just shows no banner

@@ -74,8 +74,8 @@ func (req *request) showCorrect() error {
 	return req.renderCorrect(http.StatusOK, &c, nil, req.r.URL.Query())
 }
 
-// postCorrect makes a correction if the user has seen the preview of this input. Otherwise it
-// shows the form again, with that preview.
+// postCorrect makes a correction. If it has a preview that the user has not seen for this input, postCorrect shows the
+// form again with that preview instead.
 func (req *request) postCorrect() error {
 	if err := req.parseForm(); err != nil {
 		return err
@@ -100,7 +100,7 @@ func (req *request) postCorrect() error {
 	if hasPreview && form.Get("previewed") != oneLine(option.Preview) {
 		return req.renderCorrect(http.StatusOK, &c, nil, form)
 	}
-	return req.postCommand() // without a preview it is refused, with the reason
+	return req.postCommand() // it also reports the refusal of a correction that is not possible
 }
 
 // isWrongCorrection is isRefusal for a correction, which may also name an original that does not exist.
@@ -178,8 +178,8 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 	return req.render(status, "case_correct.html", page)
 }
 
-// newCorrectionForm returns the form for a kind of mistake. It is empty if the case has nothing
-// of that kind to replace.
+// newCorrectionForm returns the form for a kind of mistake. If that kind replaces a value or document and the case has
+// none to replace, the form has neither fields nor choices.
 func (req *request) newCorrectionForm(
 	detail *view.CaseDetail, kind mistakeKind, option view.Option, given url.Values,
 ) (correctionForm, error) {
@@ -197,8 +197,8 @@ func (req *request) newCorrectionForm(
 
 	if kind.replaces != "" {
 		form.chooseField(detail, option.Fields, kind.replaces, given.Get("field"))
-		// No field of this kind is chosen. A link that names no field opens the choice of a value. Values and documents
-		// share one event, so a link that does name a field is meant for the other form.
+		// No field of this kind is chosen. A link to this event that names no field opens the choice of a value. Values
+		// and documents share one event, so a link that does name a field is meant for the other form.
 		if form.Field == "" {
 			form.IsOpen = form.IsOpen && !given.Has("field") && kind.replaces == casefile.ValueField
 			return form, nil

@@ -124,7 +124,7 @@ func (req *request) dutyLabel(c *view.CaseDetail) string {
 }
 
 // dueFact says how a case stands against the due date of its result or, for a child case, of the request. A case is
-// settled once no office owes work on it, and the fact then says how early or late the result was.
+// settled once no office owes work on it, and the fact then says how early or late the result was, if that is known.
 func (req *request) dueFact(c *view.CaseDetail) caseFact {
 	now := c.AsOf.At
 	fact := caseFact{Label: req.say("The applicant's due date"), HasProof: len(c.Dues) > 0}

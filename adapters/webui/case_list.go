@@ -41,8 +41,8 @@ func (req *request) search() error {
 			return err
 		}
 
-		// Each page is sorted by itself. The pages begin with the latest openings, so that the first one has the
-		// open cases.
+		// Each page is sorted by itself. The pages begin with the latest openings, so the first one is the most likely
+		// to have the open cases.
 		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int {
 			return view.CompareUrgency(&a.Case, &b.Case, req.now)
 		})

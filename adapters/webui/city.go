@@ -95,7 +95,8 @@ func (req *request) showCity() error {
 	return req.renderCity(http.StatusOK, req.r.URL.Query().Get("district"), listsPart{KeepsApplicants: err == nil})
 }
 
-// renderCity renders the overview of a district, or of all for "". A user who may only load lists gets just that form.
+// renderCity renders the overview of a district, or of all for "". A user who may load lists but not see the overview
+// gets just the form for lists, unless they ask for a district other than their own.
 func (req *request) renderCity(status int, district string, lists listsPart) error {
 	params := req.r.URL.Query()
 	showsDetails := params.Has("details") || lists.Notice != nil // an upload returns to the page that has the lists
@@ -113,7 +114,7 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 		return err
 	}
 
-	// An overview of several districts has the lists of the user's own.
+	// An overview of several districts has the lists of the user's own, if they may load them.
 	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city"), Lists: lists}
 	if len(doc.Districts) == 1 {
 		err = req.completeLists(&head.Lists, doc.Districts[0].District)

@@ -157,7 +157,8 @@ func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 	}
 }
 
-// addCounterMoves gives a row its usual move and, if the applicant is awaited, the button that records a call to them.
+// addCounterMoves gives a row its usual move, if the user has one. If the applicant is awaited and the user may write a
+// note, it adds the button that records a call to them.
 func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from string) {
 	newButton := func(option *view.Option) *moveButton {
 		button := newMoveButton(&c.Case, option)
@@ -184,7 +185,7 @@ func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from strin
 }
 
 // checkSupplement returns an error if a move leaves out a document that the applicant was asked for. It reports nothing
-// if the move will be refused anyway.
+// if the move's base is outdated, the move is not possible or it lacks a required field, because it is refused anyway.
 func (req *request) checkSupplement(ref string, move engine.Command) error {
 	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
 	if err != nil {

@@ -140,7 +140,8 @@ type coverage struct {
 }
 
 // procedureRows returns the procedures in which wards differ, the versions that wait to be adopted, and
-// the procedures that all wards run alike, each sorted by title after those with cases to migrate.
+// the procedures that all wards run alike. In each list the rows with more links, such as those to migrate cases, come
+// first, and the title breaks ties.
 func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 	for i := range c.doc.Procedures {
 		proc := &c.doc.Procedures[i]
@@ -351,7 +352,8 @@ func (c *coverage) calendarRows() []coverageRow {
 func (c *coverage) scheduledRows() []coverageRow {
 	var rows []coverageRow
 	for _, plan := range c.doc.Scheduled {
-		// The row of a decision stands for the adoptions of its versions, unless they are overdue.
+		// The row of a decision stands for the adoptions of its versions, unless they are overdue. It does not show
+		// withdrawals, so they get rows here.
 		if !plan.IsOverdue && plan.Withdraws == 0 && c.isOfDecision(plan.Procedure, plan.Version) {
 			continue
 		}
@@ -396,8 +398,8 @@ func (c *coverage) scheduledRows() []coverageRow {
 // maxChanges is how many differences a scheduled version shows.
 const maxChanges = 2
 
-// changes returns the first differences between the version that most wards run and another. It returns nil if either
-// cannot be read, because the row is complete without them.
+// changes returns the first differences between the version that most wards run and another. It returns nil if no ward
+// runs the procedure, and also if either version cannot be read, because the row is complete without them.
 func (c *coverage) changes(procedure string, version int) []string {
 	at := slices.IndexFunc(c.doc.Procedures, func(p admin.ProcedureCoverage) bool { return p.Procedure == procedure })
 	if at < 0 {
@@ -419,7 +421,7 @@ func (c *coverage) changes(procedure string, version int) []string {
 		return nil
 	}
 
-	// Every version has another decision, which is not worth one of so few lines.
+	// A new version usually names another decision, which is not worth one of so few lines.
 	diff := render.NewProcedureDiff(from, to, c.lang)
 	differences := slices.DeleteFunc(diff.Differences, func(d render.Difference) bool {
 		return d.Path == "legal.decision"

@@ -61,8 +61,8 @@ func (req *request) showDesk() error {
 	return req.renderDesk(http.StatusOK, notice, nil)
 }
 
-// deskBanner confirms the action that the query of a redirect describes, with the button that
-// undoes it. It returns nil if there is none.
+// deskBanner confirms the action that the query of a redirect describes, or returns nil if there is none. An action on
+// a single case (?done) gets a button that undoes it, if the user can.
 func (req *request) deskBanner() (*banner, error) {
 	query := req.r.URL.Query()
 	if n, err := strconv.Atoi(query.Get("recorded")); err == nil {

@@ -78,6 +78,7 @@ func (req *request) postBulk() error {
 	form := req.r.PostForm
 	selection := readSelection(form)
 
+	// A withheld form, such as one sent after its session had ended, records nothing. Its cases are selected again.
 	if req.withheld != nil {
 		status, notice := req.rejection(req.withheld)
 		desk := &deskBuilder{request: req, selected: map[string]string{}}
@@ -226,8 +227,8 @@ func (req *request) recordBulk(selection []selectedCase) error {
 	return desk.renderPage(status, notice)
 }
 
-// newBatches returns the batches that a form asks for: one for each officer for whom the user acts. The same form
-// always gets the same command id, so that a double click has one effect.
+// newBatches returns the batches that a form asks for: a single one to assign or forward, and otherwise one for each
+// officer for whom the user acts. The same form always gets the same command id, so that a double click has one effect.
 func newBatches(form url.Values, selection []selectedCase) (batches []engine.Batch) {
 	cmd := engine.Command{Event: form.Get("do")}
 	digest := sha256.Sum256(fmt.Append(nil, selection))
