@@ -33,9 +33,9 @@ var notDistributed = Setting{
 	Why:    i18n.T("Citus is installed, but all tables are on the coordinator; stop the servers and migrate the database"),
 }
 
-// prepareCitus reports whether the districts are distributed. If the database has Citus, it
-// distributes a schema that is new, and what a migration has added to a distributed one. Any other
-// needs the mode Migrate, because it may be large and in use.
+// prepareCitus reports whether the districts are distributed. If the database has Citus, an owner that is not read-only
+// distributes a schema that is new, and what a migration has added to a distributed one. Any other schema needs the
+// mode Migrate, because it may be large and in use.
 func prepareCitus(ctx context.Context, config Config, db *sqlx.DB, isOwner, isNew bool) (distributed bool, err error) {
 	var installed bool
 	if err := db.GetContext(ctx, &installed, sqlHasCitus); err != nil {
@@ -314,7 +314,8 @@ func (s *Store) askWorker(ctx context.Context, worker workerAddress, statement s
 		Result  string // the value, or without Success an error message
 	}
 	if err := s.db.GetContext(ctx, &reply, sqlAskWorker, worker.Name, worker.Port, statement); err != nil {
-		// Only a worker that used up the time counts as hung. A quick failure costs nothing to repeat.
+		// The worker counts as hung only if ctx has ended, normally by its timeout. A quick failure costs nothing to
+		// repeat.
 		if ctx.Err() != nil {
 			s.hungWorkers.Store(host, time.Now())
 		}

@@ -78,8 +78,8 @@ func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Micros
 // district must stay readable.
 const sweepWait = 500 * time.Millisecond
 
-// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The function locks the district's row first:
-// a case row that moved during a commit would look like a conflict to that commit.
+// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The SQL function locks the district's row first: a case row that
+// moved during a commit would look like a conflict to that commit.
 func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore.SweptRow) error {
 	if s.readOnly {
 		return nil
@@ -96,7 +96,7 @@ func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore
 	defer cancel()
 	_, err := call[string](limited, s, sqlMoveSweep, sqlstore.DistrictID(district), cases.bytes(), seqs.bytes())
 
-	// The read that called must not fail for a write that only saves work.
+	// The write only saves work, so running out of time for it does not fail the read that called.
 	tookTooLong := limited.Err() != nil && ctx.Err() == nil
 	if tookTooLong {
 		return nil

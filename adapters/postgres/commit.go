@@ -33,8 +33,8 @@ func newPending(change *store.Change, outcome *store.Outcome) pending {
 
 // Commit implements [store.Committer].
 //
-// If the server rejects a change that [store.Change.Check] allows, the changes of its district are
-// repeated in one transaction with a savepoint each, so that only that change fails.
+// If the server rejects the values of a change that [store.Change.Check] allows, the changes that were rolled back are
+// repeated district by district, with a savepoint each, so that only that change fails.
 func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	if err := s.checkUsable(ctx); err != nil {
 		return nil, err
@@ -112,8 +112,8 @@ func eachDistrict(ctx context.Context, batch []pending, do func(context.Context,
 
 // commit commits a sorted batch in one transaction, and sets its outcomes.
 func (s *Store) commit(ctx context.Context, batch []pending) error {
-	// batch_v1 is a shortcut to the result of commit_v1, for tables on one server. It writes all changes with one
-	// statement for each table, and does not take the first parameter.
+	// batch_v1 is a shortcut to the result of commit_v1, for tables on one server and changes of different cases. It
+	// writes all changes with one statement for each table, and does not take the first parameter.
 	statement := sqlCommit
 	args := commitArgs(batch)
 	if !s.apart && len(batch) > 1 && !repeatsCase(batch) {
@@ -306,7 +306,7 @@ func commitArgs(batch []pending) []any {
 		columns[i] = array{elem: elem, sizeHint: typicalElement * len(batch)}
 	}
 
-	// Only these two columns are large.
+	// Documents and entries are large, so reserve their actual sizes.
 	for _, change := range batch {
 		columns[docColumn].sizeHint += len(change.Row.Doc)
 		for i := range change.Entries {

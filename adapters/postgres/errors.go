@@ -83,7 +83,7 @@ func errorForCode(code string) error {
 		return store.ErrLocked
 	case "XX000": // an internal error, which is how Citus reports many temporary failures
 		return store.ErrUnavailable
-	case "42P01", "42703", "42883", "42804", "3F000": // a table, column or function is missing or different
+	case "42P01", "42703", "42883", "42804", "3F000": // the schema or a part of it is missing or different
 		return store.ErrCorrupt
 	}
 

@@ -28,7 +28,7 @@ func (s *Store) CheckJoin() error {
 // CommitWith implements [store.Joiner]. first has the role and the time zone of the program's own connections, and
 // should change settings only with SET LOCAL: the store restores just the role, the search path, the time zone and its
 // own settings. It runs before the district is locked, so it holds up no other case. Such transactions take at most
-// half of the store's connections.
+// half of the store's connections, unless it has only one.
 func (s *Store) CommitWith(
 	ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error,
 ) (store.Outcome, error) {

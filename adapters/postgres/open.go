@@ -85,7 +85,7 @@ const (
 	maxLifetime = 15 * time.Minute
 )
 
-// Open opens a database. It returns
+// Open opens a database. Its errors include
 //
 //   - ErrMissing if there is no database, or no schema and it may not create one;
 //   - ErrForeign if the schema belongs to another program, and ErrNewer if to a newer motcua that

@@ -145,7 +145,7 @@ func lendUntilClosed(ctx context.Context, raw any, lent chan<- *borrowedConn, en
 	restoreCtx, cancel := context.WithTimeout(context.Background(), lockTimeout)
 	defer cancel()
 	names := slices.Collect(maps.Keys(settings))
-	_, _ = conn.ExecContext(restoreCtx, conn.setAsLent(false, names...), nil) // fails only if the session is lost
+	_, _ = conn.ExecContext(restoreCtx, conn.setAsLent(false, names...), nil) // a failure cannot be remedied
 	return driver.ErrBadConn
 }
 

@@ -162,8 +162,8 @@ func (s *Store) all(ctx context.Context, dest any, statement string, args ...any
 	return s.read(ctx, statement, args, func() error { return s.db.SelectContext(ctx, dest, statement, args...) })
 }
 
-// read runs a query, and repeats it once if the connection turns out to be broken. statement and args are those
-// that query sends. They only select the share of the pool in which it runs.
+// read runs a query, and repeats it if the connection turns out to be broken, except after a network timeout on Citus.
+// statement and args are those that query sends. They only select the share of the pool in which it runs.
 func (s *Store) read(ctx context.Context, statement string, args []any, query func() error) error {
 	if err := s.checkUsable(ctx); err != nil {
 		return err

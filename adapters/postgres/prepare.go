@@ -87,6 +87,7 @@ func (c *preparingConn) QueryContext(ctx context.Context, query string, args []d
 // be sent as text.
 func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (driver.Stmt, error) {
 	// The connector does not prepare while the store is opening the schema, nor on Citus, which plans each call anew.
+	// On an indirect route a pooler could mix up the statements of its clients, and one plan does not suit every query.
 	if !c.connector.prepares || c.route == indirect || !mayPrepare(query) {
 		return nil, nil
 	}

@@ -193,7 +193,8 @@ func (p *primary) connect(ctx context.Context, hosts []host) (driver.Conn, insta
 	return p.connectToChosen(ctx, hosts)
 }
 
-// connectToChosen opens a connection to the chosen host, and fails unless it leads to the primary.
+// connectToChosen opens a connection to the chosen host. It fails if no primary can be settled on, or if the connection
+// is known to lead to another server.
 func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Conn, instance, error) {
 	index, _, _ := p.chosen()
 	conn, server, err := hosts[index].connect(ctx)
@@ -260,9 +261,9 @@ func (h host) ask(ctx context.Context) hostReply {
 	return hostReply{instance: server}
 }
 
-// choose takes the first host that has the latest timeline of its cluster. It takes none if two servers have that
-// timeline. If no host is acceptable and the chosen one did not answer, that one stays chosen, so that a failed attempt
-// to connect does not end the connections that work.
+// choose takes the first host that has the latest timeline of its cluster. It takes none if two servers of that cluster
+// have that timeline, or had it earlier and a host is now unreachable. If no host is acceptable and the chosen one did
+// not answer, that one stays chosen, so that a failed attempt to connect does not end the connections that work.
 func (p *primary) choose(hosts []host, replies []hostReply) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -173,7 +173,7 @@ func (s *Store) CheckServer(ctx context.Context) error {
 		if rewind.Occasion == "" { // there is no sign of a rollback
 			return nil
 		}
-		// admit saw no change of server, so the rows of an earlier time were put under the running one.
+		// admit has not called the handlers, as when the rows of an earlier time were put under the running server.
 		return s.reconnect(ctx, current)
 	})
 }

@@ -243,7 +243,8 @@ const (
 // maxSkew is the most by which the clocks of node and server may differ.
 const maxSkew = 2 * time.Second
 
-// evaluate returns the violations of the rules, and of maxSkew. now is the time of this machine.
+// evaluate returns the violations of the rules, and refuses a clock that is unreadable or off by more than maxSkew. now
+// is the time of this machine.
 func (f facts) evaluate(now time.Time) (refused, warned []Setting) {
 	for _, rule := range rules {
 		value := f[rule.name]
@@ -319,8 +320,8 @@ func (s *Store) Health(ctx context.Context) ([]Setting, error) {
 	return found, nil
 }
 
-// evaluateBlockers returns the blockers that are old enough to report. firstSeen holds the start
-// times of those that have none of their own; the second result replaces it for the next call.
+// evaluateBlockers returns the blockers that are old enough to report, and a warning if some may be hidden. firstSeen
+// holds the start times of those that have none of their own; the second result replaces it for the next call.
 func evaluateBlockers(blockers []vacuumBlocker, firstSeen map[string]time.Time) ([]Setting, map[string]time.Time) {
 	var found []Setting
 	stillSeen := map[string]time.Time{}

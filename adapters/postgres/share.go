@@ -199,6 +199,7 @@ func firstOf(args []any) any {
 // write makes one attempt at a write within its shares. A write takes none unless district is the id of a district.
 func (s *shares) write(ctx context.Context, district any, run func() error) error {
 	id, isDistrict := district.(int64)
+	// The check of pool is a safeguard: a store that was opened always has a size.
 	if !isDistrict || s.pool == 0 {
 		return run()
 	}

@@ -8,7 +8,7 @@ import (
 // tokenText returns only the secret, so that a script can use the output as it is.
 func tokenText(t view.Token, _ i18n.Lang) string { return t.Secret + "\n" }
 
-// tokensText returns a table with one row per token.
+// tokensText returns a table with one row per token, and below it a description of each service.
 func tokensText(v view.Tokens, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if len(v.Tokens) == 0 {

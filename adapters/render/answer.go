@@ -12,7 +12,7 @@ type UploadedAttachment struct {
 	Size int64  `json:"size"` // the length of the file in bytes
 }
 
-// answerText confirms the command and summarises the case.
+// answerText confirms the command and, unless the case is external, summarises it.
 func answerText(answer view.Answer, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	status := p.Say("Recorded")

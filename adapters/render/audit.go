@@ -16,7 +16,8 @@ type Export struct {
 	Format string `json:"format"`
 }
 
-// auditText returns the verdict, the totals, the fingerprint and the findings, or the first discrepancy.
+// auditText returns the verdict, which names any discrepancy. If the audit ran to its end, the totals, the fingerprint
+// and the findings follow.
 func auditText(audit view.Audit, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", audit.Verdict.In(lang))

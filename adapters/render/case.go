@@ -67,7 +67,7 @@ func (p *Printer) dueCell(c *view.Case) string {
 	return p.Say("unlimited::no due date") + suffix
 }
 
-// summaryRows returns the rows for the holder, the duty and the deadline, or for the outcome.
+// summaryRows returns the rows that say where an open case stands and when it is due, or how a case ended.
 func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	row := func(msg i18n.Msg, text string) { rows = append(rows, []string{p.Say(msg) + ":", text}) }
 	if c.Outcome != nil {

@@ -111,7 +111,8 @@ func (p *Printer) writePending(v *view.CaseDetail) {
 	}
 }
 
-// writeNext lists the moves that somebody may still make, and who: first those that the reader can.
+// writeNext lists the moves other than corrections that are not used up, and who makes them: first those that the
+// reader can make now.
 func (p *Printer) writeNext(v *view.CaseDetail) {
 	var possible, others Table
 	for i := range v.Next {
@@ -215,7 +216,7 @@ func (p *Printer) relativeRows(v *view.CaseDetail) [][]string {
 
 // childStatus says how a child case ended, or what it waits for.
 func (p *Printer) childStatus(child *view.Child) string {
-	// The child objected, and no later request of the same name was agreed. That says more than its outcome.
+	// An objection that no later agreement has lifted says more than the child's outcome.
 	if child.ObjectionStands {
 		return child.Objection
 	}
@@ -284,7 +285,7 @@ func (p *Printer) documentRows(v *view.CaseDetail) [][]string {
 			about = document.Name + p.Say(", received on paper")
 		case document.Erased:
 			about = document.Name + p.Say(", erased")
-		case document.Size == nil: // the journal names a file that this server does not have
+		case document.Size == nil: // this server does not have the first file, or the document lists none
 			about = document.Name + p.Say(", no file here")
 		default:
 			about = joinMapped(document.Files, ", ", describeFile)

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// casesText returns the page as a table.
+// casesText returns the page as a table with notes below it, or says that it is empty.
 func casesText(l view.Cases, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(l.AsOf.Missing, lang))
@@ -108,6 +108,7 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 	return strings.Join(parts, "; ")
 }
 
+// whyListed says why a case is on the reader's worklist.
 func (p *Printer) whyListed(c *view.ListedCase) string {
 	switch deref(c.Why) {
 	case view.WhyHeld:

@@ -58,7 +58,7 @@ func (m *message) text(lang i18n.Lang) (text string) {
 }
 
 // textNaming returns the message with at most overdueLimit numbers in each line of overdue cases, and at most
-// otherLimit in each other line.
+// otherLimit in each line of the other groups. overdueLimit also limits the numbers in the doubts.
 func (m *message) textNaming(overdueLimit, otherLimit int, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.writeDoubts(m.doubts(min(overdueLimit, maxReminderCodes)))
@@ -105,7 +105,7 @@ func ChatMessage(report view.DailyReport, lang i18n.Lang) string {
 }
 
 // OverviewMessage is [ChatMessage] for the own and external cases of one district. The overview must have its urgent
-// cases. Nobody is named for an external case whose due date has passed only since its latest list.
+// cases. An external case whose due date has passed only since its latest list is not put under its holder.
 func OverviewMessage(city report.City, lang i18n.Lang) string {
 	var doubts []string
 	for _, system := range city.Systems {

@@ -14,8 +14,7 @@ type procedurePrinter struct {
 	phrases *procedurePhrases
 }
 
-// procedureText returns a procedure as a lawyer reads it: the legal basis, the clocks, and each state with
-// its holder, duty, time limit and moves.
+// procedureText returns a procedure as a lawyer reads it: the legal basis, the clocks, the opening and the states.
 func procedureText(proc view.Procedure, lang i18n.Lang) string {
 	w := &procedurePrinter{NewPrinter(lang), newProcedurePhrases(lang, proc)}
 	w.writeHeader(proc)
@@ -128,6 +127,7 @@ func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
 	w.writeField(3, "Warnings", k.WarnAt...)
 }
 
+// writeState describes a state: its outcome if it is final, and otherwise who must do what by when, and the moves.
 func (w *procedurePrinter) writeState(state view.State) {
 	w.Line("")
 	// A final state has no holder, duty or moves.

@@ -113,7 +113,8 @@ func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.say("deciding step"), Was: was, Is: is}}
 }
 
-// procedureDiffText lists the differences, then counts the unchanged states, and ends with the look back.
+// procedureDiffText lists the differences, then counts the unchanged states, and ends with the look back, if any. Of a
+// first version it only says that it is new.
 func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	name := func(ref view.VersionRef) string {
@@ -155,7 +156,7 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 	return p.String()
 }
 
-// differenceSentence describes a changed property. Of a list, it names only the items that came or went.
+// differenceSentence describes a changed property. If items of a list came or went, it names only those.
 func (p *Printer) differenceSentence(change *Difference) string {
 	if change.Of != "" && strings.HasSuffix(change.Path, ".title") {
 		return p.Say("«%s» is now called «%s»", change.Was, change.Is)

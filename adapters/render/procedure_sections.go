@@ -136,7 +136,8 @@ func (w *procedurePhrases) procedureProperties(proc view.Procedure) []property {
 func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []section) {
 	for _, role := range proc.Roles {
 		s := w.namedSection("roles.", role, "the role")
-		// An owner that was corrected by hand keeps the title that its table wrote, so show its name too.
+		// A name of the form rank@body may be corrected by hand and keep the title that its table wrote, so show the
+		// name too.
 		if strings.Contains(role.Name, "@") {
 			s.title += " (" + role.Name + ")"
 			s.phrase += " (" + role.Name + ")"
@@ -188,6 +189,8 @@ func (w *procedurePhrases) namedSection(prefix string, part view.Named, kind i18
 	return s
 }
 
+// stateSection returns the section of a state, with its child cases and its moves as children. within is its time
+// limit.
 func (w *procedurePhrases) stateSection(state view.State, within procedure.Allowance) section {
 	path := "states." + state.Name
 	title := w.stateTitle(state.Name)

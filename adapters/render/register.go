@@ -5,7 +5,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// registerHistoryText lists the changes, grouped by time and author.
+// registerHistoryText lists the changes, grouped by time and author, and then those that are scheduled.
 func registerHistoryText(history view.RegisterHistory, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	changes := history.Changes

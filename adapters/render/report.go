@@ -45,6 +45,7 @@ func printReport(r *report.Report, lang i18n.Lang) *reportPrinter {
 // heading starts a section.
 func (p *reportPrinter) heading(msg i18n.Msg, args ...any) { p.Line("\n%s", p.Say(msg, args...)) }
 
+// district writes the sections of the report on one district, under its title and period.
 func (p *reportPrinter) district(district *report.DistrictReport) {
 	p.Line("\n%s, %s", strings.ToUpper(district.Title), p.period(district))
 
@@ -102,7 +103,7 @@ func (p *reportPrinter) vacancy(x report.Vacancy) string {
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
-// backlogs lists the backlogs that have late cases.
+// backlogs lists the first Top of the backlogs that have late cases, and counts the rest.
 func (p *reportPrinter) backlogs(district *report.DistrictReport) {
 	late := slices.DeleteFunc(slices.Clone(district.Backlogs), func(b report.Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {

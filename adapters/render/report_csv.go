@@ -99,6 +99,7 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 	return rows
 }
 
+// readingCSVRows returns a row for each value of each reading. The unit and the procedure are those of the query.
 func readingCSVRows(district *report.DistrictReport, query report.ReportQuery) (rows []reportCSVRow) {
 	for _, reading := range district.Readings {
 		for _, v := range reading.Values {

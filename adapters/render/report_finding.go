@@ -48,6 +48,7 @@ func (p *reportPrinter) findings(district *report.DistrictReport) {
 }
 
 // indicator writes the findings of one indicator with their evidence, those that lost the most working time first.
+// Unless the report asks for all, it stops after Top and counts the rest.
 func (p *reportPrinter) indicator(found []report.CaseFinding, zone calendar.Zone) {
 	slices.SortStableFunc(found, func(a, b report.CaseFinding) int {
 		return cmp.Compare(b.WorkingSeconds, a.WorkingSeconds)

@@ -24,7 +24,7 @@ func rolloutText(rollout admin.Rollout, lang i18n.Lang) string {
 	return p.String()
 }
 
-// RolloutLines returns one line for each outcome, with its districts, and what became of open cases.
+// RolloutLines returns one line for each outcome, with its districts, then the warnings and what became of open cases.
 // The lines about versions and districts are indented.
 func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 	p := NewPrinter(lang)

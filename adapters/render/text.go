@@ -41,9 +41,8 @@ func Text[R Response](response R, lang i18n.Lang) string {
 	return text
 }
 
-// TextOf is [Text] for a value whose type is known only at run time. It accepts a [Response], a
-// non-nil pointer to one, and any value that has a method Text(i18n.Lang) string. For every other
-// value, ok is false.
+// TextOf is [Text] for a value whose type is known only at run time. It accepts a [Response] and any value that has a
+// method Text(i18n.Lang) string, and follows non-nil pointers to reach one. For every other value, ok is false.
 func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 	switch response := value.(type) {
 	case view.Answer:

@@ -69,7 +69,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 		return s
 	}
 
-	// Time without a bar stays to scale as long as it leaves the bars half of the room.
+	// A gap without a bar stays to scale unless it is longer than all the work, when it would crowd out the bars.
 	skipTo := func(to time.Time) {
 		if !to.After(end) {
 			return
@@ -192,7 +192,7 @@ func (a *timeAxis) weekTicks(days []calendar.Date) (ticks []tick) {
 	return ticks
 }
 
-// clockTicks marks the start and about ten round times of day. The first mark of a later day shows its date instead.
+// clockTicks marks the start and up to about ten round times. The first mark of a later day shows its date instead.
 func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick {
 	stepMinutes := 60
 	for _, minutes := range []int{30, 15, 10, 5, 2, 1} {

@@ -34,7 +34,7 @@ const (
 
 // Timeline draws the picture of a case as an svg element, or returns "" if it has no segment. All text is escaped, so
 // the result can go into an HTML page, which must also include [TimelineStyle]. No label overlaps another: one that
-// finds no room is left to its bar's tooltip and to [TimelineFacts].
+// finds no room is left out. The tooltips and [TimelineFacts] still describe the bars.
 func Timeline(timeline *view.Timeline, cal *calendar.Calendar, size TimelineSize, lang i18n.Lang) string {
 	if len(timeline.Segments) == 0 {
 		return ""
@@ -84,8 +84,8 @@ type bar struct {
 	isRequest     bool
 }
 
-// chooseLanes merges the lanes with the least time if there are too many. The responsible unit and the last holder
-// always keep their own.
+// chooseLanes merges the lanes with the least time if there are too many. Those of the responsible unit and the last
+// holder are the last to be merged.
 func (d *drawing) chooseLanes() {
 	all := d.t.Lanes
 	lastHolder := d.t.Segments[len(d.t.Segments)-1].Lane
@@ -146,7 +146,8 @@ func (d *drawing) drawBackground() {
 		}
 	}
 
-	// Tint the time from the missed due date until the result was ready or, without a result, to the end of the axis.
+	// Tint the time from the missed due date until the case was settled or, without such a time, to the end of the
+	// axis.
 	if d.t.IsOverdue && !d.t.Due.IsZero() {
 		end := d.axis.end
 		if !d.t.Result.IsZero() {
@@ -310,7 +311,8 @@ func (d *drawing) drawBar(class string, b bar) {
 	d.bars = append(d.bars, b)
 }
 
-// drawMoments draws a labelled line for the due date, the result, the time that is viewed and the present.
+// drawMoments draws a line for the due date, the result, and the time that is viewed or else the present, as far as the
+// timeline has them. It labels the lines where there is room.
 func (d *drawing) drawMoments() {
 	if !d.t.ViewedAt.IsZero() { // fade what came later
 		later := span{d.axis.position(d.t.ViewedAt), d.axis.end}

@@ -310,7 +310,8 @@ func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) 
 	}
 }
 
-// writeBeside reports whether there was room for the whole text. The label of a pause may be longer than its line.
+// writeBeside writes text next to a part of a bar if there is room for all of it, and reports whether it did. The label
+// of a pause may be longer than its line.
 func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 	if !d.isUpright {
 		l := label{{class, text}}

@@ -192,7 +192,7 @@ func (b *batch) updateCase(change *store.Change, district *districtRow) (bool, e
 }
 
 // insertCase writes the row of a new case, and returns the count in its number. It reports false if the case exists.
-// It returns ErrFull, and writes nothing, if the series has no number left.
+// Otherwise it returns ErrFull, and writes nothing, if it needs a number and the series has none left.
 func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, written bool, err error) {
 	series := row.Number.Series
 	count = row.Number.Count

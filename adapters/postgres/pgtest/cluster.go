@@ -157,8 +157,8 @@ func serverUser() (*syscall.Credential, error) {
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, nil
 }
 
-// init creates the cluster's folder, has a program create the data files in it, and appends lines to the
-// configuration.
+// init creates the cluster's folder, has a program create the data files in it, and appends baseSettings and lines to
+// the configuration.
 func (c *Cluster) init(lines []string, program string, args []string) (err error) {
 	c.dir, err = os.MkdirTemp("", "motcua-postgres-")
 	if err != nil {
@@ -203,6 +203,7 @@ func (c *Cluster) command(name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
+// startSupervisor starts the script supervisor and keeps its pipes. The server does not run until [Cluster.Start].
 func (c *Cluster) startSupervisor() error {
 	cmd := c.command("/bin/sh", "-c", supervisor, "sh", c.bin, c.dir)
 	cmd.SysProcAttr.Setpgid = true // keep the test's interrupt from reaching the server

@@ -160,9 +160,8 @@ max_client_conn = 200
 ignore_startup_parameters = extra_float_digits
 `
 
-// Bouncer starts pgbouncer in transaction mode in front of the database at address, and returns its
-// URL. It connects as user, with fewer connections than a test opens. It skips the test if
-// pgbouncer is not installed.
+// Bouncer starts pgbouncer in transaction mode in front of the database at address, and returns its URL. It connects as
+// user. It skips the test if pgbouncer is not installed.
 func Bouncer(t testing.TB, address, user string) string {
 	t.Helper()
 	program, err := exec.LookPath("pgbouncer")

@@ -132,7 +132,7 @@ func (p *Proxy) trigger(sent []byte) (Cut, time.Duration, bool) {
 	return p.how, p.pause, true
 }
 
-// serve accepts clients until the listener is closed.
+// serve accepts clients until the listener is closed or fails.
 func (p *Proxy) serve() {
 	for {
 		client, err := p.listener.Accept()
