@@ -269,6 +269,7 @@ func (p phrase) name(kind string) (body, phrase) {
 		for _, written := range p[:length] {
 			word := i18n.Fold(written)
 			// "và" (and) is left out, so that a name is the same whether it is written with "và" or with a dash.
+			// The name goes into a role, so a word that does not fold to plain letters and digits is left out too.
 			if word == "va" || word == "" || !isAlphanumeric(word) {
 				continue
 			}
@@ -354,7 +355,8 @@ func (m *mention) means(other *mention) bool {
 	return m.rank == other.rank && division.is(otherDivision) && agenciesAgree
 }
 
-// readActor returns the rank and the bodies that an actor names. Of several people, it reads the first.
+// readActor returns the rank and the bodies that an actor names. Of several people it takes the first rank, but the
+// bodies may come from any of them. An actor without a rank is an officer.
 func readActor(text string) mention {
 	text = inFull(text)
 	plain := words(text)
@@ -373,7 +375,7 @@ func readActor(text string) mention {
 
 	switch {
 	case actor.rank == desk:
-		// All desks share one role. A department ("Sở") is kept, because it shows the table's level and own agency.
+		// A desk's role ignores its bodies. A department ("Sở") is kept: it shows the table's level and agency.
 		actor.division = body{}
 		if actor.agency.kind != "so" {
 			actor.agency = body{}
@@ -406,7 +408,7 @@ func syllablesOf(text string) phrase {
 
 func (m *mention) hasNoBody() bool { return m.division.isZero() && m.agency.isZero() }
 
-// readBodies takes the first division and the first agency that a phrase names.
+// readBodies takes a division and an agency from a phrase: the first of each, unless that is too vague.
 func (m *mention) readBodies(rest phrase) {
 	for len(rest) > 0 {
 		kind, isDivision, kindLength := rest.kind()
@@ -469,7 +471,7 @@ func (m *mention) placeAgency(plain string) {
 		// A leader at the desk leads the service centre, and readActor then makes them a head.
 		m.agency = serviceCentre
 	case isAtDesk && m.rank == procedure.RankClerk && kind == serviceCentre.kind:
-		// Without an agency, the clerk takes that of the rows around it: see agencyOf.
+		// Without an agency, the clerk takes that of an earlier row or of the table: see agencyOf.
 		m.agency = body{}
 	case m.rank == "" && m.meansConsultedBodies(plain):
 		// An actor with a rank is a person in one body, even if its words mention consulting.

@@ -121,7 +121,7 @@ const maxTables = 5000
 
 // Read reads an annex from a Word document (.docx), a workbook, or text whose cells are separated
 // by commas, semicolons, tabs or bars. The content decides the format. An error is an [i18n.Error],
-// and means that the file could not be read at all.
+// and means that the whole file is refused; a table that cannot be used is only listed in Report.LeftOut.
 func Read(content []byte, opts Options) (*Report, error) {
 	sheets, skipped, err := readSheets(content)
 	if err != nil {
@@ -320,7 +320,7 @@ func (r *Report) UnusedColumns() string {
 	return strings.Join(slices.Compact(all), "; ")
 }
 
-// Text returns the report for a terminal.
+// Text returns the report for a terminal. Its closing count of written procedures leaves out the unchanged ones.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := &reportPrinter{lang: lang}
 
@@ -367,6 +367,7 @@ func (out *reportPrinter) add(line string) { out.lines = append(out.lines, line)
 // say translates a message and adds it as a line.
 func (out *reportPrinter) say(msg i18n.Msg, args ...any) { out.add(i18n.T(msg, args...).In(out.lang)) }
 
+// procedure adds the lines about one procedure. For an unchanged one it omits the file, the figures and the level.
 func (out *reportPrinter) procedure(p *Procedure) {
 	if p.IsUnchanged {
 		out.say("line %d: %s is unchanged", p.Line, p.Name)

@@ -91,8 +91,8 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 			actor := s.proposedActor()
 			keys := []string{actor.Key}
 			if actor.NamesBody {
-				// The key includes the role. The published role differs from the proposed one if the table was
-				// told its body, so both keys lead to the answer.
+				// The key includes the role. The published role may differ from the proposed one, as when the table
+				// was told its body, so both keys lead to the answer.
 				s.Answer = answer
 				keys = append(keys, s.proposedActor().Key)
 			} else {
@@ -112,8 +112,7 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 	return known
 }
 
-// match finds the procedure that each table amends: the one with its code and level. Among several, and for a table or
-// procedure without a code, the title decides. A copy that no district has adopted yields to the procedure in force.
+// match finds the procedure that each table amends, by its code and level or else by its title: see matchTable.
 func (c Catalogue) match(tables []*table) {
 	amenders := map[*published][]*table{}
 	for _, t := range tables {
@@ -123,7 +122,8 @@ func (c Catalogue) match(tables []*table) {
 		}
 	}
 
-	// Only one table can become the next version of a procedure: the first with its title, if any has it.
+	// Only one table can become the next version of a procedure. Of several, that is the first with its title. If none
+	// has the title, they all become new procedures.
 	for p, rivals := range amenders {
 		if len(rivals) == 1 {
 			continue
@@ -212,7 +212,7 @@ func (c Catalogue) checkTitles(tables []*table) {
 
 	for _, t := range tables {
 		if t.amends != nil {
-			// So far a table amends a procedure by its code or by its exact title, so other words point to a wrong code.
+			// So far a table amends a procedure by its code or its exact title, so other words may mean a wrong code.
 			if likeness(titleWords(t.fullTitle()), titles[t.amends]) < 1 {
 				t.note("the code is that of «%s», so the table replaces and renames that procedure; check the code", t.amends.shortTitle())
 			}
@@ -236,8 +236,9 @@ func (c Catalogue) checkTitles(tables []*table) {
 	}
 }
 
-// nearTitles returns the procedures of the table's level that have nearly its title, and that no table amends yet. If
-// the table's level is a guess, it also notes a procedure of another level with the same title.
+// nearTitles returns the procedures of the table's level that the table may be meant to amend, judging by its title.
+// If the table's level is a guess, it also notes a procedure of another level with the same title. It ignores the
+// procedures that a table amends already.
 func (c Catalogue) nearTitles(t *table, titles map[*published]wordSet, isAmended map[*published]bool) []*published {
 	own := titleWords(t.fullTitle())
 	hasCode := len(t.codes()) > 0

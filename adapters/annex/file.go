@@ -114,6 +114,7 @@ func rowsOf(s officefile.Sheet) []row {
 	return slices.DeleteFunc(rows, func(r row) bool { return len(r.filled()) == 0 })
 }
 
+// readBook recognises the format of a file by its first bytes, and returns its cells.
 func readBook(b []byte) (*officefile.Book, error) {
 	switch {
 	case len(b) > officefile.MaxFile:
@@ -221,6 +222,7 @@ func splitQuoted(text string, separator rune) (records []row, ok bool) {
 	reader.Comma = separator
 	reader.FieldsPerRecord = -1
 	reader.ReuseRecord = true
+	// With tabs, a stray quote is an error, so that text pasted from Word is left to splitLines. CSV tolerates one.
 	reader.LazyQuotes = separator == ',' || separator == ';'
 
 	for {

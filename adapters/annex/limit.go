@@ -85,7 +85,7 @@ func inDigits(text string) string {
 	return mixedNumber().ReplaceAllStringFunc(andAHalf().ReplaceAllString(text, "$1,5 $2"), decimals.Replace)
 }
 
-// oneAmount returns the amount that the time of a step comes to, or zero if it is none or several.
+// oneAmount returns the amount that the time of a step comes to, or zero if it cannot be read as exactly one.
 func oneAmount(text, unit string) amount {
 	list, ok := mainAmounts(text, unit)
 	if !ok || len(list) == 0 || len(list) > 2 {
@@ -112,8 +112,9 @@ func oneAmount(text, unit string) amount {
 	return amount{}
 }
 
-// amountsIn returns the amounts in a text. It reports false if there are also some that cannot be
-// read. A number alone is in the given unit, if there is one.
+// amountsIn returns the amounts among the first 20 candidates in a text, without dates and times of day. It reports
+// false if it leaves out one that is no valid limit, that follows another number, or whose number is absurdly long.
+// A text that is only a number is in the given unit, if there is one.
 func amountsIn(text, unit string) (list []amount, ok bool) {
 	text = inDigits(text)
 	if bareNumber().MatchString(text) {
@@ -189,7 +190,8 @@ func unitOfHeading(heading string) string {
 	return ""
 }
 
-// amountOfMinutes returns a sum in days and their quarters if it can, else in hours or minutes.
+// amountOfMinutes returns a sum in the largest unit that fits: days and their quarters, whole hours, or minutes. With
+// inHours it does not use days.
 func amountOfMinutes(minutes int64, inHours, isWorking bool) amount {
 	const (
 		day     = 8 * 60
@@ -262,7 +264,7 @@ func (t *table) readTotal(closing *row) amount {
 }
 
 // readTotalAbove returns the first total in the title or the lines under it, or else the one in the heading of the time
-// column, or zero. It notes the other limits that those lines mention.
+// column, or zero. It notes the other lines there that seem to state a limit.
 func (t *table) readTotalAbove() amount {
 	var total amount
 	for _, r := range t.about {

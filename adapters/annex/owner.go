@@ -52,8 +52,8 @@ func (t *table) readActors() {
 	}
 }
 
-// spellOut replaces each abbreviated body by the one body among all tables that has its initials. If there are several,
-// the abbreviation stays as it is. If there is none, its initials become its name.
+// spellOut replaces each abbreviated body by the one body of its kind, among all tables, that has its initials. If
+// there are several, the abbreviation stays as it is. If there is none, its initials become its name.
 func spellOut(tables []*table) {
 	var all []*body
 	for _, t := range tables {
@@ -78,8 +78,8 @@ func spellOut(tables []*table) {
 	}
 }
 
-// levelOfRows returns the level of the body that first works on a case, or "" if the rows do not tell. isSure is false
-// if no row names that body.
+// levelOfRows returns the level that the rows point to, or "" if they do not tell. isSure is true if a row names an
+// agency that settles the level, and false if there are only hints.
 func (t *table) levelOfRows() (level string, isSure bool) {
 	var decides body // the agency of the last signer
 	for _, s := range t.steps {
@@ -93,7 +93,7 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 		switch kind := s.agency.kind; {
 		case s.rank == desk: // a desk may receive cases for either level, so it counts only below, as a last resort
 		case s.agency.is(communeCommittee) && (level != province || s.isLeaderOrClerk()):
-			// An officer of the commune after rows of the province does not count: a department may only consult it.
+			// After hints of the province, only a leader or clerk counts: a department may merely consult the commune.
 			return commune, true
 		case decides.is(communeCommittee), level == commune && decides.is(body{kind: "ubnd"}):
 			// The commune decides, so a body such as the land registry is only asked.
@@ -161,7 +161,7 @@ func (m *mention) namesBody() bool {
 }
 
 // complete gives an agency that is named only by its kind, such as "Sở", the name that it has elsewhere in the table,
-// or in own.
+// or in own, if there is one. A committee is that of the table's level, and so is an unspecified agency in a commune.
 func (t *table) complete(agency body, own mention) body {
 	isAny := agency.isUnspecified()
 	switch {
@@ -173,7 +173,8 @@ func (t *table) complete(agency body, own mention) body {
 		return body{kind: agency.kind, name: "tinh"}
 	}
 
-	// An actor without a kind means the first agency that has a leader or a desk here.
+	// An actor without a kind means the first agency, other than a committee, that a row names with a leader, a clerk,
+	// a desk or a division.
 	for _, s := range t.steps {
 		other := s.agency
 		isOwn := (s.isLeaderOrClerk() || s.rank == desk || !s.division.isZero()) && !other.isCommittee()
@@ -194,13 +195,14 @@ func (t *table) complete(agency body, own mention) body {
 	return agency
 }
 
-// agencyOf returns the agency in which step i is done. A case goes up to a leader and leaves through a clerk. So a row
-// that names no agency is in that of the next leader or clerk, or else in that of the row before.
+// agencyOf returns the agency in which step i is done. A case goes up to a leader and leaves through a clerk. So an
+// officer or head who names no agency is usually in that of the next leader or clerk in the same part of the table.
+// Failing that, and for a leader or clerk, it looks at the earlier rows, and then takes the table's own agency.
 func (t *table) agencyOf(i int, own mention) body {
 	s := &t.steps[i]
 	_, isInCommune := s.division.inCommune()
 	isInCommune = isInCommune && t.isOfCommune()
-	// Until a leader has signed, a division that communes have belongs to the commune's own committee.
+	// In a commune's table, a division that communes have is taken for the commune's own until a leader has signed.
 	if !s.agency.isZero() || (isInCommune && !t.isSigned(i)) {
 		return t.complete(s.agency, own)
 	}
@@ -214,7 +216,8 @@ func (t *table) agencyOf(i int, own mention) body {
 		}
 	}
 
-	// Look back within this part, for a row other than the desk's that shows which agency has the case.
+	// Look back within this part, for a row other than the desk's that shows which agency has the case. A commune's
+	// own division does not look back: it falls to the commune's committee.
 	for j := i; j > 0 && !t.beginsPart(j) && !isInCommune; j-- {
 		before := &t.steps[j-1]
 		showsAgency := before.isLeaderOrClerk() || !before.division.isZero() || before.agency.kind == "so"
@@ -269,7 +272,8 @@ func (t *table) proposeFor(i int, own mention) {
 		return
 	}
 
-	// A consulted body is outside, and so is a body of the other level, except the service centre.
+	// A consulted body is outside. So is the commune's committee in a table of the province, and in a commune's table
+	// every agency but that committee and the service centre.
 	isOfOtherLevel := s.home.is(communeCommittee) != t.isOfCommune()
 	s.IsOutside = s.home.is(consulted) || (isOfOtherLevel && !s.home.is(serviceCentre))
 	// isOwn marks an officer or a head of the table's own agency whose row names no division.
@@ -317,10 +321,11 @@ func (t *table) roleIn(s *step, division body) string {
 		names = []string{division.id(), cmp.Or(s.home, anyAgency).id()}
 	}
 
-	// Without a division, the agency names the body. In a commune's own table, its committee needs no name.
+	// Without a division, the agency names the body. In a commune's own table, its committee needs no name. If the
+	// agency is vague, is not outside and is not in the row's own words, only a signer's role includes it.
 	switch {
 	case names != nil, isInCommune && t.isOfCommune():
-	case !s.home.needsName(), s.IsOutside, !s.agency.isZero(): // a bare "Chuyên viên" keeps its plain rank
+	case !s.home.needsName(), s.IsOutside, !s.agency.isZero():
 		names = []string{s.home.id()}
 	case s.rank == procedure.RankSigner:
 		names = []string{cmp.Or(s.home, anyAgency).id()}
@@ -340,8 +345,8 @@ func (s *step) isConsulted() bool {
 }
 
 // isDivisionInDoubt reports whether the rows of an agency name a division, and yet do not settle that of the rows which
-// name none. That is so if the division is only consulted, if its officer comes in after an officer without a division,
-// or if several divisions act before such a row.
+// name none. That is so if the divisions are only consulted, if the first to act begins with an officer who comes after
+// an officer without a division, or if several divisions act before a row without one.
 func (t *table) isDivisionInDoubt(agency body) bool {
 	named := map[string]bool{}
 	hasConsulted := false
@@ -365,7 +370,8 @@ func (t *table) isDivisionInDoubt(agency body) bool {
 }
 
 // colleague returns the nearest row of the same agency from which step i takes its body, or nil. An officer or a head
-// looks for one whose division is known, and anybody for a leader or clerk whose role is settled.
+// looks for an officer or head who is not merely consulted, and who has a division or a settled body. A leader or clerk
+// whose agency lacks a name looks for a leader or clerk with a settled body.
 func (t *table) colleague(i int) *step {
 	s := &t.steps[i]
 	hasSettledBody := func(o *step) bool { return o.isSettled && strings.Contains(o.Owner, "@") }
@@ -425,7 +431,7 @@ func (t *table) checkOwners() (needsBody bool) {
 			hasNotedVague = true
 			t.note("line %d: «%s» does not say which agency it belongs to, so it is %s for now; name the table's own body", current.line, written, current.Owner)
 		}
-		// A plain rank has no body yet. It gets no note, but naming the table's body may change it.
+		// A plain officer or head has no body yet, and naming the table's body may give them one.
 		if isVague || current.Owner == procedure.RankOfficer || current.Owner == procedure.RankHead {
 			needsBody = true
 		}
@@ -454,7 +460,7 @@ func (t *table) checkPeople(i int) {
 		t.note("line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
 	}
 
-	// A deputy, or the leader of some unit, may not be the leader of the next row.
+	// A deputy, or the leader of some unit, may be another person than the leader of an earlier row with the same role.
 	post := func(role string) [2]bool {
 		w := words(inFull(role))
 		return [2]bool{begins(w, "pho"), begins(w, "lanh dao don vi", "thu truong don vi")}
@@ -473,15 +479,15 @@ func (t *table) checkSigning(i int) {
 		return
 	}
 
-	// A head may approve and sign, so only other ranks are noted. Initialling ("ký nháy", "ký tắt"), signing for
-	// receipt ("ký nhận") and "kỹ thuật" (technical) begin like a signature, but are none.
+	// An approval is noted for any rank but a head, and a mere signature or decision only for an officer. Initialling
+	// ("ký nháy", "ký tắt"), signing for receipt ("ký nhận") and "kỹ thuật" (technical) only begin like a signature.
 	approves := begins(duty, "ky duyet", "phe duyet", "xem xet ky", "xem xet phe duyet")
 	signs := begins(duty, "ky", "quyet dinh") && !begins(duty, "ky nhay", "ky tat", "ky nhan", "ky thuat")
 	if (approves && rank != procedure.RankHead) || (signs && rank == procedure.RankOfficer) {
 		t.note("line %d: «%s» does not say who signs among the leaders; the step goes to %s", s.line, shorten(s.Role, 80), s.Owner)
 	}
 
-	// A submission to a chair, a director or the leaders of an agency needs a signer. A head will do for any other.
+	// A submission to a chair, a director, a committee or a department's leaders needs a signer, not just a head.
 	needsSigner := has(duty, "trinh chu tich", "trinh pho chu tich", "trinh giam doc", "trinh ubnd", "trinh uy ban",
 		"trinh lanh dao ubnd", "trinh lanh dao uy ban", "trinh lanh dao so")
 	submits := needsSigner || has(duty, "trinh ky", "trinh lanh dao")
@@ -557,7 +563,8 @@ func (t *table) keepOwner(s *step) bool {
 	return true
 }
 
-// setOwners gives each step its role. It returns the actors that are new to the catalogue or have several roles in it.
+// setOwners gives each step its role. It returns the actors that are new to the catalogue or have several roles in it,
+// except those that keep their role from the amended procedure.
 func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed []Actor) {
 	givenBody := cmp.Or(opts.Bodies[t.index], opts.Body)
 	own := readActor(givenBody)
@@ -584,7 +591,7 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 			unconfirmed = append(unconfirmed, actor)
 		}
 
-		// A bare rank is not settled, because its body still depends on this table.
+		// An actor that names no body and has only a rank is usually not settled: its body still depends on this table.
 		s.isSettled = actor.NamesBody || actor.IsOutside || actor.Owner == desk || strings.Contains(actor.Owner, "@")
 		if s.isSettled {
 			s.Answer = actor.Answer

@@ -30,8 +30,9 @@ type kept[T any] struct {
 	readAt time.Time
 }
 
-// readOrReuse returns what read returns for a district. With mayLag, it caches a result for which read needed many
-// rows, and returns that for a while instead. The cache holds one value of each type T for a district.
+// readOrReuse returns what read returns for a district. With mayLag, and unless the overview is of the past, it caches
+// a result for which read needed many rows, and returns that for a while instead. The cache holds one value of each
+// type T for a district.
 func readOrReuse[T any](
 	o *overview, district string, mayLag bool, read func() (value T, rows int, err error),
 ) (T, error) {
@@ -121,7 +122,7 @@ func distinct(cases []CaseKey) []CaseKey {
 	})
 }
 
-// addReviews adds the cases of a district to the families and to the lost time.
+// addReviews adds the cases of a district to the families and to the lost time, and marks the units that they blame.
 func (o *overview) addReviews(ctx context.Context, district string) error {
 	reviews, err := readOrReuse(o, district, o.isOfManyDistricts(), func() ([]caseReview, int, error) {
 		return o.review(ctx, district)
@@ -203,7 +204,8 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 }
 
 // casesToReview returns the ids of the cases of a log that are open or were open in a period, except those whose
-// summaries show that all is well. It also returns how many summaries it has read.
+// summaries show that all is well, and of all that have changed since their summary. An id may repeat. It also returns
+// how many summaries it has read.
 func (o *overview) casesToReview(
 	ctx context.Context, log string, from, to time.Time,
 ) (ids []string, rows int, err error) {

@@ -44,7 +44,7 @@ type survey struct {
 }
 
 // survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The
-// caller may set the owner or a callback in base; survey fills in the other fields from the query.
+// caller may set the owner or a callback in base, which then becomes part of the survey.
 func (c *call) survey(
 	ctx context.Context, district *presenter.District, query *ReportQuery, base *finding.Survey,
 ) (*survey, error) {

@@ -18,7 +18,7 @@ import (
 )
 
 // report returns the district's part of a report, and its place in a ranking. It leaves to the
-// caller the dependency cycles and the external cases.
+// caller what needs further reads, such as the dependency cycles, the external cases and the praise.
 func (s *survey) report() (DistrictReport, DistrictRank) {
 	cal := s.Calendar()
 	doc := DistrictReport{
@@ -32,7 +32,7 @@ func (s *survey) report() (DistrictReport, DistrictRank) {
 		Cases:    newCaseFlow(&s.Sum.Filed),
 		Children: newCaseFlow(&s.Sum.Children),
 
-		// Empty lists encode as JSON arrays, not as null.
+		// These lists encode as JSON arrays even if they stay empty, not as null.
 		Backlogs:       []Backlog{},
 		Vacant:         []Vacancy{},
 		Findings:       []CaseFinding{},
@@ -118,8 +118,8 @@ func (s *survey) describeReadings(readings []finding.Reading) []Reading {
 	return mapSlice(readings, func(r finding.Reading) Reading { return newReading(&r, s.Lang) })
 }
 
-// addPraised names the best units of the period as an overview does, from own and external cases together. A report on
-// one unit has nothing to compare it with, and names none.
+// addPraised names the best units of the period among those without a late result or blame, from own and external
+// cases together. A report on one unit has nothing to compare it with, and names none.
 func (s *survey) addPraised(doc *DistrictReport, external []presenter.ExternalCase) {
 	doc.Praised = []string{}
 	if s.query.Unit != "" {
@@ -252,7 +252,8 @@ func compareIndicators(a, b *view.Finding) int {
 	)
 }
 
-// addBacklogs adds the open cases by unit and step, and the roles that nobody has there now.
+// addBacklogs adds the open cases by unit and step. Unless the query gives the period an end, it also adds the roles
+// for which cases wait and that nobody in their unit has now.
 func (s *survey) addBacklogs(doc *DistrictReport) {
 	roleTitles := s.RoleTitles(s.runs)
 	roleTitles[organisation.AnyRole] = i18n.T("any officer").In(s.Lang)
@@ -445,6 +446,7 @@ func newCaseFlow(tally *finding.Tally) CaseFlow {
 	}
 }
 
+// newReading describes a reading in a language. A value that is unmeasurable, or is a share of nothing, stays nil.
 func newReading(reading *finding.Reading, lang i18n.Lang) Reading {
 	doc := Reading{
 		Indicator:   reading.Indicator.ID,

@@ -73,7 +73,7 @@ type CompletedWork struct {
 }
 
 // WorkLog returns the work that an officer completed in a month. officer is an id or a name, or "" for the caller.
-// month has the form "2026-12", or is "" for the current month.
+// month has the form "2026-12", or is "" for the current month. Confidential cases are left out.
 //
 // It needs the right [auth.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
@@ -135,7 +135,8 @@ func monthBounds(cal *calendar.Calendar, month string) (from, to time.Time, err 
 	return cal.Midnight(first), cal.Midnight(calendar.DateOf(year, number+1, 1)), nil
 }
 
-// completedWork returns the work that an officer completed in [from, to), according to the log of one district.
+// completedWork returns the work that an officer completed in [from, to), according to the log of one district. It
+// leaves out confidential cases, as readLog does.
 func (c *call) completedWork(
 	ctx context.Context, district, officer string, from, to time.Time,
 ) (all []CompletedWork, err error) {

@@ -40,10 +40,10 @@ func (g *grant) isReplacedBy(other grant) bool {
 	return isLasting && expiresLater && isIssuedNearExpiry
 }
 
-// Alerts returns an alert for each token that has not been replaced, in all reachable districts. It is due 14 days
-// before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long again
-// afterwards, unless the token is revoked or the district issues another. The alert for a token that lives less than
-// a week counts down to the expiry, and is never due. Alerts checks no right and writes nothing.
+// Alerts returns alerts about the expiry of tokens that have not been replaced, in all reachable districts. An alert is
+// due 14 days before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long again
+// afterwards, unless the token is revoked, is replaced or is of no use for another reason. The alert for a token that
+// lives less than a week only counts down to the expiry, and then ends. Alerts checks no right and writes nothing.
 func (a *Access) Alerts(ctx context.Context) ([]view.Alert, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {

@@ -206,7 +206,7 @@ const NounToken errs.Noun = "token"
 
 // Invite returns a link, at the address server, with which an officer can set a password once,
 // within three days. It cancels their earlier invitations; their old password stays valid until
-// they use it.
+// they use the link.
 func (c *Client) Invite(ctx context.Context, district, officer, server string) (view.Invitation, error) {
 	district = cmp.Or(district, c.who.District)
 	if err := c.engine.Within(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {

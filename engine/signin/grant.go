@@ -211,9 +211,9 @@ func secretOf(table kv.Table, district string, random [32]byte) string {
 // secretPattern matches the results of secretOf.
 var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_-]{43}|[a-z2-9-]{24})$`)
 
-// authenticate returns the grant of a secret. It returns ErrUnauthenticated if the grant is
-// missing or expired, if it is no token and of an earlier epoch, or if its officer has been without a post since it
-// was issued. So a grant does not revive when a merger gives its officer's id to someone else.
+// authenticate returns the grant of a secret. It returns ErrUnauthenticated if the secret is malformed, if the grant is
+// missing or expired, if it is no token and of another epoch, or if it has lost its holder: see hasHolder. So a grant
+// does not revive when a merger gives its officer's id to someone else.
 func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string) (grant, error) {
 	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
@@ -432,9 +432,10 @@ func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.I
 	return who, nil
 }
 
-// checkToken returns ErrUnauthenticated if a token's issuer has lost the right, if its officer now needs a second
-// factor, if its epoch is unknown here, or if its district has left. Otherwise it returns ErrUnapproved while the
-// district awaits approval. It does not check the expiry or the holder's post.
+// checkToken returns ErrUnauthenticated if the issuer of a service's token has lost the right, if a token was earned by
+// a password alone and its officer now needs a second factor, if its epoch is unknown here, or if its district has
+// left. Otherwise it returns ErrUnapproved while the district awaits approval. It does not check the expiry or the
+// holder's post.
 func (a *Access) checkToken(ctx context.Context, token *grant) error {
 	state, err := a.host.Districts.Register(ctx, token.district)
 	if err != nil {

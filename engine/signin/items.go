@@ -61,6 +61,7 @@ func (c *cachedItems) PutItems(ctx context.Context, district string, items []sto
 	return errmap.Wrap(err)
 }
 
+// Item returns the value of an item. For a frequent kind, it reuses a value that was read less than cacheTTL ago.
 func (c *cachedItems) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	if !slices.Contains(c.frequent, kind) {
 		value, err := c.store.Item(ctx, kind, district, name)

@@ -128,8 +128,8 @@ func (a *Access) StartPasswordSession(
 // maxLoginBytes is the length above which a login is taken to be nobody's.
 const maxLoginBytes = 200
 
-// verify finds the account of a login, and calls checkCredentials within the rate limits. It logs each failure.
-// An unknown login takes the same path as a known one, so that neither the time nor the limits tell them apart.
+// verify finds the account of a login, and calls checkCredentials within the rate limits. It logs each attempt that is
+// wrong or over the limits. An unknown login is hashed and limited like a known one, so as not to reveal which exist.
 func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, account, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {

@@ -23,9 +23,10 @@ import (
 // each. To replace a token, issue another under the same name.
 //
 // An administrator must be signed in to issue one, and it ends when they no longer administer the district. Only the
-// operator may grant ForHeads; for anybody else it is ErrDenied. A name cannot be used by both the operator and an
-// administrator; that is ErrConflict. The error is ErrInvalid for a malformed name, a procedure that is unknown or
-// confidential, an unknown task, or a service that could do nothing.
+// operator may grant ForHeads; for anybody else it is ErrDenied. It is ErrConflict if an administrator takes a name
+// that the operator has used, or the operator one under which an administrator's token is still stored. The error is
+// ErrInvalid for a malformed name, a procedure that is unknown or confidential, an unknown task, a service that could
+// do nothing, or a life that is out of range.
 func (c *Client) NewServiceToken(
 	ctx context.Context, district string, service auth.Service, life time.Duration,
 ) (view.Token, error) {
@@ -133,8 +134,8 @@ func (c *Client) checkNameForOperator(ctx context.Context, district, name string
 	return nil
 }
 
-// checkNameForAdministrator refuses a name that the operator has ever used. It reads the registers and not the stored
-// tokens, because an administrator can revoke the operator's token.
+// checkNameForAdministrator refuses a name that the operator has ever used in the lineage. It reads the registers and
+// not the stored tokens, because an administrator can revoke the operator's token.
 func (c *Client) checkNameForAdministrator(ctx context.Context, district, name string) error {
 	lineage, err := c.access.lineageDistricts(ctx, district)
 	if err != nil {

@@ -94,7 +94,7 @@ type Setup struct {
 }
 
 // SetUp creates the first district, which ends all set-up links. It returns the secret of an invitation for
-// the administrator. Of several calls at once, on any nodes, at most one succeeds; the others get
+// the administrator. Of several different attempts at once, on any nodes, at most one succeeds; the others get
 // ErrConflict or ErrUnauthenticated. An invalid file is ErrInvalid, and leaves the link valid.
 func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err error) {
 	if len(setup.Attempt) < 16 {

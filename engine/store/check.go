@@ -199,7 +199,8 @@ func CheckCursor(district, reader string, from, to int64) error {
 	return checkText(district, reader)
 }
 
-// CheckSummaries returns an ErrInvalid if the arguments of [Summaries.Summarise] are malformed.
+// CheckSummaries returns an ErrInvalid if the rows for [Summaries.Summarise] are malformed or, if the cursor is to
+// move, its other arguments.
 func CheckSummaries(district, reader string, from, to int64, rows []Summary) error {
 	// With from equal to to, Summarise writes only the rows.
 	if movesCursor := from != to; movesCursor {

@@ -39,9 +39,8 @@ type WorkItem struct {
 	Origin i18n.Text
 }
 
-// Worklists groups by holder the cases that are overdue, or must be finished today or on the next
-// working day. The holder of the longest overdue case comes first, but cases that became late
-// elsewhere come after those that did not.
+// Worklists groups by holder the cases that are overdue, or must be finished today or on the next working day. A
+// holder's doubted cases form a list of their own. The lists follow the order of their first cases in workItems.
 func (m DailyReport) Worklists() []Worklist {
 	type holder struct {
 		officer, unit string
@@ -63,7 +62,7 @@ func (m DailyReport) Worklists() []Worklist {
 	return lists
 }
 
-// workItems returns the cases of all worklists, the most urgent first.
+// workItems returns the cases of all worklists: the overdue ones, then those due today, then those due next.
 func (m DailyReport) workItems() []WorkItem {
 	var items []WorkItem
 	for _, owed := range m.Overdue {
@@ -88,7 +87,8 @@ func (m DailyReport) workItems() []WorkItem {
 	return items
 }
 
-// Origin says where an overdue case became late, or is zero if that was with its holder.
+// Origin says where an overdue case became late. It is zero if that was with its holder, if the case is doubted, or if
+// no list has it.
 func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
 	inherited, ok := m.Inherited(owed)
 	if !ok {

@@ -63,7 +63,7 @@ var epochCauses = map[register.Cause]i18n.Text{
 	register.Declared:   i18n.T("the operator has declared a possible loss of data"),
 }
 
-// Message says what happened and which hours are lost, as a clause.
+// Message says, as a clause, what happened and which hours may be lost, if any.
 func (e Epoch) Message() i18n.Text {
 	since := FormatTime(e.Since, e.Zone)
 	at := FormatTime(e.At, e.Zone)

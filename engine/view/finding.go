@@ -89,7 +89,8 @@ func ItemOf(findings []Finding) *Item {
 			item.Respondents = appendNew(item.Respondents, f.Respondents...)
 		}
 
-		// The gravest finding is the item's heading, so neither it nor another of its title is repeated in Also.
+		// A finding that asks more than the gravest is shown with its whole message, and any other only by its title.
+		// The gravest finding is the item's heading, so its title is not repeated in Also.
 		if f.asksMoreThan(gravest) {
 			item.Further = appendNew(item.Further, f.Message)
 		} else if f.Title != gravest.Title {

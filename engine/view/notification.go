@@ -75,7 +75,7 @@ type ApplicantNotification struct {
 	EarlierSent  *time.Time `json:"earlier_sent,omitempty"` // when the earlier notification was sent
 }
 
-// Text says that in one or more sentences, without a final stop.
+// Text tells an officer whether the applicant has been notified, in one or more sentences without a final stop.
 func (n *ApplicantNotification) Text(zone calendar.Zone) i18n.Text {
 	about := map[Topic]i18n.Text{
 		TopicSupplement: i18n.T("the request for documents"),

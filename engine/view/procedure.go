@@ -309,6 +309,7 @@ func newProcedureClock(clock *procedure.Clock) ProcedureClock {
 	}
 }
 
+// newState describes a state. A final one has only its name, title, national status and outcome.
 func newState(machine *procedure.Machine, state *procedure.State) State {
 	doc := State{
 		Named:          Named{state.Name, state.Title},
@@ -349,6 +350,7 @@ func newChildDefinition(c procedure.Child) ChildDefinition {
 	return v
 }
 
+// newMove describes a move, under the title of its event if the machine has that event.
 func newMove(machine *procedure.Machine, move *procedure.Move) Move {
 	doc := Move{
 		Event:      move.Event,

@@ -69,7 +69,8 @@ type Slip struct {
 	Next  string     `json:"-"`
 }
 
-// Rows returns a label and a value for each thing that is filled in, except the handovers.
+// Rows returns a label and a value for the main fields of the slip that are filled in, and for each of its Values.
+// Other parts, such as the handovers and the desk, get no row.
 func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	p := Printer{Lang: lang}
 	row := func(msg i18n.Msg, text string) {

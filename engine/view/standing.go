@@ -125,6 +125,7 @@ func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Tex
 		date = cal.Zone().FormatDate(day)
 	}
 
+	// The date of an external case comes from a list, so days off that are announced later do not move it here.
 	isProvisional := c.External == nil && IsProvisional(cal, *c.ResultDue)
 	return i18n.T("Result due %s%s", date, ProvisionalNote(isProvisional))
 }

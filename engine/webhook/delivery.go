@@ -29,8 +29,8 @@ type poster struct {
 	sender Sender
 }
 
-// scan gives each stored webhook a subscription, and ends the subscriptions of removed webhooks. If the list of
-// webhooks is incomplete, it ends none.
+// scan gives a subscription to each stored webhook that has logs, and ends the subscriptions of removed webhooks. If
+// the list of webhooks is incomplete, it ends none.
 func (p *poster) scan(ctx context.Context) error {
 	hooks, err := storedWebhooks(ctx, p.Source, "")
 	p.Node.Subscriptions.Change(func(all map[string]*subscription.Subscription) {
@@ -156,7 +156,7 @@ func (w *storedWebhook) gets(procedure string, isConfidential bool) bool {
 var errSuspended = i18n.NewError("the webhook is suspended, because the person who added or changed it is no longer an administrator")
 
 // isSuspended reports whether the officer who last added or changed a webhook has been without a post since, or may no
-// longer change it. The operator's webhooks are never suspended.
+// longer change it. A webhook whose last author is the operator is never suspended.
 func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook) (bool, error) {
 	ctx = directory.WithRegisterCache(ctx)
 	author, since, err := lastAuthor(ctx, from, hook)

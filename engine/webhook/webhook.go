@@ -188,8 +188,8 @@ type Change struct {
 }
 
 // Change gives a webhook another address or secret, and returns it, with the secret if that is new. The webhook keeps
-// its position, and whatever it has not accepted is posted at once, as by [Client.Retry]. Every post that begins after
-// Change has returned uses the new values.
+// its position, and whatever it has not accepted is posted at once, as by [Client.Retry]. Once Change has returned,
+// only a post that was already under way can still use the old values.
 //
 // The caller becomes the webhook's author, even if nothing else changes, and that ends a suspension. The district's
 // register records the change.
@@ -251,8 +251,8 @@ func (c *call) saveChange(ctx context.Context, hook storedWebhook) error {
 
 // Remove removes a webhook with its secret, and returns how many events it drops because the webhook had not accepted
 // them. To keep those, use [Client.Change] instead. The count may include a few events that were posted in the last
-// seconds, or that followed a dead letter. No post begins after Remove has returned. The district's register records
-// who removed the webhook.
+// seconds, or that followed a dead letter. Once Remove has returned, only a post that was already under way can still
+// arrive. The district's register records who removed the webhook.
 //
 // It needs the right [auth.OpWebhookChange]. It returns [engine.ErrNotFound] if id is not among the webhooks that
 // [Client.List] returns.

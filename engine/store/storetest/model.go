@@ -257,7 +257,8 @@ func (m *model) erase(r *rapid.T) {
 	same(t, "erased", erased, want)
 }
 
-// compare reads the whole state. It does not run after every step, which would be slow on a server.
+// compare checks the logs, rows, private values and next sweeps against the model. It is one of the random steps
+// rather than a check after each, which would be slow on a server.
 func (m *model) compare(r *rapid.T) {
 	t := rapidTB{nil, r}
 	for _, name := range m.names {
@@ -276,7 +277,7 @@ func (m *model) compare(r *rapid.T) {
 		ok(t, err)
 		same(t, "rows", got, want)
 
-		// The next sweep may come early, but not after a case is due. A case is never due before its last entry.
+		// The next sweep may come early, but not after both the wake time and the last entry of a case.
 		next := nextSweep(t, m.s, name, store.PageKey{})
 		for _, row := range want {
 			if row.Wake.IsZero() {

@@ -113,7 +113,7 @@ func Checks() []Check {
 // Races returns the checks with concurrent callers.
 func Races() []Check { return raceChecks }
 
-// Run runs every check against stores from open.
+// Run runs each of [Checks] against its own store from open, and then the further checks that can makes possible.
 func Run(t *testing.T, open Open, can Capabilities) {
 	for _, c := range Checks() {
 		t.Run(c.Name, func(t *testing.T) {

@@ -233,7 +233,8 @@ func wantGroups(t testing.TB, s store.Store, by store.Grouping, groups int) {
 	}
 }
 
-// checkSummarySearch runs summarySearches before and after a case with very many matching values is added.
+// checkSummarySearch runs summarySearches before and after a case with very many matching values is added. It then
+// checks that an erased value is no longer found.
 func checkSummarySearch(t testing.TB, db store.Store) {
 	enrol(t, db, "d1", "d2")
 	names := []string{"nguyen van an", "nguyen thi binh", "an van nguyen", "le an"}
