@@ -53,11 +53,12 @@ func (c *compiler) checkFinalState(path string, state *StateDef) {
 	c.checkTitle(path+".title", state.Title)
 }
 
-// checkOpenState checks the keys of a state without an outcome, other than its moves and children.
+// checkOpenState checks that a state without an outcome has the keys that it needs, and checks its owner, what it waits
+// for, its limit, its warnings and forward_to.
 func (c *compiler) checkOpenState(path string, state *StateDef) {
 	c.checkRequiredKeys(path, state)
 
-	// An owner such as applicant gets a message of its own, which advises waits_for.
+	// An owner such as applicant gets a message of its own, which advises waits_for, unless a role has that name.
 	isWaitTarget := slices.Contains(waitTargets, WaitsFor(state.Owner))
 	switch {
 	case isWaitTarget && findNamed(c.def.Roles, state.Owner) == nil:
@@ -94,7 +95,7 @@ func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
 		c.isMissing(path+".duty", !state.Duty.IsZero()) ||
 		c.isMissing(path+".moves", len(state.Moves) > 0)
 
-	// A state with an unreadable outcome was meant to be final, and then needs none of these keys.
+	// A state with an unreadable outcome was meant to be final, so it gets no C06. It may still get a fault below.
 	isIncomplete := lacksKey && !c.isUnreadable(path+".outcome")
 	if isIncomplete {
 		c.fault("C06", path)
@@ -183,7 +184,7 @@ func (c *compiler) checkChild(path string, child *ChildDef) {
 }
 
 // coversOpening reports whether child.With passes everything that the opening of childDef requires, and
-// only compatible values that the opening accepts.
+// only compatible values that the opening accepts, with no name filled twice.
 func (c *compiler) coversOpening(child *ChildDef, childDef *Definition) bool {
 	for _, name := range requiredNames(childDef.Open.Needs) {
 		if !fillsName(child.With, name) {

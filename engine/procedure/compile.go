@@ -46,7 +46,7 @@ func Compile(d *Definition, lookup func(name string) *Definition, readFaults ...
 	return c.compile()
 }
 
-// compile runs all checks and builds the machine. Its results are those of Compile.
+// compile checks the definition and builds the machine. Its results are those of Compile.
 func (c *compiler) compile() (*Machine, []Fault) {
 	c.checkHeader()
 	c.checkNames()

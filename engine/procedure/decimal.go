@@ -53,9 +53,9 @@ func (gc *guardCheck) isDecimal(e ast.Expr) bool {
 	return f != nil && f.Type == Decimal
 }
 
-// checkDecimals checks a comparison of a Decimal field with another or with a number, and
-// rewrites the number in millionths. It reports whether e is such a comparison. A Decimal may
-// stand nowhere else, because its unit differs from that of whole numbers.
+// checkDecimals checks a comparison of a Decimal field with another or with a literal, and
+// rewrites a valid literal in millionths. It reports whether e is such a comparison. A Decimal may
+// be read nowhere else, because its unit differs from that of whole numbers.
 func (gc *guardCheck) checkDecimals(e ast.Expr) bool {
 	args := operands(e)
 	decimalSide := slices.IndexFunc(args, gc.isDecimal)
@@ -86,7 +86,7 @@ func (gc *guardCheck) checkDecimals(e ast.Expr) bool {
 func (gc *guardCheck) rewriteInMillionths(literal ast.Expr, field *Field) {
 	// CEL has parsed a fraction as a float. Printing gives back the digits of a number as short as a Decimal.
 	written := fmt.Sprint(literal.AsLiteral().Value())
-	if literal.AsLiteral().Type() == types.StringType {
+	if literal.AsLiteral().Type() == types.StringType { // a string such as "1.5" would pass for a number below
 		gc.fault("C22", written, field.Name)
 		return
 	}

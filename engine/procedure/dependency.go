@@ -136,8 +136,8 @@ func (s *supplier) needsResultOf(other *supplier) bool {
 	return slices.ContainsFunc(s.machine.Documents, comesFromOther)
 }
 
-// markObtainable computes obtainable and blockers. It first marks the procedures that need no
-// other result, then those that need only theirs, and so on.
+// markObtainable computes obtainable and blockers. It marks each procedure that nothing blocks, given the results
+// of those marked so far, and repeats that until a pass marks none.
 func (all suppliers) markObtainable() {
 	for _, s := range all {
 		s.obtainable = false
@@ -281,7 +281,8 @@ type dependencyStep struct {
 	source   *supplier
 }
 
-// searchCycle searches breadth first for a chain that begins with doc and leads back to s. It returns the last step.
+// searchCycle searches breadth first for a chain that begins with doc and leads back to s, and returns its last step.
+// There must be such a chain.
 func (s *supplier) searchCycle(doc string) *dependencyStep {
 	var queue []*dependencyStep
 	seen := map[*supplier]bool{}
@@ -305,8 +306,8 @@ func (s *supplier) searchCycle(doc string) *dependencyStep {
 }
 
 // checkDependencies warns about dependency cycles (C42), and about suppliers that are not in
-// the catalogue and so cannot be checked (C43). Neither is an error: no office can fix them,
-// and applicants who already have the document can still be served.
+// the catalogue and so cannot be checked (C43). Neither is an error, because applicants who
+// already have the document can still be served.
 func (c *compiler) checkDependencies() {
 	for _, doc := range c.def.Documents {
 		for i, name := range doc.ResultOf {

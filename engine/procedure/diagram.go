@@ -44,7 +44,7 @@ var waitLabels = map[WaitsFor]i18n.Text{
 	WaitsForProgram:   i18n.T("waits for a program"),
 }
 
-// label returns the lines written on the arrow of t: title, conditions, trigger and clocks.
+// label returns the lines written on the arrow of t: title, conditions, trigger, whether it sends back, and clocks.
 func (t transition) label(m *Machine, lang i18n.Lang) []string {
 	move := t.move
 	branch := &move.Branches[t.branch]

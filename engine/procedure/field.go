@@ -85,7 +85,7 @@ func (t Type) TypedText() i18n.Text {
 	return t.Text()
 }
 
-// Title returns the display name of the type.
+// Title returns the display name of the type. A String is called text, and so is an unknown type.
 func (t Type) Title() i18n.Text {
 	switch t {
 	case Integer:

@@ -47,7 +47,7 @@ func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
 func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
 
 // FromEvents begins a definition from the events of a looplab/fsm machine. The opening leads to
-// initial, each event becomes a move of its sources, and a state that no event leaves is final, with
+// initial, each event becomes a move of its sources, and a state that is the source of no event is final, with
 // the outcome done. Names serve as titles. The definition still needs a name, a title, a legal basis
 // and roles; and an owner, a duty and a limit for each state that is not final. [Compile] lists what is missing.
 func FromEvents(initial string, events fsm.Events) *Definition {

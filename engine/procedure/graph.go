@@ -31,7 +31,7 @@ func newGraph(m *Machine) *graph {
 		for i := range move.Branches {
 			branch := &move.Branches[i]
 
-			// A stay or a refusal names no state, and so gets no edge.
+			// A stay or a refusal names no state, and so gets no edge. Nor does a branch that names its own state.
 			to := slices.IndexFunc(m.States, func(s *State) bool { return s.Name == branch.To })
 			if to >= 0 && to != from {
 				edges = append(edges, edge{from: from, to: to, move: move, branch: branch})

@@ -166,7 +166,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 
 	parsed, issues := c.guards.env.Parse(guard.Source)
 	if issues.Err() != nil {
-		// Report only the first syntax error; the others follow from it.
+		// Report only the first syntax error, because the others may follow from it.
 		c.fault("C18", path, describeCELError(issues.Errors()[0]))
 		return
 	}

@@ -190,7 +190,8 @@ func (gc *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 	}
 }
 
-// accepts reports whether literal is a possible value of the field.
+// accepts reports whether a guard may compare the field with literal: it must be of the field's type, and for an Enum
+// or a Date also a valid value. An Instant has no literals, and those of a Decimal are left to checkDecimals.
 func (f Field) accepts(literal ref.Val) bool {
 	isEmptyEnum := f.Type == Enum && len(f.Values) == 0
 	if !slices.Contains(fieldTypes, f.Type) || isEmptyEnum {

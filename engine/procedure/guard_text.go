@@ -48,8 +48,8 @@ var outcomeTexts = map[string]i18n.Text{
 	string(Cancelled):   i18n.T("cancelled"),
 }
 
-// guardTitles returns the titles of everything that a guard can name, under keys such as
-// "data.floors".
+// guardTitles returns the titles of the fields, clocks, states, children and events that a guard can name, under keys
+// such as "data.floors". A child whose procedure is unknown has none.
 func guardTitles(def *Definition, children func(string) *Definition) map[string]i18n.Text {
 	titles := map[string]i18n.Text{}
 	for _, field := range def.Data {
@@ -116,7 +116,7 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 	args := call.Args()
 
 	switch {
-	case isAndOr(op) && isPresenceTest(args[0], args[1]):
+	case isAndOr(op) && isPresenceTest(args[0], args[1]): // the description leaves the has() test out
 		return d.clause(args[1])
 	case op == operators.LogicalAnd:
 		return i18n.T("%s and %s", d.term(args[0], op), d.term(args[1], op))
@@ -155,7 +155,7 @@ func connective(e ast.Expr) string {
 		return op
 	}
 
-	// describer.happened words a sum of counts with "or" or "and", although e has neither.
+	// If e asks whether a sum of counts is zero, describer.happened words it with "or" or "and", although e has neither.
 	comparesSum := slices.Contains(comparisons, op) && operator(args[0]) == operators.Add
 	if !comparesSum {
 		return ""

@@ -217,7 +217,7 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	switch {
 	case c.isMissing(path+".at", child.At != "") || c.isMissing(path+".within", hasLimit):
 		c.fault("C34 incomplete", path)
-	case len(child.Returns) > 0:
+	case len(child.Returns) > 0: // the template has no fields of its own to return
 		c.fault("C34 opinion", path+".returns")
 	case !child.asksLike(c.def.child(child.Name)): // the procedure is derived from the first declaration
 		c.fault("C34 differs", path, child.Name)

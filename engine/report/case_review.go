@@ -40,12 +40,13 @@ func reviewCase(c *presenter.Case, from, to time.Time) (caseReview, error) {
 	isCurrentPeriod := !c.Now.Before(from) && !c.Now.After(to)
 
 	unit, lost := finding.LossOf(c.History)
+	// The unit that is responsible for a case that is overdue now is not praised, whatever the period.
 	if row.IsOverdue {
 		review.blamed = append(review.blamed, unit)
 	}
 
-	// IsOverdue describes the present, so it counts only for the current period. The time of a child case is counted
-	// by its parent, unless the parent is outside the lineage.
+	// IsOverdue describes the present, so it adds lost time only to the current period. The time of a child case is
+	// counted by its parent, unless the parent is outside the lineage.
 	isLate := row.IsLate || (isCurrentPeriod && row.IsOverdue)
 	if isLate && (!row.IsChild || isAskedByOtherDistrict(c)) {
 		review.unit = unit
@@ -134,7 +135,8 @@ func addToFamily(d *presenter.District, family *FamilyCount, reviews []caseRevie
 func sumTimeLost(d *presenter.District, reviews []caseReview, last calendar.Date, byUnit bool) []TimeLost {
 	var all []TimeLost
 	for _, review := range reviews {
-		// The unit is empty if the case is not late, if an outside body caused the delay, or if its parent counts it.
+		// The unit is empty if the case is not late in the period, if an outside body caused the delay, or if its parent
+		// counts it. A case that lost less than a minute is not listed either.
 		if review.unit == "" || review.lost < time.Minute {
 			continue
 		}

@@ -109,7 +109,7 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 			row.Status += "; " + why
 		}
 	case summary.Outcome != nil:
-		// No list says that the case has ended, but the latest list omits it.
+		// The last list that has the case shows it as open, but the latest list omits it.
 		endedOn = listed.Day
 		row.Status = i18n.T("No longer on the list").In(external.Lang)
 	}

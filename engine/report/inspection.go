@@ -210,7 +210,8 @@ type roundFinder struct {
 	found    []caseRound
 }
 
-// add looks at the history of a case up to the end of a period that began at from.
+// add records a case if it went round in the period that began at from. h reaches up to the end of that period. Unless
+// r.designed is set, at least one handover between the two units must be a detour from the designed path.
 func (r *roundFinder) add(h *history.History, from time.Time) {
 	round := caseRound{district: h.Case.District, caseID: h.Case.ID, machine: h.Machine}
 	hasSent := map[string]bool{} // by unit

@@ -25,6 +25,7 @@ func (o *overview) addLate(ctx context.Context) error {
 	o.doc.Overdue = []view.OverdueCase{}
 	for i, district := range o.districts {
 		figures := &o.doc.Districts[i]
+		// Among several districts, one without late cases has nothing to divide, so its cases are not read.
 		if figures.Overdue == 0 && len(o.districts) > 1 {
 			continue
 		}

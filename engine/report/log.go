@@ -30,8 +30,8 @@ type logQuery struct {
 	withConfidential bool
 }
 
-// readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. Every
-// figure that is computed from a log reads it here, so this is where confidential cases are left out.
+// readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. It leaves
+// out confidential cases, unless the query asks for them.
 func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID, *casefile.Entry) error) error {
 	// Bring the cases up to the time of the query, so that the figures include timers that are due but have not fired.
 	if err := c.ProjectDistrict(ctx, query.district); err != nil {
@@ -129,8 +129,9 @@ type selectedCase struct {
 	length, visited int64
 }
 
-// selectBySummaries selects the cases that are open or have changed since the period began. It returns the ended cases
-// that were opened after the period instead of selecting them, because a summary lacks the time of receipt.
+// selectBySummaries selects the cases that are open or have changed since the period began. Those opened after the
+// period count only with withLater. Of them, it returns the ended ones instead of selecting them, because a summary
+// lacks the time of receipt.
 func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID, err error) {
 	// The second query includes open cases, so that it finds any that changes while the first is read.
 	queries := []store.SummaryQuery{

@@ -52,9 +52,10 @@ type OverviewQuery struct {
 // behind each figure. External cases count like the engine's own, as Result of package externallist defines, unless
 // there are more than four districts.
 //
-// The figures come from stored summaries, and from the rows of the cases that are late now, so their cost does not grow
-// with the history. Before a unit is praised, the findings of the period are read too. Short logs are counted
-// exactly, and so is the past, for which every journal is read. Otherwise the figures can lag:
+// The figures of own cases come from stored summaries, and from the rows of the cases that are late now, so their cost
+// does not grow with the history. Before a unit is praised, the findings of the period are read too. Short logs, of up
+// to 1000 entries together, are counted exactly, and so is the past, for which every journal is read. Otherwise the
+// figures can lag:
 //
 //   - If the summaries of a long log are behind, City.Behind says by how many entries. A timer that is due but has not
 //     fired yet then makes its case overdue, but does not move it.
@@ -122,9 +123,9 @@ type lateResult struct {
 	month view.Period
 }
 
-// catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
-// other logs it records how far their summaries are behind. A log with obsolete summaries is recounted too, or left
-// out.
+// catchUp recounts the short logs whose summaries are behind, as far as a budget allows, and all logs if the overview
+// is of the past. For the other logs it records how far their summaries are behind. A log with obsolete summaries is
+// recounted too, within a larger budget, or else left out.
 func (o *overview) catchUp(ctx context.Context) error {
 	logs, err := o.Districts.LogsOfEach(ctx, o.districts)
 	if err != nil {
@@ -138,8 +139,8 @@ func (o *overview) catchUp(ctx context.Context) error {
 		return errmap.Wrap(err)
 	}
 
-	// All logs share one budget of entries, so that the cost does not grow with the number of districts. log.End is
-	// the length of a log.
+	// All logs share one budget of entries, so that more districts do not mean more recounting. log.End is the length
+	// of a log.
 	budget := int64(maxRecounted)
 	for _, log := range progress {
 		shouldRecount := log.End <= budget || o.isOfPast()
@@ -175,8 +176,8 @@ func (o *overview) catchUp(ctx context.Context) error {
 // isOfPast reports whether the overview is as of a past time, which the stored summaries and the caches do not show.
 func (o *overview) isOfPast() bool { return o.Districts.Present != nil }
 
-// recount counts the cases of a log from their journals. It returns false, and counts nothing, if the stored summaries
-// are current.
+// recount counts the cases of a log from their journals. It returns false, and counts nothing, if the overview is of
+// the present and the stored summaries are current.
 func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
@@ -271,7 +272,8 @@ func (o *overview) addFigures(ctx context.Context) error {
 	return nil
 }
 
-// addExternal counts the overdue external cases of a district, and keeps the results of the others for addResults.
+// addExternal counts the overdue external cases of a district, and keeps the results of the settled ones for later
+// steps. In the overview of a single district, it also lists the official systems.
 func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) error {
 	district := figures.District
 
@@ -303,8 +305,8 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 	return nil
 }
 
-// addDueSoon adds the cases whose last working day before their due date is today or the next. It does nothing unless
-// the query asks for the urgent cases of a single district.
+// addDueSoon adds the cases that are neither overdue nor waiting, and whose last working day before their due date is
+// today or the next. It does nothing unless the query asks for the urgent cases of a single district.
 func (o *overview) addDueSoon(ctx context.Context) error {
 	if !o.query.Urgent || len(o.districts) != 1 {
 		return nil

@@ -25,7 +25,8 @@ func singleOut(doc *City, blamed map[string]bool) {
 		worst := worstDistricts(doc.Districts)
 		doc.FollowUp = followUp(doc.Districts, worst)
 
-		// Overdue cases count as late results, so that a district does not look better for leaving them open.
+		// Open cases in which an office is late count as late results, so that a district does not look better for
+		// leaving them open.
 		average.Settled += total.Overdue
 		for _, d := range doc.Districts {
 			if !slices.Contains(worst, d.District) && !slices.Contains(doc.FollowUp, d.District) {

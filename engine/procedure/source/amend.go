@@ -38,16 +38,16 @@ type Amendment struct {
 	Kept []i18n.Text
 }
 
-// Amend makes a draft, which a table has become, into the given version of a published file. Only what a table
-// states is changed: title, code, level, total, decision, and the rows with their duties and times. Everything else
-// stays, and so do the time of a row that states none, the owner of a row whose key written is unchanged, and a
-// total, time or duty of which the table still says what its [TotalComment] or [RowComment] says. A row keeps the
-// name of the step that it continues, and a new row never gets the name of a dropped one. The deciding step stays
-// too, unless its row is gone or the draft's deciding row is new.
+// Amend makes a draft, which a table has become, into the given version of a published file. The file takes what the
+// table states: title, code, level, template, total, legal sources, and the rows with their duties, times and roles.
+// What only a dropped step used goes with it. The time of a row that states none stays, and so do the owner of a row
+// whose key written is unchanged, and a total, time or duty of which the table still says what its [TotalComment] or
+// [RowComment] says. A row keeps the name of the step that it continues, and no new row but the hand-over gets the name
+// of a dropped one. The deciding step stays too, unless its row is gone or the draft's deciding row is new.
 //
-// Of a published file in the long form, only the fee, the confidentiality, and the documents and fields of the
-// opening are kept. If either file cannot be read, or the draft is not a short file with a total, the draft is
-// returned as it is.
+// A published file in the long form loses its steps and rules. It keeps its heading, the fee, the confidentiality, and
+// the documents and fields of the opening. If either file cannot be read, or the draft is not a short file with a
+// total, the draft is returned as it is.
 func Amend(published, draft []byte, version int) Amendment {
 	publishedReader, root := parseYAML("", published)
 	draftReader, table := parseYAML("", draft)
@@ -59,7 +59,7 @@ func Amend(published, draft []byte, version int) Amendment {
 	var result Amendment
 	notes := commentsOf(root, publishedReader.lines)
 	before := root.inline()
-	if !fitsTable(root) { // the long form
+	if !fitsTable(root) { // the long form, or a malformed short file
 		root = keepOpening(root)
 		notes = commentsOf(table, draftReader.lines)
 		result.Lost = append(result.Lost, i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
@@ -188,7 +188,7 @@ func (a *Amendment) amendTotal(root, total *node, notes comments) (isRestated bo
 //i18n:keep stored
 const UnnamedDecision = "Quy trình nội bộ, chưa ghi số quyết định"
 
-// keepOpening returns the keys of a long file that a short one can take over.
+// keepOpening returns the beginning of a short file, made of the heading of a long one and what its opening needs.
 func keepOpening(long *node) *node {
 	short := &node{kind: mapNode}
 	sharedKeys := []string{
@@ -259,9 +259,9 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 	root.put("steps", steps)
 }
 
-// amendStep gives a step the time, duty and owner of a row. If the step differs although the row says what it said at
-// the last import, somebody has corrected the step by hand, and the correction stays. stepNames maps the names of the
-// rows so far to those of their steps.
+// amendStep gives a step the time, duty and owner of a row. If the step's time or duty differs although the row says
+// what it said at the last import, somebody has corrected it by hand, and the correction stays. stepNames maps the
+// names of the rows so far to those of their steps.
 func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string, notes comments) {
 	within := row.get("within")
 	duty := bothLanguages(row.get("duty")).VI
@@ -395,8 +395,7 @@ func listsNeed(n *node, name string) bool {
 }
 
 // alignRows returns, for each new row, the index of the old row that it continues, or -1. It keeps the order of the
-// rows, and finds the alignment with the most rows that are unchanged, then with the most that keep their duty or their
-// role.
+// rows, and finds the alignment with the highest sum of [rowLikeness].
 func alignRows(old, rows []pair) []int {
 	// This is a longest common subsequence with weights. best[j][i] is the best score of old[j:] and rows[i:].
 	best := make([][]int, len(old)+1)
@@ -439,7 +438,8 @@ func rowLikeness(old, row pair) int {
 	sameWritten := old.value.get("written") != nil && isSameText(old.value, row.value, "written")
 	sameRole := sameWritten || isSameText(old.value, row.value, "owner")
 
-	// Among matches of one kind, prefer a row with the same time, or with more words in common.
+	// The same duty and role weigh most, then the duty alone, then the role alone. The same time breaks ties in the
+	// first case, and the words that the duties have in common do so in the last.
 	switch {
 	case isHandOver, sameDuty && sameRole:
 		sameTime := old.value.get("within").String() == row.value.get("within").String()

@@ -104,7 +104,8 @@ func (d *calendarFile) setLocalTime(r *reader) {
 		}
 	}
 
-	// Moving a deadline to the next open day is Vietnamese law, so it is not the default in other zones.
+	// Moving a deadline to the next open day is Vietnamese law, so it is not the default in other named zones. A fixed
+	// offset names no country, and keeps it.
 	if d.rollForward != nil {
 		d.NoRollForward = !*d.rollForward
 	} else {
@@ -112,6 +113,8 @@ func (d *calendarFile) setLocalTime(r *reader) {
 	}
 }
 
+// calendarKeys returns the top-level keys of a calendar file, which decode into d. Both zone and offset are optional
+// here, because setLocalTime requires exactly one of them.
 func calendarKeys(d *calendarFile) mapping {
 	return mapping{
 		required("language", language),

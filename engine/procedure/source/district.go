@@ -74,6 +74,7 @@ func (d DistrictFile) Warning(path string, message i18n.Text) Fault {
 	}
 }
 
+// districtKeys returns the top-level keys of a district file, which decode into f.
 func districtKeys(f *organisation.File) mapping {
 	return mapping{
 		required("language", language),

@@ -18,7 +18,7 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 
 // Check checks the file against its procedures and against the districts in force. It returns the errors and
 // warnings that it finds, together with those of [District]. Some errors end the checks early, so a corrected file
-// may show further faults. It checks that:
+// may show further faults. Among other things, it checks that:
 //
 //   - every role is bound, and roles that hold or move cases are bound within this district;
 //   - every name is declared;
@@ -139,8 +139,8 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 			fault := check.report(pathOf(&p), "version %d of «%s» takes effect on %s, and no case opens under it before; load this file for that date",
 				p.Version, p.Name, legal.From)
 			fault.Warning = true
-			fault.Cause = causeEarly
-		case legal.To != 0 && on > legal.To:
+			fault.Cause = causeEarly // for [Fault.IsEarly]
+		case legal.To != 0 && on > legal.To: // rules without an end have no To
 			fault := check.report(pathOf(&p), "version %d of «%s» was valid only until %s; use a later version",
 				p.Version, p.Name, legal.To)
 			fault.Warning = true
@@ -179,7 +179,8 @@ func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	fault.Code = "C03"
 }
 
-// checkBindings checks that the file binds only roles that the procedure has, and binds all of them.
+// checkBindings checks that the procedure's entry binds only roles and bodies that the procedure has in this or another
+// version, that every role is bound, and that those which hold or move cases are bound within the district.
 func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *procedure.Machine) {
 	path := pathOf(entry)
 	names := c.addRoles(machine)
@@ -412,9 +413,9 @@ func holds(m *procedure.Machine, role string) bool {
 	})
 }
 
-// checkRoleNames checks that every role that the district binds or gives to an officer belongs
-// to one of its procedures. One that is in force may stay, for the cases of a procedure that was dropped.
-// A district may also name its bodies before any procedure needs them.
+// checkRoleNames checks that every role that the district binds or gives to an officer is among c.roles, which has
+// those of the procedures and those that any district may use. One that is in force may stay, for the cases of a
+// procedure that was dropped. A district may also name its bodies before any procedure needs them.
 func (c *districtCheck) checkRoleNames() {
 	if c.rolesIncomplete { // any name could be a role of the procedure that was not found
 		return

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// FormatDistrict writes a district as a file that [District] reads back. All text is escaped: an
-// invalid value causes an error when the file is read, and cannot inject a key.
+// FormatDistrict writes a district as a file that [District] reads back. It does not check the values, but escapes
+// all text, so that none can inject a key.
 func FormatDistrict(file *organisation.File) []byte {
 	var top form
 	top.set("language", "1")

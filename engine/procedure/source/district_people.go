@@ -196,9 +196,8 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 // details of its officers. The view is nil for an unknown district.
 type DistrictLookup func(district string) (*organisation.View, map[string]organisation.Person)
 
-// checkContinued checks the districts that this one continues. Each must exist and not be
-// continued by another district, each of its units needs a successor, and no two people may
-// share an ID.
+// checkContinued checks the districts that this one continues. Each must exist, and any other district that continues
+// it must be continued by this one too. Each of its units needs a successor, and no two people may share an ID.
 func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 	alreadyContinued := c.current.Continues()
 	posts := map[string]post{}

@@ -28,8 +28,8 @@ func (c *districtCheck) checkTightened(p *organisation.Procedure, m *procedure.M
 	}
 }
 
-// checkTightening reports whether a district may replace one allowance of m by t, and records a fault at the path
-// at if it may not.
+// checkTightening reports whether a district may replace one allowance of m by t. If it may not, it records a fault at
+// the path at, unless there is one already.
 func (c *districtCheck) checkTightening(at string, t organisation.Tightening, m *procedure.Machine) (valid bool) {
 	// A tightening that has a fault already may have been read only in part, so a comparison would mislead.
 	if c.hasFault(at, at) {

@@ -13,8 +13,7 @@ import (
 )
 
 // Format writes a definition without errors as a file in the long form, which compiles to the
-// same machine. The comments of the file that it was read from are lost. If the definition has
-// errors, so has the file.
+// same machine. The comments of the file that it was read from are lost. Format does not check the definition.
 func Format(def *procedure.Definition) []byte {
 	var top form
 	top.set("language", number(def.Language))
@@ -236,6 +235,7 @@ func formatClock(k procedure.ClockDef) (f form) {
 	return f
 }
 
+// formatState writes the keys of an open or a final state, leaving out those without a value.
 func formatState(state procedure.StateDef) (f form) {
 	f.set("title", phrase(state.Title))
 	f.set("outcome", string(state.Outcome))

@@ -110,7 +110,7 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 		return hintTab
 	}
 
-	// The other mistakes are in the value, which follows the dash of an item and the key.
+	// The other hints are for a line with a value, which follows the dash of an item and the key.
 	value := strings.TrimLeft(line, " -")
 	if _, afterKey, hasKey := strings.Cut(value, ": "); hasKey {
 		value = strings.TrimLeft(afterKey, " ")
@@ -180,7 +180,7 @@ func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool)
 	return i18n.Text{}
 }
 
-// candidates returns the names that would be valid where a C03 fault found an unknown one.
+// candidates returns the names to suggest where a C03 fault found an unknown one. Its cause tells the kind of name.
 func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
 	keys := strings.Split(f.Path, ".")
 	keys = keys[max(len(keys)-2, 0):] // the key, perhaps with the number of an item
@@ -234,8 +234,9 @@ func didYouMean(name string, candidates []string) i18n.Text {
 	return i18n.Text{}
 }
 
-// nearest returns the candidate with the smallest edit distance from name, or "" if all differ
-// in more than a third of its letters. Ties go to the first in alphabetical order.
+// nearest returns the candidate, other than name itself, with the smallest edit distance from name. It returns "" if
+// all differ in more than a third of its letters, or if name is too long to be valid. Ties go to the first in
+// alphabetical order.
 func nearest(name string, candidates []string) string {
 	length := utf8.RuneCountInString(name)
 	if length > maxName {

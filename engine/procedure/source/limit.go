@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// allowance reads the value of within: a limit, a list of guarded limits, or a reason. want
-// describes which of these the key accepts.
+// allowance reads the value of within: a limit, a list of guarded limits, or a reason. want describes the expected
+// value in a fault. It is wantReason for a state or a step, which may also have "as NAME" or a share of the total.
 func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	if n.kind == listNode {
 		return procedure.AllowanceDef{Limits: r.limits(n, path)}

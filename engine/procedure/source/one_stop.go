@@ -240,8 +240,8 @@ func sendBackTo(state string) procedure.MoveDef {
 	}
 }
 
-// addOpening lets the desk receive an application or, online, lets the applicant file one that the desk then accepts or
-// declines. A parent case may open a part too, which the desk of the parent has received already.
+// addOpening lets the desk receive an application. Online, the applicant or the desk files one instead, which the desk
+// then accepts or declines. A parent case may open a part too, which the desk of the parent has received already.
 func (x *expansion) addOpening() {
 	def := x.def
 	first := x.steps[0].state.Name
@@ -397,8 +397,9 @@ func (x *expansion) askForSupplement(step string) procedure.MoveDef {
 	}
 }
 
-// addHandOvers adds the hand-over of the result and that of a refusal. described is the step in which the file
-// describes the hand-over, or the zero step. What it states overrides the template's defaults.
+// addHandOvers adds the hand-over of the result and, if a move leads to it, that of a refusal. described is the step in
+// which the file describes the hand-over, or the zero step. Its owner and its reason for having no limit apply to both,
+// and its duty, title and move only to that of the result.
 func (x *expansion) addHandOvers(described step) {
 	anyTime := i18n.Text{VI: "Người nộp đến nhận lúc nào cũng được", EN: "It may be collected at any time"}
 	waitForCollection := func(name string, duty i18n.Text, move procedure.MoveDef) procedure.StateDef {
@@ -517,8 +518,8 @@ func (x *expansion) existing(names ...string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return x.def.State(name) == nil })
 }
 
-// addEverywhere adds the withdrawal, until the result or the refusal is signed, and the apology, while the clock
-// is on.
+// addEverywhere adds the withdrawal, until the result or the refusal is signed, and the apology, except where the clock
+// has not started or has stopped.
 func (x *expansion) addEverywhere() {
 	signed := x.existing(sealRefusalState, collectState, collectRefusalState)
 	for _, row := range x.steps[x.deciding+1:] {

@@ -37,6 +37,8 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 		path := "steps." + row.state.Name + ".decides"
 		switch {
 		case row.state.Name == collectState:
+			// This fault has no Cause. The web editor rewords those with CauseDecidingStep as a request to choose one
+			// step, which would hide why the chosen step is refused.
 			f := r.fault("C04", path, "decides", "false")
 			f.Message = i18n.T("the hand-over cannot decide the case; choose the step that approves or signs the result")
 		case i > first:

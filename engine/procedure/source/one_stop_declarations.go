@@ -11,8 +11,8 @@ import (
 
 // This file is the part of [oneStop] that declares roles, documents and fields.
 
-// addDeclarations adds the standard roles that are in use and the field of the apology, and
-// decides what the opening needs. A file without documents gets an optional one, and so does a file without fields.
+// addDeclarations adds the standard roles that are in use and the field of the apology, and decides what the opening
+// needs. A file without documents gets an optional document, and a file without fields an optional field.
 func (s *shortForm) addDeclarations() {
 	s.addStandardRoles()
 	// The default comes first, because it would otherwise require the documents and fields that are added below.

@@ -55,7 +55,7 @@ func (x *expansion) addRefusal() {
 			sign = procedure.MoveDef{Event: sign.Event, Title: sign.Title, To: sealRefusalState}
 		}
 
-		// If the file bars somebody from signing the result, nobody may sign a refusal that they proposed.
+		// If the file bars somebody from the signer's step, nobody may sign a refusal that they proposed.
 		if len(x.steps[signer].move.NotBy) > 0 {
 			sign.NotBy = []string{"propose_refusal"}
 		}

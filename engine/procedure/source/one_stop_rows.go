@@ -79,7 +79,7 @@ func (s *shortForm) joinOutsideRows() {
 		}
 
 		row.waitFor(s.agencyOf(row))
-		if !row.decides {
+		if !row.decides { // of the outside rows, only the deciding one may send a case back, as in joinRow
 			row.backTo = ""
 		}
 		row.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
@@ -149,8 +149,8 @@ func rowMinutes(a procedure.AllowanceDef) int64 {
 	return a.Limits[0].Limit.OfficeMinutes()
 }
 
-// countRowTimes gives each counted row its share of the total. Rows that share one time divide it equally, and a row
-// without a time gets the rest of the total.
+// countRowTimes turns the time of each counted row, if it is a single amount, into a share of the total. Rows that
+// share one time divide it equally, and a row without a time gets the rest of the total.
 func (s *shortForm) countRowTimes() {
 	minutes := map[string]int64{} // that each row states itself
 	sharers := map[string]int64{} // the number of rows that use the time of each row

@@ -43,8 +43,8 @@ type Parsed struct {
 	short       *shortForm // nil for the long form
 }
 
-// Read parses a procedure file, and expands it if it is in the short form. [Parsed.Compile] returns
-// its errors.
+// Read parses a procedure file. It expands one in the short form, unless it finds an error first. [Parsed.Compile]
+// returns the errors.
 func Read(b []byte) *Parsed {
 	r, root := parseYAML("", b)
 	parsed := &Parsed{Definition: &procedure.Definition{}, reader: r}
@@ -70,8 +70,8 @@ func Read(b []byte) *Parsed {
 	return parsed
 }
 
-// Compile is like [Procedure] for files that are already parsed. lookup returns nil for an
-// unknown procedure.
+// Compile is like [Procedure] for files that are already parsed. lookup returns nil for an unknown procedure. It may
+// itself be nil only if the file refers to no other procedure.
 func (p *Parsed) Compile(
 	file string, lookup func(name string) *Parsed,
 ) (*procedure.Machine, *procedure.Definition, Faults) {
@@ -128,7 +128,8 @@ type related struct {
 	broken      map[string]bool // found, but with errors of their own
 }
 
-// find returns the definition of a procedure, or nil if it is unknown or its file has errors.
+// find returns the definition of a procedure. It returns nil if the name is invalid or unknown, or if reading the file
+// found errors. It does not compile the file.
 func (r *related) find(name string) *procedure.Definition {
 	if def, known := r.definitions[name]; known {
 		return def

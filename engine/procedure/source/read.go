@@ -202,6 +202,7 @@ func (r *reader) strings(n *node, path string) []string {
 	r.oneOrList(n, path, func(item *node, at string) {
 		s := r.str(item, at, wantString)
 		if item.plain && item.kind == textNode {
+			// In [ ], YAML has already split the item at its comma, so only the wording of the second part shows it.
 			wasSplitOff := len(list) > 0 && n.flow && startsProvision(s)
 			if wasSplitOff || strings.Contains(s, ", ") {
 				r.fault("C38", at).Hint = hintItem

@@ -66,8 +66,8 @@ func (p *Parsed) Rows() []Row {
 //i18n:keep stored
 var notCounted = i18n.Text{VI: "Không tính thời gian", EN: "The time is not counted"}
 
-// readShort reads a short file into def. It returns nil if the file has an error, because faults
-// of the expansion would then only mislead.
+// readShort reads a short file into def and expands it. If it finds an error before that, it returns nil, because
+// faults of the expansion would then only mislead.
 func (r *reader) readShort(root *node, def *procedure.Definition) *shortForm {
 	short := &shortForm{def: def, origins: map[string]string{
 		"states":               "follows",

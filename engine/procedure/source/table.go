@@ -82,7 +82,8 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	return table
 }
 
-// readSteps fills in the roles and the steps.
+// readSteps sets t.Roles to the titles of the roles, and t.Steps to the cells of each step. A step's note joins its key
+// written and the comments above it.
 func (t *Table) readSteps(root *node, notes comments) {
 	roles := rolesOf(root)
 	for _, role := range roles {
@@ -117,7 +118,8 @@ func (t *Table) readSteps(root *node, notes comments) {
 	}
 }
 
-// readDecider finds the words for who decides.
+// readDecider sets t.Decider, if exactly one step decides. It takes the first that exists of the title of the step's
+// role, the table's own words for who acts, the title of the role's body, and the cell Who.
 func (t *Table) readDecider(root *node) {
 	i := t.decidingStep()
 	if i < 0 {
@@ -193,8 +195,8 @@ func bothLanguages(n *node) i18n.Text {
 // cell returns the text of a node in the language of the table.
 func (t *Table) cell(n *node) string { return bothLanguages(n).In(t.lang) }
 
-// rolesOf returns the roles that a file declares, those with a body under their own names, and then the others of the
-// template.
+// rolesOf returns the roles that a file declares, then the undeclared owners written rank@body, with their names as
+// titles, and then the standard roles that the file does not declare.
 func rolesOf(root *node) (roles []procedure.Named) {
 	declared := root.get("roles")
 	for _, p := range declared.entries() {

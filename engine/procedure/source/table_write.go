@@ -13,14 +13,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// File returns the file of a table that came from [ReadTable]. If no cell has changed, it is the
-// file that was read, byte for byte. Otherwise its other keys and its comments are kept, but not
-// its spacing.
+// File returns the file of a table that came from [ReadTable]. If writing the cells changes no key, it is the file that
+// was read, byte for byte. Otherwise the keys that remain keep their comments, but the spacing is lost.
 //
-// A changed text replaces both languages; "Việt | English" gives two. A removed item is also
-// removed from the keys that refer to it: back_to, not_by, needs and roles. A Who that matches no
-// role becomes a role's title; classify maps its words to a role, or returns "". A role with a
-// body, or one that is still free, takes the title, and otherwise a role is added.
+// A changed text replaces both languages; "Việt | English" gives two. A removed item is also removed from the keys that
+// refer to it: back_to, not_by, needs and roles. A Who that matches no role and is not written rank@body becomes a
+// role's title; classify maps its words to a role, or returns "". The desk, a role with a body, or one that is still
+// free takes the title, and otherwise a role is added.
 func (t *Table) File(classify func(who string) (role string)) []byte {
 	r, root := parseYAML("", t.text)
 	notes := commentsOf(root, r.lines)
@@ -331,8 +330,8 @@ func (t *Table) putItems(root *node) {
 }
 
 // putSection writes the documents or the fields under a key, and returns their names in order. noun names a new item
-// whose title has no usable word. changes receives, by name, how each new or changed item is now written in a list
-// of needs, and "" for a removed item.
+// whose title has no usable word. changes receives, by name, how a list of needs now writes each item that is new or
+// whose IsOptional has changed, and "" for a removed item.
 func (t *Table) putSection(root *node, key, noun string, items []TableItem, changes map[string]string) []string {
 	before := t.items(root, key)
 	section := cmp.Or(root.get(key), &node{kind: mapNode})
@@ -400,7 +399,8 @@ func putItem(section *node, item TableItem, isField bool) {
 }
 
 // putNeeds applies the changes of [Table.putSection] to every list of needs. all names every document and field.
-// What no list names is needed at the opening, whose list is written only if its default will not do.
+// A new or changed item that no list names is needed at the opening. If the opening had no list, it gets one only for
+// an optional item, which the default cannot express.
 func putNeeds(root *node, all []string, changes map[string]string) {
 	hadOpeningList := root.hasKey("needs")
 	isListed := map[string]bool{}

@@ -153,8 +153,8 @@ func (n *node) isBlock() bool { return !n.flow && len(n.pairs)+len(n.items) > 0 
 // end of the file stand above nil.
 type comments struct{ above, after map[*node][]string }
 
-// commentsOf attaches each comment in the lines of a file to a key or an item of its tree, so that the comment
-// stays with that node when the tree is edited and written again.
+// commentsOf attaches the comments in the lines of a file to the keys and items of its tree, so that each stays with
+// its node when the tree is edited and written again. Those below the last node are kept under nil.
 func commentsOf(root *node, lines []string) comments {
 	starts := appendLineStarts(nil, root)
 	compareLine := func(n *node, line int) int { return n.pos.Line - line }

@@ -337,7 +337,8 @@ func (r *reader) buildList(parsed *ast.SequenceNode, path string) *node {
 	return list
 }
 
-// buildPair adds a key and its value to parent. It reports and skips a key that is forbidden or repeated.
+// buildPair adds a key and its value to parent. It reports and skips a complex key, a merge key and a repeated one. A
+// key that is too long is reported and shortened.
 func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path string) {
 	keyToken := entry.Key.GetToken()
 	if complexKey, ok := entry.Key.(*ast.MappingKeyNode); ok { // written "? key"
@@ -372,8 +373,8 @@ func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path strin
 	parent.pairs = append(parent.pairs, pair{key, r.build(entry.Value, at)})
 }
 
-// buildScalar converts a value that is not a collection. The parser's idea of its type is ignored, because
-// YAML readers disagree about types: [reader.classifyScalar] decides from the text.
+// buildScalar converts a value that is not a collection. It ignores whether the parser saw a string, a number or a
+// boolean, because YAML readers disagree about that: [reader.classifyScalar] decides from the text.
 func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 	tok := parsed.GetToken()
 	value := &node{kind: textNode, pos: position(tok), text: tok.Value}
@@ -408,8 +409,8 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 	return value
 }
 
-// classifyScalar turns a text node into a number or a boolean, if every YAML reader takes it for one. It rejects
-// a text that another reader could interpret differently, or of which a person cannot see every character.
+// classifyScalar turns an unquoted text into a number if [isDecimal] accepts it, or into a boolean if it is true or
+// false. It rejects any other that YAML readers may not take for a string, and any text with an invisible character.
 func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 	const yamlIndicators = "!%&*@`|>{}[]#\"',"
 	firstByte := n.text[:min(1, len(n.text))]
