@@ -109,8 +109,9 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 	return len(f.Cases) > 0
 }
 
-// matches reports whether a finding is about the misconduct of a label: their periods overlap, and the finding blames
-// one of the label's units, or nobody if the label has none. Any blame matches an ambiguous label.
+// matches reports whether a finding is about the misconduct of a label, which a control never has. They must have the
+// same indicator and case, their periods must overlap, and the finding must blame one of the label's units, or nobody
+// if the label has none. For an ambiguous label it does not matter who is blamed.
 func matches(label *city.Label, found *caseFinding) bool {
 	// A label or finding about an office has no case, so its district identifies it.
 	isSameCase := label.Case == found.Case && (label.Case != "" || label.District == found.District)

@@ -79,7 +79,7 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 	}
 
 	if f.isMine {
-		f.Mine = f.viewer // the engine then shows what this officer may see
+		f.Mine = f.viewer // the engine then leaves out the confidential cases that this officer may not see
 	} else if f.viewer != "" {
 		if err := sess.viewAs(ctx, f.district, f.viewer); err != nil {
 			return err

@@ -22,7 +22,7 @@ func caseShowCmd(app *app) *cobra.Command {
   motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
 		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
-			// The applicant is not an officer to ask as. The case is read as the operator, and reduced below.
+			// The applicant is not an officer to ask as, so the case is read as the operator.
 			isApplicant := person == engine.Applicant
 			if !isApplicant {
 				query.viewer = person
@@ -37,7 +37,8 @@ func caseShowCmd(app *app) *cobra.Command {
 				return err
 			}
 
-			// Another system manages an external case, so the applicant has no moves to look up here.
+			// Reduce the case to what the applicant sees. Another system manages an external case, so the applicant
+			// has no moves to look up here, and it is shown as it was read.
 			if isApplicant && doc.External == nil {
 				theirs, err := s.Options(ctx, ref, engine.Opening{Command: engine.Command{Actor: engine.Applicant}})
 				if err != nil {

@@ -80,7 +80,8 @@ func catalogueVerifyCmd(app *app) *cobra.Command {
 	}
 }
 
-// verifyCatalogues compares the catalogues of some databases. A corrupt catalogue is part of the result, not an error.
+// verifyCatalogues compares the catalogues of some databases and prints the result. A corrupt catalogue does not stop
+// the comparison, but counts as a divergence. Any divergence makes the command exit with status 1.
 func (a *app) verifyCatalogues(ctx context.Context, databases []string) error {
 	doc := render.Verification{Divergences: []render.Divergence{}}
 	for _, db := range databases {

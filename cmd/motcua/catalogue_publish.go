@@ -30,7 +30,7 @@ func cataloguePublishCmd(app *app) *cobra.Command {
 	}
 }
 
-// catalogueFiles reads the procedure files of a folder.
+// catalogueFiles reads the procedure files of a folder, and marks them as national. It skips other kinds of YAML file.
 func catalogueFiles(folder string) ([]engine.File, error) {
 	if !isFolder(folder) {
 		return nil, cli.BadInput("no such folder: %q", folder)

@@ -70,8 +70,8 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 	}
 }
 
-// complete returns the values of a placeholder, in the district of --district if the command has that flag. Where there
-// are none, for example without a database, the shell completes file names.
+// complete returns the values of a placeholder. Those from the database are narrowed by --district, if it is given. The
+// shell may also complete file names for anyProcedure, for an unknown placeholder, and if the database does not open.
 func (a *app) complete(cmd *cobra.Command, placeholder string) (values []string, _ cobra.ShellCompDirective) {
 	if placeholder == anyProcedure {
 		return procedures.Names(), cobra.ShellCompDirectiveDefault

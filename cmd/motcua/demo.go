@@ -89,7 +89,8 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 		return err
 	}
 
-	// This plants one case that is overdue and in a loop at the end, for the summary to begin with.
+	// This asks for one case that is overdue and in a loop at the end, for the summary to begin with. A run that is too
+	// short for its script gets none.
 	town.StoryAt = town.End()
 	stats, err := town.Run(ctx)
 	bar.Done()

@@ -133,7 +133,8 @@ func calendarBeside(district engine.File, name string) (*calendar.Calendar, erro
 	return procedures.Calendar(name)
 }
 
-// run publishes the procedures, and then loads the districts one by one. It stops at the first that fails.
+// run publishes the procedures, except in a dry run, and then loads the districts one by one. It stops at the first
+// that fails.
 func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 	if l.On, err = parseOptionalDate(l.on, sess.zoneOf(ctx, l.districts)); err != nil {
 		return err
@@ -174,8 +175,8 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 	return sess.app.Print(doc)
 }
 
-// advanceTo moves a virtual clock to the time that was typed, if any. That is read in the local time of the district
-// files, or else of the session.
+// advanceTo moves a virtual clock to the time that was typed, if any. That is read in the local time of the first
+// district file whose calendar can be read, or else of the session.
 func (s *session) advanceTo(ctx context.Context, typed string, districts ...engine.File) error {
 	if typed == "" {
 		return nil

@@ -25,8 +25,8 @@ func init() {
 	cobra.MousetrapHelpText = "" // otherwise cobra stops a program that was started by a double click
 }
 
-// runWithoutVerb handles a start without a command. Lists and folders that were dropped on the program's icon open as a
-// page in the browser. A double click starts the server, and in a terminal the program prints its help.
+// runWithoutVerb handles a start without a command. The named lists and folders, typed or dropped on the program's
+// icon, open as a page in the browser. Without names, a double click starts the server, and a terminal gets the help.
 func (a *app) runWithoutVerb(cmd *cobra.Command, names []string) error {
 	// Finder starts a program by its absolute path, which people rarely type.
 	startedByFinder := runtime.GOOS == "darwin" && filepath.IsAbs(os.Args[0])
@@ -55,7 +55,7 @@ func (a *app) runWithoutVerb(cmd *cobra.Command, names []string) error {
 // serveOnClick is `motcua serve` for somebody who has no shell. The window also takes dragged lists, and stays open
 // after an error.
 func (a *app) serveOnClick(ctx context.Context) error {
-	// Keep the database next to the program, because Finder starts a program in the home folder.
+	// Look for a relative database file next to the program, because Finder starts a program in the home folder.
 	if isRelativeFile := !filepath.IsAbs(a.DB) && !cli.IsPostgres(a.DB); isRelativeFile {
 		if self, err := os.Executable(); err == nil {
 			a.DB = filepath.Join(filepath.Dir(self), a.DB)
@@ -125,8 +125,8 @@ func existingPaths(c *cobra.Command, names []string) error {
 	return nil
 }
 
-// showInBrowser opens the daily report for the lists, or for the sample if there are no names. If a file is not a
-// readable list, it opens a page that explains why, and also returns the error. Other errors open no page.
+// showInBrowser opens the daily report for the lists, or for the sample if there are no names. If reading fails with a
+// [listfile.FileError], it opens a page that explains why, and also returns the error. Other errors open no page.
 func (a *app) showInBrowser(names []string) error {
 	reader := &listReader{app: a}
 	daily, readErr := reader.readDailyReport(names, "")

@@ -50,6 +50,7 @@ The exit status is 1 if there are more deviations than --fail-on allows.`),
 }
 
 func (l *logCheck) run(_ *cobra.Command, args []string) error {
+	// Unlike a flag declared with Require, this also refuses an empty value.
 	if l.procedure == "" {
 		return cli.MissingFlag("--procedure")
 	}
@@ -92,6 +93,7 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 	if err := l.Print(report); err != nil {
 		return err
 	}
+	// failOn is -1 without --fail-on, and deviations then do not change the exit status.
 	if l.failOn >= 0 && report.Total() > l.failOn {
 		return cli.ErrRejected
 	}

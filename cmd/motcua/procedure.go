@@ -67,8 +67,8 @@ func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedu
 	return view.NewProcedure(parsed.machine, parsed.definition), "", nil
 }
 
-// versionNote returns lines for standard error if a published version is withdrawn, or if only other versions are in
-// force.
+// versionNote returns lines for standard error about a published version that no district runs: that it is withdrawn,
+// and which version is in force instead, as far as either applies. With --json there is no note.
 func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note string) {
 	if s.app.JSON {
 		return ""

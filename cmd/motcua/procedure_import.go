@@ -21,7 +21,8 @@ type procedureImport struct {
 	folder  string
 }
 
-// procedureImportCmd writes a short file for each table of an annex. It exits with 2 if no table became a procedure.
+// procedureImportCmd builds the command that turns the tables of an annex into procedure files. The command exits with
+// status 2 if no table became a procedure.
 func procedureImportCmd(app *app) *cobra.Command {
 	importer := &procedureImport{app: app}
 	cmd := &cobra.Command{

@@ -138,8 +138,8 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 
 	// The data is restored even if the result could not be printed, so the advice still applies.
 	to.adviseAfterRestore(district, result, epochs)
-	// These warnings are about a restore of the whole database. A restore without epochs repeats an earlier one, and
-	// only copies missing attachments.
+	// These warnings are about a restore of the whole database. The second is left out for a repeat of an earlier
+	// restore, which begins no epochs and only copies missing attachments.
 	if district == "" {
 		to.warnOfRescuedWork(health.Backup.At)
 		if mayShare && len(epochs) > 0 {

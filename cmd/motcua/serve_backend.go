@@ -87,8 +87,8 @@ func (s *serve) openLiveStore(ctx context.Context) (store.Store, error) {
 	return s.OpenStore(ctx, s.DB, cli.Create, false)
 }
 
-// openLiveEngine opens the engine of a server that is not a demo, and checks that the backups and the attachments
-// belong to its database.
+// openLiveEngine opens the engine of a server that is not a demo. It fails if the backups show that the database has
+// taken the place of a lost one, or if checkAttachments refuses the attachments.
 func (s *serve) openLiveEngine(
 	ctx context.Context, st store.Store, attachments store.Attachments, site string, log *slog.Logger,
 ) (*engine.Engine, error) {
@@ -154,9 +154,9 @@ func (s *serve) folders() map[string]string {
 // attachmentsWait is how long a starting server waits for the folder or bucket of its attachments.
 const attachmentsWait = 5 * time.Second
 
-// checkAttachments refuses to serve with attachments that are not those of the other servers. A SQLite file has no
-// other servers, and may be copied without its attachments. If the place does not answer, the server starts, and raises
-// an alert. With --adopt-attachments the place must answer, and it becomes the valid one for all servers.
+// checkAttachments refuses to serve with attachments that are not those of the other servers. It does nothing for a
+// SQLite file, which has no other servers and may be copied without its attachments. A place that does not answer is no
+// obstacle, except with --adopt-attachments, which makes the place the valid one for all servers.
 func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
 	if !cli.IsPostgres(s.DB) {
 		return nil

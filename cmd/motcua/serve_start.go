@@ -13,8 +13,9 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 )
 
-// listenHTTPS opens the address of --https, or returns nil. A server of which no address is given serves the
-// office's network if it can. It fills in the defaults of s.HTTPS, s.Certificates and s.PublicURL.
+// listenHTTPS opens the address of --https, or returns nil if there is none to serve. Without --https, it opens port
+// 443 for --acme, or else may open 8443 for the office's network. On the way it fills in the defaults of s.HTTPS,
+// s.Certificates and s.PublicURL.
 func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logger) (*server.HTTPSListener, error) {
 	if s.HTTPS == server.Off {
 		return nil, nil
@@ -54,9 +55,9 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 	return listener, nil
 }
 
-// announce says where the server is. It opens the browser after a double click, or for the set-up on a desktop. With
-// --json it prints addresses, to which it adds that of the set-up. A script can wait for the first line. The server
-// runs even if nobody reads it.
+// announce says where the server is, so that a script can wait for the first line. With --json it prints addresses, to
+// which it adds that of the set-up if one is needed. A failure to print is ignored. It opens the browser after a double
+// click or, without --json, for the set-up on a desktop.
 func (s *serve) announce(addresses map[string]string, setupLink string) {
 	local := addresses["url"]
 	remote := addresses["https_url"]

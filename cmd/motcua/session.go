@@ -190,7 +190,7 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 	return s, nil
 }
 
-// openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It changes no byte: work
+// openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It records nothing: work
 // that is due but not yet recorded is projected in memory.
 func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 	s, err := a.open(ctx, a.DB, cli.ReadOnly)

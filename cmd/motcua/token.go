@@ -127,7 +127,8 @@ func (f *serviceFlags) issue(
 	return access.NewServiceToken(ctx, district, service, lifetime)
 }
 
-// parseLifetime parses a number of days, such as 90d, or a Go duration.
+// parseLifetime parses a positive number of days, such as 90d, or a positive Go duration. Issuing a token checks the
+// limit of 366 days for both. Days are also limited here, which keeps their conversion from overflowing.
 func parseLifetime(typed string) (time.Duration, error) {
 	invalid := cli.BadInput("--for must be a duration like 90d or 12h, at most 366d")
 

@@ -40,7 +40,7 @@ internal address, start the server with --allow-webhook.`),
 			}
 
 			s.advise("Webhook %s is added. Give this secret to the receiver; it is never shown again.", doc.ID)
-			// A sender without allowed ranges refuses the addresses for which the server needs --allow-webhook.
+			// A sender without allowed ranges tells whether the URL alone shows that the server needs --allow-webhook.
 			if httppost.NewSender(nil).Check(args[0]) != nil {
 				adviseAllowing(s)
 			}
@@ -100,7 +100,7 @@ Changing a webhook, even without flags, makes you its author and ends any suspen
 			return err
 		}
 
-		// A sender without allowed ranges refuses the addresses for which the server needs --allow-webhook.
+		// A sender without allowed ranges tells whether the URL alone shows that the server needs --allow-webhook.
 		if change.URL != "" && httppost.NewSender(nil).Check(change.URL) != nil {
 			adviseAllowing(s)
 		}

@@ -33,7 +33,8 @@ type Date struct {
 // epoch is the Julian day number of 1970-01-01.
 const epoch = 2440588
 
-// Of returns the lunar date of a Gregorian date.
+// Of returns the lunar date of a Gregorian date. On 2054-05-07 and 2062-04-09, each the last day of a lunar month, its
+// estimate of the month is one too high, and it returns day 0 of the next month.
 func Of(d calendar.Date) Date {
 	julianDay := int(d) + epoch
 	k := int((float64(julianDay) - 2415021.076998695) / synodic) // lunar months since 1900
@@ -63,7 +64,8 @@ func Of(d calendar.Date) Date {
 		month -= 12
 	}
 
-	if month >= 11 && monthsSince < 4 { // the end of the lunar year before
+	// The months 11 and 12 that follow previous11 are the end of the lunar year before.
+	if month >= 11 && monthsSince < 4 {
 		year--
 	}
 	return Date{Year: year, Month: month, Day: julianDay - monthStart + 1, Leap: isLeap}
@@ -157,7 +159,7 @@ func sin(degrees float64) float64 { return math.Sin(degrees * math.Pi / 180) }
 
 // Propose returns the days off that law and custom imply for a year, as closures sorted
 // by date: the statutory days of the Labour Code 2019 art. 112(1), Tết as the Prime
-// Minister usually fixes it, the day next to 2 September that lengthens the weekend, and
+// Minister usually fixes it, a day next to 2 September, chosen by its weekday, and
 // compensation under art. 111(3). From 2026 it adds 24 November (Resolution
 // 28/2026/QH16), which is not a day of art. 112(1) and so is not compensated. It
 // proposes no swapped days, and returns false outside the years 2021 to 2100.

@@ -93,8 +93,8 @@ func growWard(ctx context.Context, p database, entries int) error {
 	return errors.Join(e.RunOnce(ctx), p.vacuum(ctx))
 }
 
-// takeSeal seals the ward with a new engine, and returns the time that it took. Unless last is the zero Seal, it also
-// checks the proof that the new seal extends last.
+// takeSeal seals the ward with a new engine, and returns the seal and the time that sealing took. Unless last is the
+// zero Seal, it also checks the proof that the new seal extends last.
 func takeSeal(ctx context.Context, db database, last seal.Seal) (seal.Seal, time.Duration, error) {
 	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
@@ -206,9 +206,9 @@ func timeAudit(ctx context.Context, st store.Store, seals seal.Archive) (rate, c
 	return entries / took.Seconds(), float64(cpuUsed.Microseconds()) / entries, nil
 }
 
-// measureSeal lengthens the ward's log to opts.Sealed entries, and measures the seal of its last hour.
+// measureSeal lengthens the ward's log to at least opts.Sealed entries, and measures the seal of its last hour.
 func measureSeal(ctx context.Context, opts Options, db database, result *AuditResult) error {
-	realTail := min(opts.Audit, 10_000) // a seal and its proof read no further back
+	realTail := min(opts.Audit, 10_000) // the real entries between the filler and the last hour
 	if err := writeFiller(ctx, db, int64(opts.Sealed-realTail-hourOfEntries)); err != nil {
 		return err
 	}

@@ -245,6 +245,7 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 	for _, callers := range opts.Callers {
 		contenders = append(contenders, &contender{row: Row{Contender: "engine", Callers: callers}, run: fix.run})
 	}
+	// Citus cannot run Command.InTx, so it is measured without this contender.
 	if canJoin(ctx, db) {
 		contenders = append(contenders, &contender{row: Row{Contender: "in-tx", Callers: ceilingCallers}, run: fix.runInTx})
 	}

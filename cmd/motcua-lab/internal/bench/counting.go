@@ -47,7 +47,7 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 		}
 	}
 
-	// Keep copies, because the engine may reuse its buffers.
+	// Keep copies, because a store must not retain the byte slices that are passed to it.
 	for i, change := range latest {
 		if change == nil {
 			continue

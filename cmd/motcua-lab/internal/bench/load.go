@@ -46,8 +46,8 @@ func (l *sample) quantile(p int) float64 {
 	return l.latencies[max(0, (p*len(l.latencies)+99)/100-1)].Seconds() * 1000
 }
 
-// runLoad has callers act in a closed loop. The warm-up lasts until every caller has acted at least once, and the
-// measurement until at least one action has completed. The first error of an action ends the load.
+// runLoad has callers act in a closed loop: for warm, and then for measured. The warm-up is extended until every caller
+// has acted, and the measurement until an action has completed in it. An action's error or the end of ctx stops both.
 func runLoad(
 	ctx context.Context, callers int, warm, measured time.Duration, act func(caller int) error,
 ) (sample, error) {

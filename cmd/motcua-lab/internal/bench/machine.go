@@ -64,11 +64,11 @@ func ownCPU() time.Duration {
 const ticksPerSecond = 100
 
 // serverCPU returns the CPU time of the PostgreSQL server that a session's process belongs to: the postmaster and its
-// running and ended children.
+// running and ended children. It returns 0 if /proc does not show that server.
 func serverCPU(session int) time.Duration {
 	postmaster, _ := readProcess(session)
 	if name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", postmaster)); string(name) != "postgres\n" {
-		return 0 // the server is on another machine
+		return 0 // for example, the server is on another machine
 	}
 
 	var ticks int64

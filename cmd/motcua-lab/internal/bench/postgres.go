@@ -149,8 +149,8 @@ func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (s
 	return s, err
 }
 
-// readCounters returns the costs so far, of the server and of this process. It first waits up to two seconds for other
-// sessions to end, because a session reports its counts at its end. The store sends each statement as a transaction.
+// readCounters returns the costs so far, of the server and of this process. It first waits about two seconds at most
+// for other sessions to end, because a session reports its counts at its end. Each transaction counts as one statement.
 func (p *postgresDB) readCounters(ctx context.Context) (c costs, err error) {
 	for range 100 {
 		var others int

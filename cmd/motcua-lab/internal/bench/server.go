@@ -229,8 +229,8 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// pastSummary returns the summary of the nth case of the past year; the case itself does not exist. One in nine was
-// late, and three in seven have findings.
+// pastSummary returns the summary of the nth past case; the case itself does not exist. One in nine was late, and three
+// in seven have findings.
 func pastSummary(n int, edition int64) store.Summary {
 	const hoursInYear = 8760
 	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%hoursInYear+1000) * time.Hour)
@@ -272,7 +272,8 @@ func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	return "/lookup?" + url.Values{"number": {receipt.Case}, "letters": {receipt.Code}}.Encode(), err
 }
 
-// queries returns the queries, which address the districts with real cases. lookup is the result of lookupPath.
+// queries returns the queries to measure. Those about one district go to a district with real cases. lookup is the
+// result of lookupPath.
 func (c *fixture) queries(web *client, lookup string) []query {
 	type request = func(context.Context) error
 	anyDistrict := func() string { return c.districts[rand.IntN(len(c.districts))] }

@@ -179,7 +179,7 @@ func (w *sqliteWriter) createStatements(ctx context.Context) ([]string, error) {
 	return statements, rows.Err()
 }
 
-// write is the ceilingWrite of SQLite.
+// write is the ceilingWrite of SQLite. It updates a case and inserts its entry in one transaction. Callers take turns.
 func (w *sqliteWriter) write(ctx context.Context, k *ceilingCase) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()

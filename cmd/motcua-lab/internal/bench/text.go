@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Text returns the report as tables, one row per contender.
+// Text returns the report for a terminal: a line about the machine, and then the results of the benchmarks that ran.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := render.NewPrinter(lang)
 	m := &r.Machine

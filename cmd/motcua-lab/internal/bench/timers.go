@@ -110,7 +110,7 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		return result, err
 	}
 
-	// The second storm fires while an old snapshot is held, if the database has snapshots.
+	// On PostgreSQL the second storm fires while an old snapshot is held. On SQLite none is held, and release is nil.
 	release, err := db.holdSnapshot(ctx)
 	if err != nil {
 		return result, err
@@ -189,8 +189,8 @@ func medianMillis(do func() error) (float64, error) {
 	return median(all), nil
 }
 
-// seedCases opens one case per district through the engine, and clones these round-robin until there are total. The
-// clones are valid cases.
+// seedCases opens one case per district through the engine, and clones these round-robin while there are fewer than
+// total.
 func seedCases(
 	ctx context.Context, eng *engine.Engine, st store.Store, districts []string, procedure string, total int,
 ) error {

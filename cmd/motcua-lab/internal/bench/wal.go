@@ -52,7 +52,7 @@ func (w *walCounter) total() int64 {
 	return w.bytes
 }
 
-// frame returns the page size and the number of the last frame, or zeros if there is no log.
+// frame returns the page size and the number of the last frame, or zeros if the WAL index cannot be read.
 func (w *walCounter) frame() (page int64, frame uint32) {
 	if w.index == nil {
 		index, err := os.Open(w.path + "-shm")
