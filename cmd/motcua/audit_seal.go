@@ -52,7 +52,7 @@ func (s *session) sealDistrict(ctx context.Context, district string) (audit.Seal
 	return sealer.Seal(ctx, district, audit.SealSizes{})
 }
 
-// sealAllDistricts returns the seal of every district.
+// sealAllDistricts returns the seal of every district that has been created.
 func (s *session) sealAllDistricts(ctx context.Context) (render.Seals, error) {
 	sealer := audit.NewSealer(s.engine)
 	logs, err := sealer.Logs(ctx)

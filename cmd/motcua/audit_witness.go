@@ -147,8 +147,8 @@ func (w *witness) takeFromDatabase(ctx context.Context) error {
 }
 
 // take takes the seal of every district that the source lists, or that has a seal already. A district whose seal cannot
-// be taken is reported as missing, and does not stop the others. If the source no longer has a district that was
-// sealed, that also counts as a contradiction.
+// be taken is reported as missing, unless it is not created yet, and does not stop the others. If the source no longer
+// has a district that was sealed, that also counts as a contradiction.
 func (w *witness) take(ctx context.Context, from sealSource) error {
 	listed, err := from.Logs(ctx)
 	if err != nil {

@@ -64,6 +64,8 @@ func (d *calendarDue) parsePause(typed string) error {
 	return nil
 }
 
+// run answers the questions of --file, or else the one in the flags. --rule and --start are checked here, because they
+// are required only without --file.
 func (d *calendarDue) run(cmd *cobra.Command, _ []string) error {
 	cal, err := d.calendar(cmd.Context())
 	if err != nil {
@@ -79,7 +81,7 @@ func (d *calendarDue) run(cmd *cobra.Command, _ []string) error {
 	if d.Start == nil {
 		return cli.MissingFlag("--start")
 	}
-	if cmd.Flags().Changed("n") {
+	if cmd.Flags().Changed("n") { // N stays nil without --n, so that same_day gets its default
 		d.N = &d.n
 	}
 	return d.PrintResult(d.Answer(cal))

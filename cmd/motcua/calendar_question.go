@@ -50,6 +50,8 @@ func (q *dueQuestion) Answer(cal *calendar.Calendar) (due view.Due, err error) {
 	return view.NewDue(proof), err
 }
 
+// limit returns the time limit of the question, with its cut-off. An omitted N counts as 1 for same_day, and as 0 for
+// any other rule.
 func (q *dueQuestion) limit() (calendar.Limit, error) {
 	if q.Rule == nil {
 		return calendar.Limit{}, i18n.NewError("rule is missing")

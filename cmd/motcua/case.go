@@ -63,8 +63,8 @@ func caseOpenCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// resolveProcedure returns the name of the procedure that arg refers to. If arg is a file, it publishes the file first,
-// and refuses a version other than the one in force.
+// resolveProcedure returns the name of the procedure that arg refers to. If arg is a path, and not the name of a
+// shipped procedure, it publishes the file first, and refuses a version other than the one in force.
 func (s *session) resolveProcedure(ctx context.Context, arg string) (string, error) {
 	if _, err := procedures.Load(arg); err == nil {
 		return arg, nil // the name of a shipped procedure

@@ -89,9 +89,9 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 		return s.printRefusal(err)
 	}
 
-	// The preview must see what falls due until --at, but a dry run skips this. Do reports if the clock is real.
+	// The preview must see what falls due until --at, but a dry run must not move the clock.
 	if s.isInFuture(ctx, f.At) && !f.isDraft {
-		_ = s.engine.Advance(ctx, f.At)
+		_ = s.engine.Advance(ctx, f.At) // fails on a real clock, and Do then refuses the time
 	}
 	doc, err := s.Options(ctx, f.ref, engine.Opening{Command: f.Command})
 	if f.isDraft {

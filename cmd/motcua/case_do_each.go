@@ -108,7 +108,7 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 		}
 		event, err := sess.Resolve(ctx, errs.NounMove, engine.Scope{Case: id}, f.move)
 		if err != nil {
-			continue // a case that has no such move refuses the command later
+			continue // no other move was found, so the case gets f.Event, which it may refuse
 		}
 		if event != f.Event {
 			return cli.BadInput("«%s» is the move %s in case «%s», but %s in case «%s»; name the move by its id",

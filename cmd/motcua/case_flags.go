@@ -94,7 +94,8 @@ var (
 	answerEvents  = []string{engine.AcceptAnswer, engine.ReturnAnswer}
 )
 
-// checkEvent refuses a flag that the event would ignore. The engine itself refuses needless fields and documents.
+// checkEvent refuses --answer with an event that would ignore it, and --officer and --unit with a built-in event that
+// would. The engine itself refuses needless fields and documents.
 func (f *commandFlags) checkEvent() error {
 	if f.Event == "" { // an opening, or the options of all events
 		return nil

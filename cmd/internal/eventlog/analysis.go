@@ -52,8 +52,9 @@ func traceID(t *Trace) string {
 	return strconv.Itoa(t.Index)
 }
 
-// Add counts one case and does not keep the trace. Errors come from AnalysisOptions.Row and
-// AnalysisOptions.Finding, or from building a history for the latter. A start after its completion is an [*Error].
+// Add counts one case, unless AnalysisOptions.Only names another, and does not keep the trace. Errors come from
+// AnalysisOptions.Row and AnalysisOptions.Finding, or from building a history for the latter. A start after its
+// completion is an [*Error].
 func (a *Analysis) Add(trace *Trace) error {
 	id := traceID(trace)
 	if a.o.Only != nil && *a.o.Only != id {
@@ -117,7 +118,8 @@ func (a *Analysis) countEvents() {
 	}
 }
 
-// countTimes updates the figures that depend only on instants.
+// countTimes adds the current case to the figures about time: its duration, its longest gap, its ties, its events
+// outside the calendar and its deadline. A case without a timed event adds nothing.
 func (a *Analysis) countTimes(trace *Trace) {
 	var timed, ties int
 	var first, last, widestGap int64

@@ -106,8 +106,8 @@ func (r *AnalysisRequest) readOptions() Options {
 	return read
 }
 
-// Analyse reads a whole log in any format. It fails if the log lacks a requested attribute or case, or if most of its
-// times are unreadable.
+// Analyse reads a whole log in any format. Among other things, it fails if checkKeys misses an attribute, if the log
+// lacks the case that was asked for, or if most of its times are unreadable.
 func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	log, format, err := Open(in, r.File, r.readOptions())
 	if err != nil {
@@ -183,7 +183,8 @@ func (r *AnalysisRequest) isDefault(rule UnitRule) bool {
 	return len(r.UnitNames) == 0 && rule.Name == defaultUnitKey
 }
 
-// checkKeys refuses requested attributes that no event of the log has. A unit rule needs only one of its attributes.
+// checkKeys refuses a log in which no event has an attribute that a flag, a unit rule or the deadline names. A unit
+// rule needs only one of its attributes, and the default rule needs none.
 func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Format) error {
 	has := func(key string) bool {
 		// A mapping file may name attributes of the case, and a Log tracks only those of events.

@@ -29,7 +29,7 @@ type figuresPrinter struct {
 	AnalysisPage
 }
 
-// Text describes the whole log, then each perspective.
+// Text describes the whole log, then each perspective, and then the case that was asked for, if any.
 func (p AnalysisPage) Text(lang i18n.Lang) string {
 	out := &figuresPrinter{Printer: render.NewPrinter(lang), AnalysisPage: p}
 	out.log()
@@ -234,7 +234,7 @@ func (t *figuresPrinter) name(unit string) string {
 // barWidth is the length of the longest bar.
 const barWidth = 30
 
-// histogram draws a bar chart. Keys beyond the first t.Top share one bar.
+// histogram draws a bar chart. The first t.Top keys, and at least one, get a bar each. The rest share one.
 func (t *figuresPrinter) histogram(title string, counts Histogram) {
 	keys := counts.Keys()
 	if len(keys) == 0 {

@@ -219,8 +219,9 @@ func isOutside(cal *calendar.Calendar, m *timedEvent) bool {
 	return !cal.Covers(cal.DateOf(time.UnixMicro(m.at)))
 }
 
-// Thread returns the path of the case through the units of a perspective, for drawing.
-// Events without a time are left out, and the case ends with its last event.
+// Thread returns the path of the case through the units of a perspective, for drawing. Events without a time are left
+// out, and the case ends with its last event that has one. If a visit begins with an event that has no time, neither
+// that visit nor any later one is drawn.
 func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18n.Lang) view.Timeline {
 	var path view.Timeline
 	var end time.Time
@@ -233,7 +234,7 @@ func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18
 		}
 		end = at
 
-		// Each visit that this event begins becomes a segment in the lane of its unit.
+		// If this event begins the next visit, that visit becomes a segment in the lane of its unit.
 		for len(visits) > 0 && visits[0].Event == event.Event {
 			visit := visits[0]
 			visits = visits[1:]

@@ -250,6 +250,7 @@ func (k *checker) force(event string) error {
 		to = k.c.State
 	}
 
+	// A suspended case is forced even into the state that it is in, because entering a state ends the suspension.
 	cmd := k.command(event)
 	if to == k.c.State && !k.c.Suspended() {
 		return k.recordStay(cmd)
@@ -338,8 +339,8 @@ func (k *checker) targets(event string, from []string) []string {
 	return slices.Compact(targets)
 }
 
-// simulate returns the state that event would lead to from another state, or "" if it would be
-// refused. It leaves the case unchanged.
+// simulate returns the state that event would lead to if the case were in the state from and not suspended, or "" if
+// the event would be refused. It leaves the case unchanged.
 func (k *checker) simulate(event, from string) (string, error) {
 	saved := k.c
 	defer func() { k.c = saved }()

@@ -9,16 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// judge decides the current event and leaves the case in the state where the log has it. kind
-// is empty if the event conforms.
+// judge decides the current event, and makes the case follow the log even if the event deviates; see force. kind is
+// empty if the event conforms.
 func (k *checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 	event := k.resolveEvent()
 	if event == "" {
 		return k.judgeState()
 	}
 
-	// The log may make an automatic move itself: a timed one that has fallen due, or one that
-	// waits for children. The event is then the log's only evidence that the children have ended.
+	// The log may make an automatic move itself: a timed one that has fallen due or, while children are open, an
+	// untimed one. For a move that waits for children, the event is the log's only evidence that they have ended.
 	if k.catchUp(event) {
 		return "", i18n.Text{}, k.force(event)
 	}
@@ -104,7 +104,7 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		if !canLeadThere {
 			continue
 		}
-		// An automatic move counts only if it is a timed move that has fallen due. No other is attempted.
+		// An automatic move is never attempted. It counts only if it is a timed move that has fallen due.
 		if k.catchUp(move.Event) {
 			return "", reason, k.force(move.Event)
 		}

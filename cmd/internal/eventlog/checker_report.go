@@ -53,6 +53,7 @@ func deviationKindOf(r *casefile.Refusal) DeviationKind {
 	case casefile.CodeAtMost:
 		return DeviationAtMost
 	case casefile.CodeNeeds, casefile.CodePastDate, casefile.CodeClock:
+		// The report has no kind of its own for a date or a time limit that is refused.
 		return DeviationNeeds
 	case casefile.CodeGuard, casefile.CodeGuardError:
 		return DeviationGuard
@@ -198,6 +199,8 @@ func (a heldKey) compare(b heldKey) int {
 	return cmp.Or(cmp.Compare(a.role, b.role), cmp.Compare(a.waiting, b.waiting))
 }
 
+// newTally returns an empty tally. Every state and clock has a total from the start, so the report lists also those
+// that no case reaches.
 func newTally(machine *procedure.Machine) *tally {
 	t := &tally{
 		m:          machine,

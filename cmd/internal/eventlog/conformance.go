@@ -66,8 +66,8 @@ func newTranslator(m *Mapping, p *procedure.Machine) *translator {
 	return &translator{m: m, p: p, names: map[string]string{}}
 }
 
-// Translate sorts a trace in place with [Trace.Sort] and converts its events. The result
-// is valid until the next call.
+// Translate sorts a trace in place with [Trace.Sort] and converts its events. Those that the mapping skips are only
+// counted, in t.Skipped. The result is valid until the next call.
 func (t *translator) Translate(trace *Trace) []observedEvent {
 	t.retime(trace)
 	trace.Sort()
@@ -169,7 +169,8 @@ func (t *translator) setActor(observed *observedEvent, trace *Trace, event *Even
 	}
 }
 
-// setInput adds the documents and fields that the log shows to an observed event.
+// setInput adds to an observed event the inputs that the log shows: fields, documents, the reason and what the case
+// lacks. An attribute that is absent or empty shows nothing.
 func (t *translator) setInput(observed *observedEvent, trace *Trace, event *Event) {
 	for _, need := range t.m.NeedNames() {
 		source := t.m.Needs[need]
@@ -210,8 +211,8 @@ func fakeCommitment(text string, wanted bool) casefile.Commitment {
 	return sha256.Sum256([]byte(text))
 }
 
-// value formats an attribute as a command would give a field of that type. An unparsable
-// value is left as it is, for Decide to refuse.
+// value formats an attribute as a command would give a field of that type. A value that it cannot convert, such as a
+// date without a time of day, is left as it is, for Decide to judge.
 func (t *translator) value(f *procedure.Field, a Attribute) string {
 	switch f.Type {
 	case procedure.Integer, procedure.Money:

@@ -59,8 +59,8 @@ func readError(err error) error {
 	return &ReadError{err}
 }
 
-// eachTrace calls do with every case that the export covers, and with its related cases. The trace is valid only
-// during the call.
+// eachTrace calls do with every case that the export covers, and with the references to its relatives. The trace is
+// valid only during the call.
 func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []relation) error) error {
 	districts, err := j.Store.Districts(ctx)
 	if err != nil {

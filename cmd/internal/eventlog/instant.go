@@ -74,8 +74,8 @@ type DateOrder string
 // two digits.
 var dateOrders = []DateOrder{"", "dd/mm/yyyy", "mm/dd/yyyy", "yy/mm/dd", "yyyy/dd/mm"}
 
-// ParseDateOrder parses an order as people write it: dd/mm/yyyy, MM-DD-YYYY or d.m.yyyy
-// hh:mm. The time of day is ignored.
+// ParseDateOrder parses an order as people write it: dd/mm/yyyy, MM-DD-YYYY or d.m.yyyy hh:mm. Everything from the
+// first h on is taken for the time of day and ignored.
 func ParseDateOrder(s string) (DateOrder, bool) {
 	date, _, _ := strings.Cut(strings.ToLower(s), "h")
 	var initials []byte // d, m and y, in the order in which they first occur
@@ -88,7 +88,7 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 
 	switch string(initials) {
 	case "ymd":
-		if strings.Count(date, "y") == 2 {
+		if strings.Count(date, "y") == 2 { // the standard order takes no year of two digits
 			return "yy/mm/dd", true
 		}
 		return "", true

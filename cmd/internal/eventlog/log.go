@@ -58,7 +58,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	case CSV:
 		return newCSV(br, o), CSV, nil
 	case OCEL:
-		skipByteOrderMark(br)
+		skipByteOrderMark(br) // the other two readers do this themselves
 		return newOCEL(br, o), OCEL, nil
 	}
 	x := newXESReader(br, o)

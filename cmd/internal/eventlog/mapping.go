@@ -101,7 +101,8 @@ func (m *Mapping) Check(machine *procedure.Machine) error {
 		found.add(m, "procedure", "this mapping is for procedure %q, not %q", m.Procedure, machine.Name)
 	}
 
-	// Besides what the procedure declares, a mapping may use the built-in roles, needs and events.
+	// Besides what the procedure declares, a mapping may use the built-in roles, needs and events that are named below
+	// and in isKnownNeed.
 	for _, value := range sortedKeys(m.Roles) {
 		for _, role := range m.Roles[value] {
 			isBuiltin := role == procedure.ByApplicant || role == procedure.ByParent || role == procedure.ByProgram

@@ -193,6 +193,7 @@ func (r *mappingReader) setting(key string, node ast.Node) {
 	}
 }
 
+// attributes reads the map that says which attributes of the log hold the activity, the time, the actor and so on.
 func (r *mappingReader) attributes(n ast.Node) {
 	r.pairs(n, "attributes", func(key string, v ast.Node) {
 		path := "attributes." + key
@@ -276,8 +277,8 @@ func isMap(n ast.Node) bool {
 	return false
 }
 
-// pairs calls each for the pairs of a map, records their positions and reports duplicate
-// keys.
+// pairs calls each for the pairs of a map, and records their positions. A key that occurs again is a fault, and is not
+// passed to each a second time.
 func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, value ast.Node)) {
 	var pairs []*ast.MappingValueNode
 	switch node := node.(type) {

@@ -305,8 +305,8 @@ func (s *ocelReader) assemble(id string) error {
 	return nil
 }
 
-// attributes flattens an event to its wanted attributes. It records the keys of the unwanted ones too, for Keys and
-// Has.
+// attributes flattens an event to its wanted attributes. It passes the keys of the unwanted ones to s.keys too, for
+// Keys and Has.
 func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 	var attrs []Attribute
 	add := func(attr Attribute) {

@@ -39,9 +39,9 @@ type (
 	}
 )
 
-// ValidateOCEL returns the first violation of OCEL 2.0 in a JSON file, or nil. It checks
-// that the four parts exist, that types and attributes are declared and values match
-// them, that ids are unique, and that every referenced object exists.
+// ValidateOCEL returns the first violation of OCEL 2.0 that it finds in a JSON file, or nil. It checks that the four
+// parts exist, that types and attributes are declared and values match them, that no two events and no two objects
+// share an id, and that every referenced object exists.
 func ValidateOCEL(b []byte) error {
 	var log ocelLog
 	decoder := json.NewDecoder(bytes.NewReader(b))

@@ -175,10 +175,9 @@ func (t ocelTypes) of(name string) map[string]string {
 	return t[name]
 }
 
-// values converts the attributes of an event or object of the named type, except the
-// listed keys, and records their kinds. All values are written as text, as the
-// standard's schema requires, so an attribute that occurs with two kinds can be declared
-// a string.
+// values converts the attributes of an event or object of the named type, and records their kinds. It leaves out the
+// listed keys, and attributes without a value. All values are written as text, as the standard's schema requires, so
+// an attribute that occurs with two kinds can be declared a string.
 func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]ocelValue, error) {
 	declared := t.of(name)
 	values := []ocelValue{}

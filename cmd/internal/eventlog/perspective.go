@@ -82,8 +82,8 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 			row.WithUnit++
 		}
 
-		// The finder also gets events without a unit. They begin no visit, and keep the holder unless BreakAtMissing
-		// has cleared it.
+		// The finder also gets the events that are left with noUnit. They begin no visit, and keep the holder unless
+		// BreakAtMissing has cleared it.
 		r.finder.observe(i, event, r.holder(unit))
 		if unit == noUnit {
 			continue

@@ -103,8 +103,8 @@ func (r *xesReader) next() (bool, error) {
 		case string(r.s.name) == "event":
 			r.orphans++
 		}
-		// Skip extensions, globals, classifiers and log attributes. Globals are declarations,
-		// not values, and nothing here needs the others.
+		// Skip an event outside any trace, and extensions, globals, classifiers and log attributes. Globals are
+		// declarations, not values, and nothing here needs the others.
 		if err := r.skip(); err != nil {
 			return false, err
 		}
@@ -179,8 +179,8 @@ func (r *xesReader) readEvent() error {
 	return nil
 }
 
-// readEventAttribute appends the attribute whose start tag was just read to r.eventAttrs. If it is a time:timestamp
-// and the event has no time yet, it sets event.At.
+// readEventAttribute appends the attribute whose start tag was just read to r.eventAttrs. Unless SkipTimes is set, the
+// first readable time:timestamp of the event sets event.At.
 func (r *xesReader) readEventAttribute(event *Event) (err error) {
 	index := len(r.eventAttrs)
 	line, col := r.s.tagLine, r.s.tagCol // reading moves them on to the end tag
@@ -198,7 +198,7 @@ func (r *xesReader) readEventAttribute(event *Event) (err error) {
 	}
 	at, err := parseTime(attr.Text, r.o.Zone)
 	if err != nil {
-		// Only a value that is declared as a date must be one. Any other leaves the event without a time.
+		// Only a value that is declared as a date, and is not empty, must be one. Any other is ignored.
 		if attr.Kind != Date || attr.Text == "" {
 			return nil
 		}

@@ -29,9 +29,9 @@ func (e *element) get(name string) string {
 // order is the order of a log's children in the XES schema. "" stands for attributes.
 var order = []string{"extension", "global", "classifier", "", "trace"}
 
-// ValidateXES returns the first violation of XES in a file, or nil. It checks the order of
-// elements, the types of values, that every prefix has an extension, and that every
-// trace and event has the attributes that the globals declare.
+// ValidateXES returns the first violation of XES that it finds in a file, or nil. It checks the order of the log's
+// children, the types of values, that every prefix has an extension, and that every trace and event has the attributes
+// that the globals declare.
 func ValidateXES(b []byte) error {
 	var log element
 	if err := xml.Unmarshal(b, &log); err != nil {
@@ -72,6 +72,8 @@ type xesChecker struct {
 	globals  map[string][]string // keys by scope
 }
 
+// logChild checks a child of <log>. It notes what extensions and globals declare, for checking the children that
+// follow them.
 func (j *xesChecker) logChild(e *element) error {
 	switch e.XMLName.Local {
 	case "extension":
@@ -98,7 +100,8 @@ func (j *xesChecker) logChild(e *element) error {
 	return j.attribute(e)
 }
 
-// traceOrEvent checks a trace or an event.
+// traceOrEvent checks the attributes of a trace or an event: no key may be repeated, and no global may be missing. It
+// checks the events of a trace in the same way.
 func (j *xesChecker) traceOrEvent(parent *element) error {
 	scope := parent.XMLName.Local
 	var attrs []element

@@ -86,7 +86,7 @@ func checkComplete(t *Trace) error {
 	return nil
 }
 
-// attribute writes an attribute and its children.
+// attribute writes an attribute and its children, unless it is marked NoValue.
 func (x *xesWriter) attribute(indent string, attr *Attribute) {
 	if attr.NoValue {
 		return

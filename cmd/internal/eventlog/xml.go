@@ -126,7 +126,7 @@ func (s *scanner) skipText() (atEnd bool, err error) {
 	s.mark(s.line, s.col)
 	size := 0
 	for {
-		// ReadSlice returns what it has read even with an error. That text is checked first.
+		// ReadSlice returns what it has read even with an error, so the chunk counts even at the end of the file.
 		chunk, err := s.r.ReadSlice('<')
 		if !s.begun && len(chunk) > 0 {
 			s.begun = true

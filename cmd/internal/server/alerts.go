@@ -129,8 +129,9 @@ func (s *Server) damageAlert(err error) view.Alert {
 	}
 }
 
-// refresh reads the source, and keeps its error. An alert that cannot be read now has not ended, so it stays as it was
-// for staleAlertLife. Those about writes do not, because the failure is the better explanation.
+// refresh reads the source, and keeps its error. A due alert that cannot be read now is not known to have ended, so it
+// stays as it was until staleAlertLife after the last good reading. Those about writes do not, because the failure is
+// the better explanation.
 func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 	ctx, cancel := context.WithTimeout(ctx, sourceTimeout)
 	defer cancel()
@@ -201,8 +202,8 @@ func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
 		return cmp.Or(cmp.Compare(a.Left, b.Left), cmp.Compare(a.District, b.District))
 	})
 
-	// Commits that wait for a standby keep their locks, so the other alerts about writes would mislead. So they would
-	// if the file is gone.
+	// Commits that wait for a standby keep their locks, so the alerts "write" and "write_lock" would mislead. So they
+	// would if the file is gone or damaged.
 	isRootCause := func(a view.Alert) bool { return (a.What == "write_standby" || a.What == "write_file") && a.IsDue() }
 	isSymptom := func(a view.Alert) bool { return a.What == "write" || a.What == "write_lock" }
 	if slices.ContainsFunc(all, isRootCause) {
@@ -261,7 +262,8 @@ func (s *Server) checkAndMarkAttachments(ctx context.Context) error {
 }
 
 // diskAlerts returns an alert for each of the backend's folders whose disk is nearly full. For a folder that is not
-// created yet, that is the disk of its parent. A disk that cannot be measured gives neither an alert nor an error.
+// created yet, that is the disk of the nearest one above it that exists. A disk that cannot be measured gives neither
+// an alert nor an error.
 func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 	for _, use := range slices.Sorted(maps.Keys(s.backend.Folders)) {
 		folder := s.backend.Folders[use]
@@ -323,7 +325,8 @@ func (s *Server) logAlerts(ctx context.Context) {
 // alertLogTimes says when each alert that is due was last logged, by its key and then by its cause.
 type alertLogTimes map[alertKey]map[string]time.Time
 
-// logDueAlerts logs the alerts that are due and were not logged recently. It returns the times for the next round.
+// logDueAlerts logs the alerts that are due and were not logged recently, up to maxLoggedAlerts of each kind. It stops
+// when ctx ends, and returns the times for the next round.
 func (s *Server) logDueAlerts(ctx context.Context, previous alertLogTimes) alertLogTimes {
 	current := alertLogTimes{}
 	logged := map[string]int{} // in this round, by kind

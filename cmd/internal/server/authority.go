@@ -70,6 +70,7 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 	if err != nil {
 		return nil, err
 	}
+	// Files in the folder are taken for an earlier authority, whose root the desks may have installed.
 	if earlier, _ := os.ReadDir(folder); len(earlier) > 0 { // the folder may not exist yet
 		log.Error("the address has changed or its certificate has expired; every desk must install the new one from /trust", "host", host)
 	}
@@ -112,8 +113,8 @@ func newAuthority(host string, now time.Time) ([]byte, error) {
 	), nil
 }
 
-// limitedTo describes an authority for a host and the names below it. A kind of name without a constraint
-// would be free, so each kind has one.
+// limitedTo describes an authority for a host and the names below it. A kind of name without a constraint would be
+// free, so DNS names, IP addresses, e-mail addresses and URIs each have one.
 func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certificate {
 	nothing := []string{"invalid"} // RFC 2606
 	template := &x509.Certificate{

@@ -53,8 +53,8 @@ const (
 var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 
 // CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or
-// one that cannot be read, or if a rescued file lies beside db. The database was then lost, and must not be set up
-// anew.
+// one that cannot be read, or if [FindRescued] finds a file. The database has then probably been lost, and must not be
+// set up anew.
 func CheckNoBackups(ctx context.Context, folder, db string) error {
 	if rescued, ok := FindRescued(folder, db); ok {
 		return cli.BadInput("the database is missing or empty; check --db. %v", rescued.Advice(db))
@@ -100,6 +100,7 @@ func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 		rescued[i] = filepath.Join(dir, rescued[i])
 	}
 
+	// The rescued files come last, so that one of them wins over a backup with the same time of modification.
 	for _, file := range slices.Concat(backupFiles(folder), rescued) {
 		info, err := os.Stat(file)
 		if err != nil {
@@ -208,15 +209,15 @@ func (b *Backups) beforeConfirm(ctx context.Context) error {
 	return b.Write(ctx, filepath.Join(b.Folder, time.Now().Format(BeforeConfirmLayout)))
 }
 
-// run makes backups until ctx ends. A backup that is named after a jump of the clock would pass for the newest, so it
-// goes by the trusted instant while the clock is untrusted.
+// run makes backups until ctx ends, if there is a folder for them. A backup that is named after a jump of the clock
+// would pass for the newest, so it goes by the trusted instant while the clock is untrusted.
 func (b *Backups) run(ctx context.Context) {
 	if b.Folder == "" {
 		return
 	}
 
 	for ctx.Err() == nil {
-		// If the clock cannot be read, the backup fails and says so.
+		// UntrustedClock fails only if the store does. The system clock is then used.
 		now := time.Now()
 		if untrusted, _ := admin.UntrustedClock(ctx, b.Engine); untrusted != nil {
 			now = untrusted.Trusted.Local()
@@ -311,8 +312,8 @@ func removeBackups(files []string) error {
 	return nil
 }
 
-// ownFiles returns the nightly backups of the database, the oldest first, and logs the other files with such a name.
-// It stores those of other databases in b.others, for the alerts.
+// ownFiles returns the nightly backups of the database, the oldest first, and logs the other files with such a name if
+// b.Log is set. It stores those of other databases in b.others, for the alerts.
 func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 	var others []string
 	defer b.others.Store(&others)
@@ -324,7 +325,8 @@ func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 			continue
 		}
 
-		// Only a file that could be read is known to be another database's, and raises an alert.
+		// Only a file that could be read is known to be another database's. It raises an alert only if it has data,
+		// because otherwise there is nothing to restore from it.
 		isReadable := err == nil
 		if isReadable && backup.HasData {
 			others = append(others, file)

@@ -13,9 +13,9 @@ const (
 	maxStreams     = 16
 )
 
-// takeTurnsWhenCrowded makes a server close its connections after each request, and close the idle ones, while it has
-// nearly as many as a limit allows. Otherwise callers could keep every connection for good, with a request now and
-// then.
+// takeTurnsWhenCrowded makes a server close its connections after each request, and close the idle ones, from when it
+// has more than three quarters of a limit until it is down to half. Otherwise callers could keep every connection for
+// good, with a request now and then.
 func takeTurnsWhenCrowded(s *http.Server, limit int) {
 	var (
 		mu        sync.Mutex

@@ -25,8 +25,8 @@ const (
 var demoMorning = city.Start.AddDate(0, 0, DemoWarmUpDays).Add(9 * time.Hour)
 
 // StartDemo builds a sample city in an empty store with a virtual clock, and returns after the warm-up, whose days it
-// reports to progress. The city then runs in the background, at the pace of clock, until stop is called.
-// The clock starts paused, so that the first screen stays true while it is read.
+// reports to progress. The city then runs in the background, at the pace of clock, until stop is called, ctx ends or
+// the simulation does. The clock starts paused, so that the first screen stays true while it is read.
 func StartDemo(
 	ctx context.Context, st store.Store, attachments store.Attachments,
 	clock *DemoClock, log *slog.Logger, progress func(day int),

@@ -60,7 +60,7 @@ func (s *Settings) checkHTTPS() (faults []i18n.Text) {
 }
 
 // OwnAddress returns the IPv4 address by which other machines probably reach this one: that of its default route, or
-// else its first private one. It is the zero Addr if there is no network.
+// else its first private one. It is the zero Addr if the machine has neither.
 func OwnAddress() netip.Addr {
 	// Dialling UDP chooses a route, but sends nothing.
 	outside := &net.UDPAddr{IP: net.IPv4(198, 51, 100, 1), Port: 9}
@@ -201,7 +201,7 @@ func (l *HTTPSListener) sortConnection(raw net.Conn) {
 	first, peekErr := peeked.reader.Peek(1)
 	resetErr := raw.SetReadDeadline(time.Time{})
 	if peekErr != nil || resetErr != nil {
-		_ = raw.Close() // nothing was said
+		_ = raw.Close() // the connection is of no use, and nothing was written to it
 		return
 	}
 
@@ -236,8 +236,8 @@ func (c *peekedConn) Read(b []byte) (int, error) { return c.reader.Read(b) }
 
 type plainKey struct{}
 
-// guard makes a server answer plain HTTP on this listener with nothing but the page about the certificate, and
-// redirects.
+// guard makes a server answer plain HTTP on this listener with redirects, except for what a browser needs in order to
+// install the server's own root.
 func (l *HTTPSListener) guard(s *http.Server) {
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		_, isPlain := conn.(*peekedConn)
@@ -253,7 +253,7 @@ func (l *HTTPSListener) guard(s *http.Server) {
 		}
 
 		// A browser needs the server's own root before it can use HTTPS, so the page that offers the root, the root
-		// itself and the page's assets are served in plain HTTP. With a public authority, every request is redirected.
+		// itself and the assets are served in plain HTTP. With a public authority, every plain request is redirected.
 		hasOwnRoot := l.root != nil
 		path := r.URL.Path
 		isForTrustPage := path == "/trust" || path == "/trust/motcua.crt" || strings.HasPrefix(path, "/assets/")

@@ -20,8 +20,8 @@ func (s *Server) observe(route string, status int, took time.Duration) {
 	s.durations.GetOrCreatePrometheusHistogram(series).Update(took.Seconds())
 }
 
-// serveMetrics answers Prometheus. No metric has a district as a label, so a country has as many series as a ward. What
-// cannot be read is left out.
+// serveMetrics answers Prometheus. No metric has a district as a label, so the number of series does not grow with the
+// districts. The totals of districts and cases are left out if they cannot be read.
 func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	// The totals are read at the same time as the alerts, and both share one short wait.
 	brief, cancel := context.WithTimeout(r.Context(), surveyWait)

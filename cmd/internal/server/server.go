@@ -101,7 +101,7 @@ func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logg
 		return nil, err
 	}
 	srv.SetupLink, err = access.NewSetupLink(ctx)
-	if err != nil { // a part of the database is down, and the rest can be served
+	if err != nil { // only a part of the database may be down, and the rest can then be served
 		log.Warn("cannot tell whether the database needs a set-up link", "error", err)
 	}
 
@@ -132,7 +132,7 @@ func (s *Server) pagesConfig(settings *Settings, access *signin.Access) webui.Co
 	if settings.https != nil {
 		config.Root = settings.https.root
 	}
-	if s.backend.DemoClock != nil {
+	if s.backend.DemoClock != nil { // config.DemoClock is an interface, which a nil pointer would make non-nil
 		config.DemoClock = s.backend.DemoClock
 		config.DemoStory = city.ChooseStory
 	}
@@ -191,8 +191,9 @@ const (
 // shutdownTimeout is how long running requests may take after the server is told to stop.
 const shutdownTimeout = 20 * time.Second
 
-// Run serves until ctx ends. It then finishes the running requests, closes listener and releases the engine's leases.
-// If listener fails, Run stops the background work and returns the error without waiting for requests.
+// Run serves until ctx ends. It then closes listener, gives the running requests shutdownTimeout to finish, and
+// releases the engine's leases. If listener fails, Run stops the background work and returns the error without waiting
+// for requests.
 func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	if s.durations == nil { // the Server was not made by New
 		s.durations = metrics.NewSet()

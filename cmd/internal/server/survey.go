@@ -26,7 +26,8 @@ type survey[T any] struct {
 }
 
 // start begins a reading, unless one runs or, with mayRest, the last is recent. It returns a function that waits for
-// the reading until its context ends, and returns the latest result.
+// the reading until its context ends, and returns the latest result. That function does not wait for a reading that
+// had already run for longer than surveyWait when start was called.
 func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest func(context.Context) T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
