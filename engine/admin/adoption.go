@@ -65,8 +65,8 @@ type Adoption struct {
 // it, and a district file that would block it is rejected.
 //
 // The caller needs [auth.OpProcedureAdopt] in each district. Only a central administrator can cancel or undo what a
-// central administrator has adopted. The only new version that other callers can adopt is the one that most districts
-// run or, if no district has ever run the procedure, its highest.
+// central administrator has adopted. Among the versions that are not withdrawn, other callers can move up only to the
+// one in widest use, or to the highest of them in a tie.
 //
 // Adopt checks every district before it records the adoption in any. Its errors include
 //

@@ -102,7 +102,7 @@ var stallAlerts = map[health.Work]view.Alert{
 	},
 }
 
-// storedAlerts returns the alerts about the clock and the registers, and those of the plugins.
+// storedAlerts returns the alerts about the clock, the registers and failed deliveries, and those of the plugins.
 func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []view.Alert, err error) {
 	untrusted, err := host.Districts.UntrustedClock(ctx)
 	if err != nil {

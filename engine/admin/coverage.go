@@ -59,7 +59,7 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 		return Coverage{}, err
 	}
 
-	// Tolerate a timeout here, because the registers show most withdrawals too.
+	// Districts that do not answer are tolerated here: coverageOf also finds withdrawals in each covered district.
 	withdrawals, err := call.Today.Districts.Withdrawals(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return Coverage{}, errmap.Wrap(err)
@@ -317,13 +317,13 @@ func (c *call) scheduledAdoptions(
 		if err != nil {
 			return nil, err
 		}
-		// The district has moved past this adoption, so the plan will be skipped on its date.
+		// The plan will be skipped: the district has moved past it, or it would undo a central administrator's decision.
 		if isOvertaken {
 			continue
 		}
 
 		scheduled := c.describeScheduled(plan.Adoption, plan.Date(), published)
-		scheduled.IsOverdue = c.At.Sub(plan.At) > time.Minute // a running engine records a plan in its first minute
+		scheduled.IsOverdue = c.At.Sub(plan.At) > time.Minute // the engine is given a minute to record a plan
 		k := key{scheduled.On, scheduled.Procedure, scheduled.Calendar, scheduled.Version, scheduled.Withdraws}
 		if _, isListed := indexOf[k]; !isListed {
 			indexOf[k] = len(list)

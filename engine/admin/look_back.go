@@ -167,8 +167,8 @@ func (c *call) latestDate(ctx context.Context, ids []string) (today calendar.Dat
 	return cmp.Or(today, calendar.DateOf(c.At.UTC().Date())), nil
 }
 
-// eachOpened visits the cases of a procedure that a district opened in a period and did not void, with their entries
-// and labels.
+// eachOpened visits the cases of a procedure that a district opened in a period, with their entries and labels. It
+// leaves out voided and confidential cases.
 func (c *call) eachOpened(
 	ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*presenter.Case) error,
 ) error {

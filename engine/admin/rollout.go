@@ -181,7 +181,7 @@ func (r *rollout) findTargets(ctx context.Context) error {
 	}
 
 	if isNamed {
-		// Check the right in all named districts, before an error can reveal anything about them.
+		// The right is needed in every named district, even in one that dropUnaffected is about to remove.
 		if err := r.checkRights(ctx); err != nil {
 			return err
 		}

@@ -75,7 +75,8 @@ func (c Client) fileWithStaff(ctx context.Context, staff Staff) (engine.File, er
 	file := source.District("", []byte(current.File)).File
 
 	units := withTitles(staff.Units, file)
-	// With a base, the caller has seen every unit and must list them all. Without one, a unit that is left out is kept.
+	// With a base, the caller has seen every unit and must list them all. Without one, a unit that is left out is kept
+	// without its officers, unless a listed unit succeeds it.
 	if staff.Base == "" {
 		units = withOthers(units, file)
 	}

@@ -485,8 +485,8 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 	return on, nil
 }
 
-// checkCalendar adds to t the reasons why a district cannot take the calendar, and reports whether the district already
-// has it.
+// checkCalendar adds to t the obstacles to a district's taking the calendar, and reports whether the district already
+// has it. A calendar that does not cover the date of the adoption is an error instead.
 func (r *rollout) checkCalendar(t *target) (isSame bool, err error) {
 	current := t.state.LatestCalendar()
 	adopted := r.req.Calendar

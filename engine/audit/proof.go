@@ -37,12 +37,13 @@ type ProofOptions struct {
 // Prove returns a proof of a case as it is written now, whatever the client's time. ref names the case, as for
 // [engine.Client.Case]. [VerifyProof] checks the JSON encoding of the proof.
 //
-// It needs the right [auth.OpAuditExport] and, to disclose values, [auth.OpCasePersonal] for the case. It returns
+// It needs the right [auth.OpAuditExport] and, to disclose values, [auth.OpCasePersonal] for the case. Its errors
+// include
 //
 //   - [engine.ErrNotFound] if ref names no case that the caller may see;
 //   - an [*engine.RefusedError] if ref names an external case;
 //   - [engine.ErrInvalid] if a value is not stored, if the seals cannot be read, or if no seal covers the case yet;
-//   - [engine.ErrConflict] if the witness's seal disagrees with the store.
+//   - [engine.ErrConflict] if the witness's seal is of the current epoch, and its hashes differ from the store's.
 func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc view.CaseProof, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -190,7 +191,8 @@ func (c *call) disclose(
 }
 
 // sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the first
-// such seal in seals that agrees with the store, or the current seal if seals is nil.
+// such seal in seals that agrees with the store, or the current seal if seals is nil. The search ends with ErrConflict
+// at a seal of the current epoch whose hashes differ from the store's.
 func (c *call) sealCovering(
 	ctx context.Context, district string, position int64, seals seal.Archive,
 ) (*logtree.Trees, seal.Seal, error) {

@@ -40,8 +40,9 @@ const (
 	AuditFailed  AuditState = "failed"  // it could not be completed; the server log says why
 )
 
-// Request asks for an audit of the client's district in the background, and returns at once. While one is queued or
-// running, it returns that one. The audit is that of [Client.Audit], and [Client.Latest] reports on it.
+// Request asks for an audit of the client's district in the background, and returns at once. The audit is that of
+// [Client.Audit], and [Client.Latest] reports on it. While the audit that Latest reports to this caller is queued or
+// running, Request returns that one.
 //
 // It needs the right [auth.OpAudit]. It returns [engine.ErrInvalid] if the engine lacks the [Plugin].
 func (c Client) Request(ctx context.Context) (AuditJob, error) {

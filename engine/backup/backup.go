@@ -37,10 +37,10 @@ type (
 // that case, call Write again. To reopen the district in the engine's store, call [BeginEpoch] or restore the copy
 // there.
 //
-// Write returns
+// The errors of Write include
 //
 //   - [engine.ErrNotFound] if opts.District is unknown;
-//   - [engine.ErrInvalid] if to is not empty, or if opts.Leave is set without a district or for an audit copy;
+//   - [engine.ErrInvalid] if to has a district, or if opts.Leave is set without a district or for an audit copy;
 //   - [engine.ErrConflict] if opts.Leave is set while an open case of the district has a parent in another district, or
 //     waits for a child there;
 //   - [engine.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments

@@ -36,13 +36,13 @@ type Epochs struct {
 // Restore may be repeated as long as no entry has been written since. It then copies only the attachments that are
 // still missing and not erased, and sets result.IsRepeat if there are none.
 //
-// Restore returns
+// The errors of Restore include
 //
 //   - [engine.ErrNotFound] if the backup does not contain opts.District;
 //   - [engine.ErrInvalid] if it would have to overwrite data, if the backup is an audit copy, if the store has the same
 //     version of a procedure with other rules, or if the store is not a [store.Atomic], as SQLite and PostgreSQL are;
-//   - [engine.ErrInvalid] if the backup has another kind of clock, or is dated in the future and would join other
-//     districts;
+//   - [engine.ErrInvalid] if the backup has another kind of clock, or is five minutes or more ahead of a real clock and
+//     would join other districts;
 //   - [engine.ErrCorrupt] if the restored data differs from the backup when it is read back.
 func Restore(
 	ctx context.Context, e *engine.Engine, backup store.Store, opts Options,
@@ -157,8 +157,8 @@ func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs,
 	return begun, nil
 }
 
-// explainOccupied returns an error that says how a backup differs from the district in the store, and what the operator
-// can do.
+// explainOccupied returns the error for a restore that existing data prevents, with a hint for the operator. If the
+// backup is older than the district in the store, or has diverged from it, the error usually says so.
 func explainOccupied(
 	ctx context.Context, host *core.Engine, backup store.Store, occupied *storecopy.OccupiedError,
 ) error {
