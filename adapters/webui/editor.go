@@ -280,8 +280,8 @@ func (p *editorPage) addFaults(lint *admin.Lint, lang i18n.Lang) {
 	}
 }
 
-// compareWithLast compares a draft with the published version that most districts run, or returns nil if there
-// is none. The look back, which estimates how past cases would have fared under the draft, reads many journals.
+// compareWithLast compares a draft with the usual version of its procedure, or returns nil if no version is
+// published. The look back, which estimates how past cases would have fared under the draft, reads many journals.
 // So it is made only for a form that asks for it.
 func (req *request) compareWithLast(file engine.File, draft *view.Procedure) (*sinceLast, error) {
 	last, err := req.versionOrUsual(draft.Procedure, 0)
@@ -343,9 +343,8 @@ func isPlaceholderTitle(title string) bool {
 	return title == placeholders().Title.VI || title == placeholders().Title.EN
 }
 
-// placeholderFaults reports the parts of a file that still match the skeleton. The
-// linter allows them, so that an unfinished file can be tried, but they must not be
-// published.
+// placeholderFaults reports a name, a title or a legal basis that is still a placeholder. The linter allows them, so
+// that an unfinished file can be tried, but they must not be published.
 func placeholderFaults(file engine.File) (faults []source.Fault) {
 	draft, positions, _ := source.Parse(file.Name, file.Text)
 	skeleton := placeholders()

@@ -54,7 +54,8 @@ type annexActor struct {
 	IsConfirmed, IsRequired bool
 }
 
-// showAnnex shows the form for an annex and, once one is posted, what it contains and what its adoption would do.
+// showAnnex shows the form for an annex and, once one is posted, what it contains. A user who may publish can also
+// preview its adoption and confirm it.
 func (req *request) showAnnex() error {
 	if err := req.client.Can(req.ctx(), auth.OpProcedureLint, ""); err != nil {
 		return err
@@ -73,7 +74,7 @@ func (req *request) showAnnex() error {
 		return err
 	case page.IsDone && page.Wards == 0: // published but not adopted, which the decision's page offers next
 		return req.redirect(decisionURL(page.Report.Decision))
-	case !page.CanPublish && page.isSingleDraft(): // nothing is left to do here, so go on to the editor
+	case !page.CanPublish && page.isSingleDraft(): // nothing is left to do: open the editor if the draft fits a URL
 		editorURL := packedURL("/editor", url.Values{"text": {string(page.Drafts[0].Text)}})
 		if len(editorURL) <= maxURLLength {
 			return req.redirect(editorURL)
@@ -200,7 +201,7 @@ func (req *request) annexOptions(page *annexPage, posted url.Values) annex.Optio
 // bodies has the bodies that the user has entered, by the index of their table.
 func (req *request) addAnnexDrafts(page *annexPage, form *inputs, bodies map[int]string) error {
 	var choices []view.Choice
-	var sound []string // the tables in which nothing was guessed, which are ticked at first
+	var sound []string // the tables that have no problems and lose nothing, which are ticked at first
 	for _, table := range page.Report.Procedures {
 		if table.IsUnchanged {
 			page.Unchanged++
@@ -232,7 +233,8 @@ func (req *request) addAnnexDrafts(page *annexPage, form *inputs, bodies map[int
 	return nil
 }
 
-// changesOf compares an amending table with the version on which it builds. It leaves out the new legal basis and date.
+// changesOf compares an amending table with the version on which it builds. It leaves out the changes under "legal"
+// and those of any basis, which come with the new decision.
 func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, error) {
 	old, err := req.client.Procedure(req.ctx(), table.Name, table.Amends)
 	if err != nil {
@@ -255,9 +257,9 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 	return slices.DeleteFunc(diff.Differences, isOfDecision), nil
 }
 
-// adoptAnnex previews the adoption of the ticked tables. If the form confirms that preview, it publishes and adopts
-// them. The form may also ask only to publish them, for a decision that goes to chosen districts or has to wait
-// for some.
+// adoptAnnex previews the adoption of the ticked tables, and of those that the decision has published already. If the
+// form is complete and confirms that preview, it publishes and adopts them. The form may also ask only to publish
+// them, for a decision that goes to chosen districts or has to wait for some.
 func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 	var adoption admin.Adoption
 	for _, table := range page.Report.Procedures {

@@ -76,7 +76,7 @@ func (req *request) addTable(page *editorPage, cells *source.Table) {
 	table := &editorTable{Table: cells, Invalid: map[string]bool{}}
 	for i, step := range cells.Steps {
 		table.Rows = append(table.Rows, stepRow{TableStep: step, Number: i + 1})
-		if step.Decides && cells.Decider != "" {
+		if step.Decides && cells.Decider != "" { // Decider is empty unless exactly one step decides
 			table.Decides = i + 1
 		}
 	}
@@ -97,8 +97,8 @@ func (req *request) addTable(page *editorPage, cells *source.Table) {
 		table.Order = order
 	}
 	if table.Order > 0 {
-		// Warning C35 is that the steps take longer than the total. The headline says so too,
-		// without the names of states.
+		// The steps take longer than the total, and the headline says so. Warning C35, which compares the steps with
+		// a clock, would mostly repeat that with the names of states.
 		before := len(page.Faults)
 		page.Faults = slices.DeleteFunc(page.Faults, func(f faultLine) bool { return f.Code == "C35" })
 		page.Warnings -= before - len(page.Faults)
@@ -181,7 +181,7 @@ func (req *request) applyCells(form url.Values) error {
 	table.Fields = cells.items("data")
 	table.Steps = cells.steps()
 
-	// A new procedure is named after its title, as soon as it has one of its own.
+	// A procedure that is still called placeholderName is named after its title, as soon as it has one of its own.
 	if table.Name == placeholderName && !isPlaceholderTitle(table.Title) {
 		table.Name = cmp.Or(annex.NameOf(table.Title), table.Name)
 	}

@@ -83,11 +83,12 @@ func (req *request) runTrial() error {
 
 	page.layout = req.newLayout(req.say("Trial run"), "/editor")
 	page.editorState = req.newEditorState(file)
-	page.Steps = run.steps // only those that could still be replayed
+	page.Steps = run.steps // only those that were applied in this run
 	return req.render(http.StatusOK, "editor_trial.html", page)
 }
 
-// advance replays the earlier steps of a form, then applies the new one.
+// advance replays the earlier steps of a form and returns the page. It applies a new step only if the replay was
+// complete and the user did not just go back or look at another case.
 func (t *trialRun) advance(form url.Values) (trialPage, error) {
 	steps := form["step"]
 	if form.Has("back") && len(steps) > 0 { // the button that undoes the last step
@@ -149,8 +150,8 @@ func (t *trialRun) replay(steps []string) (*banner, error) {
 	return nil, nil
 }
 
-// submit applies the new step of a form. If the move needs input first, it returns the
-// form to open instead.
+// submit applies the new step of a form, if there is one. If the move has fields that the user has not confirmed, it
+// returns the form to open instead. If the step is refused, it returns the reason, with the form of its move, if any.
 func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err error) {
 	// The button of a move sends "do", and the one that lets time pass sends "wait". Otherwise the step
 	// can only come from a form that is open already, with its input.
@@ -198,6 +199,7 @@ func (t *trialRun) buildForm(event string, given url.Values) (*moveForm, error) 
 		return nil, err
 	}
 
+	// Required documents start out ticked. Once the form has input, the user's own ticks stand.
 	isUntouched := len(commandFields(given)) == 0
 	for i := range form.Fields {
 		field := &form.Fields[i]
@@ -332,8 +334,8 @@ func (t *trialRun) explainStep(err error, f *moveForm) (string, error) {
 	return "", err
 }
 
-// buildPage returns the page for the current case. It suggests the next actor and time
-// unless the user has chosen them.
+// buildPage returns the page for the current case. It suggests a time if at is empty and, unless the case has ended,
+// an actor if actor is not among those on offer.
 func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (page trialPage, err error) {
 	district, err := t.client.District(t.ctx())
 	if err != nil {
@@ -438,8 +440,8 @@ func (t *trialRun) optionsOf(actor string) ([]view.Option, error) {
 	return doc.Options, err
 }
 
-// suggestTime proposes a time for the next step: within the time limit or, if only time
-// can advance the case, just after it.
+// suggestTime proposes a time for the next step, usually a little later than now. If only time can advance the case
+// and the step's limit is still ahead, it proposes the minute after that limit.
 func (t *trialRun) suggestTime(idle bool) time.Time {
 	if t.current.ID == "" {
 		return t.cal.NextOpen(t.now)

@@ -363,8 +363,8 @@ func (req *request) localMinute(bound string, shift time.Duration) string {
 	return req.cal.Local(at.Add(shift)).Format(dateTimeLocal)
 }
 
-// readFields copies the fields of a form into a command. It omits empty values, as the
-// engine expects.
+// readFields copies the fields of a form into a command. It omits the values, amounts and units of child cases that
+// are empty, as the engine expects.
 func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Typed = true
 	cmd.Values = map[string]string{}

@@ -163,6 +163,7 @@ func renderMarkdown(file string, source []byte) (article, error) {
 			n.Destination = resolveLink(file, n.Destination)
 		case *ast.Link:
 			n.Destination = resolveLink(file, n.Destination)
+			// A link that begins a list item is an entry of its section. showDocs makes the menu of those in the index.
 			beginsListItem := n.PreviousSibling() == nil && n.Parent().Parent().Kind() == ast.KindListItem
 			if beginsListItem && len(result.Sections) > 0 {
 				last := &result.Sections[len(result.Sections)-1]

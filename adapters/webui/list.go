@@ -84,7 +84,8 @@ func (req *request) loadLists(part *listsPart) error {
 		req.rememberApplicantsChoice(part.KeepsApplicants)
 	}
 
-	// A list that was simply added gets a line only if it is the latest or has warnings.
+	// A list with warnings always gets a line. While the lists are doubted nothing is loaded, so no other does.
+	// After a load, so does each list that was not simply added, and the last one in the order of system, day and file.
 	for i, list := range doc.Lists {
 		isNoteworthy := list.Effect != external.ListAdded || i == len(doc.Lists)-1
 		if len(list.Warnings) > 0 || (isNoteworthy && !part.IsDoubted) {

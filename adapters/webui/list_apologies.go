@@ -24,8 +24,8 @@ type apologiesPage struct {
 	Slips  []slipPage
 }
 
-// showApologies prints the apologies for the external cases of the URL (?case) or, at first, for all that are
-// late. Lists do not show which were sent, so the user unticks those. Nothing is recorded.
+// showApologies prints the apologies for the external cases of the URL (?case) or, at first, for the overdue ones that
+// askApologyCases ticks. Lists do not show which were sent, so the user unticks those. Nothing is recorded.
 func (req *request) showApologies() error {
 	report, err := external.For(req.client).DailyReport(req.ctx())
 	if err != nil {
@@ -85,8 +85,8 @@ func (req *request) apologyDate(in *input) calendar.Date {
 	return due
 }
 
-// askApologyCases offers the cases of the report's work lists, except those whose data is in doubt. Before the form is
-// first sent, the overdue ones are ticked. Beyond maxApologies, it unticks the rest and says so.
+// askApologyCases offers the cases of the report's work lists, except those whose data is in doubt. On a first visit
+// whose URL names no case, the overdue ones are ticked. Beyond maxApologies, it unticks the rest and says so.
 func (req *request) askApologyCases(form *inputs, report *view.DailyReport) *input {
 	in := form.add(&input{
 		Name:   "case",

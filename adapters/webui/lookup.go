@@ -98,7 +98,7 @@ func (req *request) lookupFailure(err error) (status int, message string) {
 	return status, sentence(i18n.ErrorText(err).In(req.lang))
 }
 
-// fill fills in the status of a case.
+// fill adds what the applicant sees of a case: its dates and stages, how to reach the desk, and where to send files.
 func (p *lookupPage) fill(req *request, progress *view.Progress) {
 	cal := progress.Calendar
 	formatDue := func(at *time.Time) string {
@@ -117,6 +117,7 @@ func (p *lookupPage) fill(req *request, progress *view.Progress) {
 	p.AwaitedBy = formatDue(progress.AwaitedBy)
 	p.Stages = req.applicantStages(progress)
 
+	// Fold drops spaces and punctuation, including a plus sign, so Viet Nam's country code first becomes the prefix 0.
 	p.Dial = i18n.Fold(strings.Replace(progress.Desk.Phone, "+84", "0", 1))
 	if open := cal.NextOpen(progress.Now); !open.IsZero() {
 		day := cal.DateOf(open)

@@ -77,7 +77,7 @@ func (req *request) uploads() iter.Seq2[engine.Upload, error] {
 				yield(engine.Upload{}, unreadableForm(err))
 				return
 			}
-			if part.FileName() == "" { // an input in which nothing was chosen
+			if part.FileName() == "" { // a text field, or a file input in which nothing was chosen
 				continue
 			}
 

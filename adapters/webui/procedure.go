@@ -29,6 +29,7 @@ type catalogueRow struct {
 	Version           int
 }
 
+// showCatalogue lists the procedures that the user's district runs, and then the others in their usual versions.
 func (req *request) showCatalogue() error {
 	doc, err := req.client.Procedures(req.ctx())
 	if err != nil {
@@ -134,8 +135,8 @@ func (req *request) showProcedure() error {
 	return req.render(http.StatusOK, "procedure.html", page)
 }
 
-// addDistrictUse adds a district that runs a version, with the date of adoption and the
-// limits it has tightened. A tightened limit of a state is shown at that state.
+// addDistrictUse adds a district that runs a version, with the date of adoption. For the version that the page shows,
+// it also adds the limits that the district has tightened. A tightened limit of a state is shown at that state.
 func (req *request) addDistrictUse(page *procedurePage, version int, adoption view.Adoption) {
 	use := districtUse{District: adoption.DistrictTitle}
 	if !adoption.Since.IsZero() {
@@ -206,7 +207,7 @@ func (req *request) withinSameDay(limit calendar.Limit) string {
 	return req.say("%s, cut-off %s", day, fmt.Sprintf("%02d:%02d", minutes/60, minutes%60))
 }
 
-// describeSteps draws a procedure and describes each of its states.
+// describeSteps draws a procedure and describes the state in each row of the diagram. Final states are only named.
 func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 	wide := newDiagram(doc.Machine, doc.Definition)
 	narrow := wide.withGeometry(phoneGeometry)
@@ -371,7 +372,7 @@ func (d *moveDescriber) describe(row int, move *procedure.Move) moveRule {
 }
 
 // describeTargets says where the branches of a move from a row lead, and reports whether one of them follows the
-// main path. It leaves out a branch that stays in the row.
+// main path or ends in its result. It leaves out a branch that stays in the row.
 func (d *moveDescriber) describeTargets(row int, move *procedure.Move) (targets []string, onMainPath bool) {
 	rows := d.diagram.rows
 	for _, branch := range move.Branches {

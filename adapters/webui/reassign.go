@@ -34,8 +34,8 @@ func (req *request) leads(officer string) bool {
 		req.client.Can(req.ctx(), auth.OpWorkList, officer) == nil
 }
 
-// reassign previews a reassignment or, for a POST, makes it. The officers are in the URL, so an
-// ended session leads back to the preview.
+// reassign asks who is to get an officer's cases. Once that is chosen, it previews the reassignment or, for a POST,
+// makes it. The officers are in the URL, so an ended session leads back to the preview.
 func (req *request) reassign() error {
 	query := req.r.URL.Query()
 	from := query.Get("from")

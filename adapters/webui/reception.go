@@ -144,7 +144,8 @@ func (req *request) chooseProcedure(p *counterPage, input string) error {
 	return err
 }
 
-// addOpening adds the form of the chosen procedure, if there is one. If form is nil, it adds an empty one.
+// addOpening adds the form of the chosen procedure, if there is one. If form is nil, it adds an empty one, unless the
+// procedure is not in force or the engine refuses it.
 func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	if page.Chosen.Value == "" {
 		return nil
@@ -224,8 +225,8 @@ func (p *reception) arrange(form *moveForm) {
 	}
 }
 
-// emptyOpeningForm returns the form that opens a case, with its defaults: the result is collected at the counter, and
-// a box that is not ticked means "no". The due date may depend on them.
+// emptyOpeningForm returns the form that opens a case, with its defaults: the result is collected at the counter, if
+// that is offered, and a required yes-or-no question is answered with no. The due date may depend on them.
 func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
 	form, err := req.openingForm(name, nil)
 	if err != nil {
@@ -343,9 +344,8 @@ func hasWords(title, words string) bool {
 	return !slices.ContainsFunc(strings.Fields(words), func(word string) bool { return !inTitle[i18n.Fold(word)] })
 }
 
-// postReception opens a case and, unless the user chose to check it later, also makes
-// the move that issues the receipt. At the counter these are one act, so the case need
-// not be claimed first.
+// postReception opens a case. Unless the opening issued the receipt or the user chose to check the case later, it also
+// tries the move that issues the receipt. At the counter these are one act, so the case need not be claimed first.
 func (req *request) postReception() error {
 	if err := req.parseForm(); err != nil {
 		return err
@@ -451,7 +451,7 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 		if !req.isElsewhere(req.r.FormValue("district")) {
 			return err
 		}
-		// The other district has no such form, so keep the input in ours.
+		// The other district's form cannot be had, so keep the input in ours.
 		req.r.Form.Del("district")
 		if form, err = req.openingForm(name, req.r.PostForm); err != nil {
 			return err

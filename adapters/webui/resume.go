@@ -100,8 +100,9 @@ func (h *savedForms) sender(r *http.Request) string {
 	return cookie.Value
 }
 
-// save keeps the form of a request without a session, and returns the address to visit after
-// signing in. If the form cannot be kept, that page says so.
+// save keeps the form of a request without a session, and returns the address to visit after signing in. If it fails
+// to keep the form, that page says so. Only a POST to a route in resumers is kept: any other request just gets its
+// own address back.
 func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 	if r.Method != http.MethodPost || resumers[r.Pattern] == nil {
 		return r.URL.RequestURI()

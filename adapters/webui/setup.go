@@ -105,7 +105,7 @@ func (req *request) setUp() error {
 	}
 
 	// With isListOnly, the ward is made from an official list instead of the full form.
-	// externalOnly and finish redirect if they succeed. Only after a refusal is the form shown again.
+	// externalOnly and finish redirect if they succeed. If they refuse, the form is shown again with the reason.
 	var refused error
 	if form.isListOnly && req.r.Method == http.MethodPost {
 		refused = form.externalOnly()
@@ -277,8 +277,8 @@ func (s *setup) keptRows() (rows []staffRow) {
 	return rows
 }
 
-// mergeUnits gives the rows of one unit the title of another, if the user has asked for that. Answers that name the
-// first unit then name the second.
+// mergeUnits gives the rows of one unit the title of another, if the user has asked for that. The answers for roles
+// that name the first unit then name the second.
 func (s *setup) mergeUnits(rows []staffRow) {
 	fromID, toTitle, ok := strings.Cut(s.posted.Get("merge"), " ")
 	if !ok {
@@ -390,6 +390,7 @@ func (s *setup) askUnits() {
 				continue
 			}
 			merge := view.Choice{Value: unit.ID + " " + other.Title.VI, Title: other.Title.VI}
+			// A title that abbreviates another probably names the same unit, so that merge is offered as likely.
 			if len(merge.Title) >= len(row.Title) && organisation.Abbreviates(row.Title, merge.Title) {
 				row.Likely = append(row.Likely, merge)
 			} else {

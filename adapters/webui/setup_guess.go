@@ -64,7 +64,8 @@ func (s *setup) suggest(role neededRole) string {
 	return first.post()
 }
 
-// usuallyHolding returns the staff that match the first of a role's patterns that anybody matches.
+// usuallyHolding returns the staff that match the first of a role's patterns that anybody matches, by unit or else by
+// post. The role "decider" goes to the chair instead, if one is chosen.
 func (s *setup) usuallyHolding(role string) []staffMember {
 	if role == "decider" {
 		isChair := func(member staffMember) bool { return member.Login == s.page.Chair.Value() }

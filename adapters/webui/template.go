@@ -44,6 +44,7 @@ var templates = sync.OnceValue(func() map[i18n.Lang]func() *template.Template {
 	return all
 })
 
+// lazyTemplates returns a function that gives the templates of a language. It parses them on its first call.
 func lazyTemplates(l i18n.Lang) func() *template.Template {
 	return sync.OnceValue(func() *template.Template {
 		funcs := template.FuncMap{
@@ -65,7 +66,7 @@ func lazyTemplates(l i18n.Lang) func() *template.Template {
 	})
 }
 
-// translate replaces each say that has nothing to format with its text, so that it costs no
+// translate replaces each action that is just say with one string by its text, so that it costs no
 // calls by reflection whenever a page is written.
 func translate(list *parse.ListNode, l i18n.Lang) {
 	if list == nil { // a branch without an else, or a node that is no branch

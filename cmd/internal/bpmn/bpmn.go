@@ -61,7 +61,8 @@ func Draw(m *procedure.Machine, d *procedure.Definition, lang i18n.Lang) string 
 	return g.xml()
 }
 
-// addColumns orders the states so that a move leads to the right unless it closes a circle.
+// addColumns makes a column for the opening and for each state that is not final. Among the states that can be reached
+// from the opening, a move leads to the right unless it closes a circle.
 func (g *drawing) addColumns() {
 	seen := map[*procedure.State]bool{}
 
@@ -83,7 +84,7 @@ func (g *drawing) addColumns() {
 
 	g.columns = visit(&column{exits: g.exitsOf(g.m.Open)})
 
-	// The states still unseen are those to which only a move under "everywhere" leads.
+	// A state that no chain of exits reaches from the opening is drawn too, at the end.
 	for _, state := range g.m.States {
 		if !state.Final() && !seen[state] {
 			seen[state] = true
@@ -238,6 +239,7 @@ func (g *drawing) writeLanes(out *xmlLines) {
 	out.line(`    </laneSet>`)
 }
 
+// write writes the node as an element of the process. A timer is attached to the task on whose edge it sits.
 func (n *node) write(out *xmlLines) {
 	isTimer := n.on != nil
 	attached := ""

@@ -229,7 +229,7 @@ func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
 	lane := l.column.lane
 	lane.height = max(lane.height, row+margin-lane.y)
 
-	// The only exit of a task has no label, because the task says it.
+	// An exit that leaves the main node directly is its only one, so it needs no label.
 	var name string
 	var label box
 	if from != l.main {

@@ -276,7 +276,7 @@ func transfer(p *process) {
 	p.returns++ // the new holder does not return it
 }
 
-// bounceBetweenDivisions sends a case back and forth between two divisions, through different units each time.
+// bounceBetweenDivisions sends a case back and forth between two divisions, through the units of each in turn.
 func bounceBetweenDivisions(p *process) {
 	p.findPeers(3)
 	here := p.unit(p.latest.Holder.Unit)

@@ -212,7 +212,7 @@ func (c *City) End() time.Time {
 // sweepInterval is how old the last sweep may be when an event runs.
 const sweepInterval = 30 * time.Minute
 
-// Run runs all events in time order, until End or the first error that is not a refusal.
+// Run runs the events in time order, until End or until one leaves an error in c.err. A refusal is no such error.
 func (c *City) Run(ctx context.Context) (Stats, error) {
 	c.ctx = ctx
 	defer func() {
@@ -241,7 +241,7 @@ func (c *City) scheduleInitialEvents() {
 	shared := c.rng
 	for i, d := range c.districts {
 		if d.setUp != nil { // the district has a habit or a disruption, and schedules its own cases
-			c.rng = newRand(c.Seed, uint64(i)) // a stream of its own, so that adding the district changes no other
+			c.rng = newRand(c.Seed, uint64(i)) // a stream of its own, so that it draws nothing from the shared one
 			d.setUp(d)
 			continue
 		}
@@ -264,7 +264,8 @@ func (c *City) scheduleInitialEvents() {
 	}
 }
 
-// runEvent moves the simulation to the time of an event, and runs the event. It leaves any failure in c.err.
+// runEvent moves the simulation to the time of an event, and runs the event. It leaves a failure in c.err, but a live
+// city goes on if the event itself fails.
 func (c *City) runEvent(next event) {
 	c.now = calendar.Later(c.now, next.at) // reload may have moved the time past the event
 	if c.Progress != nil {

@@ -29,7 +29,7 @@ func closeAhead(p *process) {
 }
 
 // declareClosure closes the district on a day and corrects the labels of the timers that this affects. It aborts the
-// script unless the day is more than 20 days after the previous closure.
+// script in a live city, on a day off, and unless the day is more than 20 days after any previous closure.
 func (p *process) declareClosure(day calendar.Date) {
 	c, d := p.city, p.district
 	isWorkingDay := len(d.cal.Hours(day)) > 0
@@ -79,7 +79,8 @@ type overdueTimer struct {
 	due   time.Time
 }
 
-// overdueTimers returns the overdue timers of all cases of a district. It leaves a failure in c.err.
+// overdueTimers returns the overdue clocks of a district's cases, and the overdue steps of those that wait for nobody.
+// It leaves a failure in c.err.
 func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 	for _, p := range c.processes {
 		if p.district != d {
@@ -110,8 +111,8 @@ func (l overdueTimer) isSameTimer(other overdueTimer) bool {
 	return other.process == l.process && other.clock == l.clock
 }
 
-// relabel corrects the labels of a timer after a closure has moved its due instant. If the timer is no longer overdue,
-// nobody was late, and labels that relied on its expiry become ambiguous.
+// relabel corrects the labels of a timer after a closure, which may have moved its due instant. If the timer is no
+// longer overdue, nobody was late: its labels of lateness are removed, and those in needsExpiredLimit become ambiguous.
 func (l overdueTimer) relabel(stillOverdue bool) {
 	c := l.city
 	indicators := []string{"overdue", "missing-apology"}

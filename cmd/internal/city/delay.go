@@ -112,8 +112,8 @@ func (p *process) currentRun() (started time.Time) {
 	return started
 }
 
-// mergeDelays leaves one label for each episode of delay: one run of a clock, for one unit. It drops a delay that lies
-// inside a loop of the same unit.
+// mergeDelays leaves one label for each episode of delay: one run of a clock, for one unit. It drops a delay that
+// began during a loop of the same unit in that case.
 func mergeDelays(labels []Label) []Label {
 	isDelay := func(l Label) bool {
 		return (l.Indicator == "overdue" || l.Indicator == "idle") && len(l.Units) > 0

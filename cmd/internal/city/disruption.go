@@ -95,8 +95,8 @@ func (w *workload) merge() {
 	w.err = w.reload(w.district)
 }
 
-// unite merges two wards, and two offices of each, overnight. The new ward has the officers of both and receives all
-// new cases. Open cases go on in the old wards.
+// unite merges two wards overnight. The new ward is a copy of the first with its two offices merged, and also has the
+// writers and signers of the second. It receives all new cases. Open cases go on in the old wards.
 func (w *workload) unite() {
 	const name = "phuong-hop-nhat"
 	oldWards := w.neighbours()

@@ -266,8 +266,8 @@ func (d *district) hasLeavePlans(officer string) bool {
 	})
 }
 
-// replaceOfficer replaces an officer with a newcomer who has the same roles. The head of the unit reassigns the
-// officer's cases.
+// replaceOfficer replaces an officer, if any may leave, with a newcomer who has the same roles. It leaves the officer's
+// cases to reload.
 func (c *City) replaceOfficer(d *district) {
 	candidates := d.possibleLeavers()
 	if len(candidates) == 0 {
@@ -316,7 +316,8 @@ func addListItem(text, list, item string) string {
 	return strings.Replace(text, "\nunits:\n", "\n"+list+":\n"+item+"units:\n", 1)
 }
 
-// reload loads the edited district file into the engine, and reassigns the cases whose officer has left.
+// reload loads the edited district file into the engine. Unless the district has a disruption, it then tries to
+// reassign the cases whose officer has left.
 func (c *City) reload(d *district) error {
 	if err := c.sweep(); err != nil {
 		return err
@@ -343,8 +344,8 @@ func (c *City) reload(d *district) error {
 	return nil
 }
 
-// handOverLeaversCase reassigns a case whose officer has left. It labels the possible side effects as ambiguous: the
-// unit may now do quicker work first, and without a head the case may lie unclaimed.
+// handOverLeaversCase tries to reassign a case whose officer has left. It labels the possible side effects as
+// ambiguous: the unit may now do quicker work first, and a case that could not be assigned may lie unclaimed.
 func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 	label := Label{
 		District:  d.name,

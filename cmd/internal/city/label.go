@@ -107,7 +107,8 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	}
 
 	// The indicator idle has two thresholds. "urgent" applies to supplied papers that nobody has looked at, to a
-	// reminder, and to an unclaimed case that several officers could take. "after" applies to other inactivity.
+	// reminder, and to an unclaimed case that several officers could take. "after" applies to supplied papers that
+	// somebody has looked at, and to a step that is overdue.
 	hasSupplement := p.hasSupplement(&idle.observation)
 	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) {
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)

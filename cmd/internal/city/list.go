@@ -107,7 +107,7 @@ func (s *officialSystem) load(list externallist.List) error {
 	return err
 }
 
-// receive adds the nth dossier of a day. One in six will be late.
+// receive adds the nth dossier of a day. About one in six will be late.
 func (s *officialSystem) receive(today calendar.Date, n int) {
 	c := s.city
 	kind := pick(c, listedProcedures)

@@ -82,7 +82,7 @@ func (p *process) read() (observation, error) {
 
 	seen.Holder = file.Holder
 	seen.WaitsFor = file.Wait
-	if file.Supplied {
+	if file.Supplied { // the wait for documents is over, so the case's clocks count too
 		seen.Due = casefile.StatusOf(p.Machine, file).Due
 	} else if !file.Suspended() {
 		seen.Due = file.Visit.Due

@@ -248,7 +248,8 @@ func (p *process) wait(minutes int) bool {
 	return p.waitUntil(at)
 }
 
-// waitUntil sleeps until an instant, labels the idle period, and reports whether the visit is still the same.
+// waitUntil sleeps until an instant, labels the idle period, and reports whether the visit is still the same. It
+// returns at the district's disruption if the visit has changed by then.
 func (p *process) waitUntil(at time.Time) bool {
 	if split := p.disruptedAt; split.After(p.city.now) && split.Before(at) {
 		return p.waitUntil(split) && p.waitUntil(at) // the disruption may change the holder
@@ -269,7 +270,7 @@ func (p *process) waitUntil(at time.Time) bool {
 	until := p.city.now
 	if sameVisit {
 		idle.updateDues(&p.latest)
-	} else { // a timer or a child case ended the visit
+	} else { // something else ended the visit, such as a timer or a child case
 		until = p.latest.At
 	}
 

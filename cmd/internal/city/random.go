@@ -122,7 +122,7 @@ func contact(name string, n int) string {
 
 // randomValue draws a value of the field's type.
 func (c *City) randomValue(field *procedure.Field, within *district) string {
-	// Only dates use this draw, but moving it would change what every seed produces.
+	// Only dates and instants use this draw, but moving it would change what every seed produces.
 	daysAhead := c.between(8, 40)
 	zoneOffset := time.Duration(within.cal.Zone().OffsetAt(c.now)) * time.Minute
 	ahead := c.now.AddDate(0, 0, daysAhead).Add(zoneOffset)

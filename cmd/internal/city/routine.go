@@ -137,7 +137,8 @@ func (p *process) ensureOfficer() bool {
 	return p.latest.Holder.Officer == "" || p.takeOn()
 }
 
-// takeOn has an officer of the unit take the case on, unless one has. It reports whether the visit is still the same.
+// takeOn has an officer of the unit take the case on, unless one who is available has it. It may leave the case
+// unclaimed. It reports whether the visit is still the same.
 func (p *process) takeOn() bool {
 	if p.isAvailable(p.latest.Holder.Officer) {
 		return true
@@ -162,8 +163,8 @@ func (p *process) takeOn() bool {
 	return true
 }
 
-// replaceAbsentOfficer has the head assign the case to a colleague of an officer who is no longer available. If that
-// fails, it waits for an hour. It reports whether the visit is still the same.
+// replaceAbsentOfficer has the head assign the case of an officer who is no longer available to a colleague, or else
+// take it. If that fails, it waits for an hour. It reports whether the visit is still the same.
 func (p *process) replaceAbsentOfficer() bool {
 	head := p.unit(p.latest.Holder.Unit).Head
 	colleagues := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(officer string) bool {
@@ -388,7 +389,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 		return p.ifEarly(6)
 	case sendsBack(mv):
 		if p.returns > 0 {
-			return 0 // routine work returns a case at most once
+			return 0 // routine work avoids a second return
 		}
 		return 12
 	case to == "":

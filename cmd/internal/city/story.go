@@ -50,7 +50,8 @@ func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, err
 	return nil, nil
 }
 
-// overdueStories returns the stories of the overdue cases that match a query, the longest overdue first.
+// overdueStories returns the stories of the cases that match a query and whose result is overdue, the longest overdue
+// first. It skips child cases, confidential ones and those that have ended.
 func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) ([]*render.Story, error) {
 	list, err := client.Cases(ctx, q)
 	if err != nil {

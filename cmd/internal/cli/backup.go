@@ -45,6 +45,7 @@ func KeepsVirtualClock(h engine.Health) bool {
 	return h.IsVirtual && (h.Backup.At.IsZero() || h.Backup.Virtual)
 }
 
+// backup copies an engine's data into the SQLite file to. It writes a draft, and verifies it before it takes that name.
 func (a *App) backup(
 	ctx context.Context, from *engine.Engine, to string, options backup.Options,
 ) (result backup.Result, err error) {
@@ -112,8 +113,9 @@ type BackupFile struct {
 	Secrets map[string][]byte
 }
 
-// ReadBackupFile describes a file as a backup, and says whether it belongs to eng, which may be nil. It changes no byte
-// of the file, and fails if the file is missing, damaged or not a database.
+// ReadBackupFile describes a file as a backup, and says whether it belongs to eng, which may be nil. An audit copy, or
+// a database that is no copy, gives the zero BackupFile. It changes no byte of the file, and fails if it cannot read
+// the file as a database.
 func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (BackupFile, error) {
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.ReadOnly})
 	if err != nil {

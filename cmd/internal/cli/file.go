@@ -88,7 +88,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 		if err != nil && !isLast {
 			return errors.Join(writer.Flush(), ReadError(file, err))
 		}
-		if len(line) == 0 { // the last line need not end in a newline, so it may come with the EOF
+		if len(line) == 0 { // the EOF came alone; if it comes with a last line that lacks its newline, that is answered
 			return nil
 		}
 

@@ -28,7 +28,8 @@ func (a *App) Flags(c *cobra.Command) Flags { return Flags{a, c, c.Flags()} }
 const placeholderAnnotation = "placeholder"
 
 // Add declares a flag. The value is a pointer to its variable, or a function that parses each occurrence. A slice
-// collects all occurrences, each a list if the help shows commas. A *string stays nil unless the flag is given.
+// collects all occurrences, each a list if the help shows commas. A variable that is itself a *string, passed as a
+// **string, stays nil unless the flag is given.
 func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Flag {
 	name, placeholder, _ := strings.Cut(strings.TrimPrefix(flag, "--"), " ")
 	usage := f.app.Say(msg, args...)

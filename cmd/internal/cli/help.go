@@ -238,8 +238,8 @@ var goDetail = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
 // argumentCount matches the most arguments that a command accepts, and how many it got.
 var argumentCount = regexp.MustCompile(`^accepts .*(\d) arg\(s\), received (\d)$`)
 
-// translateUsageError returns an error of cobra or pflag in every language. Without a translation it keeps
-// the library's own words, which may give a reason that the message lacks.
+// translateUsageError returns an error of cobra or pflag in every language. Without a translation it keeps the
+// library's own words, which may give a reason that the message lacks, except for the detail that goDetail matches.
 func translateUsageError(err error) i18n.Text {
 	problem := i18n.Compose(func(in func(i18n.Text) string) string {
 		for _, known := range cobraErrors {

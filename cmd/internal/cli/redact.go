@@ -10,7 +10,7 @@ import (
 // redacted replaces a password in output.
 const redacted = "xxxxx"
 
-// Redact returns db without its password.
+// Redact returns db without its password. A malformed address is hidden, because its password cannot be located.
 func Redact(db string) string {
 	if isMalformedAddress(db) {
 		return "…"

@@ -102,6 +102,8 @@ func unknownSetting(file, name string, all []Setting) i18n.Text {
 	return t
 }
 
+// readSettings returns the values in a YAML file by name, or none for "". The error for a malformed file names the
+// line, if that is known, and quotes nothing from the file.
 func readSettings(file string) (map[string]string, error) {
 	settings := map[string]string{}
 	if file == "" {

@@ -81,8 +81,8 @@ func ReadError(file string, cause error) error {
 	return &ExitError{Status: StatusBadInput, Message: withCause(message, cause), Cause: cause}
 }
 
-// classify gives any error its exit status and message. An error without a translated text is a
-// failed write to standard output, or else cobra's complaint about usage.
+// classify gives any error its exit status and message. An error without a translated text is taken for cobra's
+// complaint about usage, unless it is a failed write.
 func classify(err error) (status int, message i18n.Text) {
 	if exit, ok := errors.AsType[*ExitError](err); ok {
 		return exit.Status, exit.Message
@@ -156,8 +156,9 @@ func hintForRefusal(refusal *casefile.Refusal) i18n.Text {
 	return i18n.Text{}
 }
 
-// hintFor says what to do about an error of the engine. The engine knows no commands or flags, so this table adds them:
-// after its suggestions for an unknown name, and in place of any other hint.
+// hintFor says what to do about an error of the engine. The engine knows no commands or flags, so the first rule that
+// applies adds them: after its suggestions for an unknown name, and in place of any other hint. If none applies, the
+// engine's hint stands.
 func hintFor(err error) i18n.Text {
 	engineErr, ok := errors.AsType[*engine.Error](err)
 	if !ok {
