@@ -497,7 +497,8 @@ func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase
 		}
 	}
 
-	// A follower need not be among the similar cases, because an opening can name the case that it follows.
+	// A follower need not be among the similar cases, because an opening can name the case that it follows. Unlike the
+	// checks above, IsFollowed ignores a follower that was voided.
 	return m.IsFollowed(ctx, key)
 }
 

@@ -125,7 +125,7 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 		attachments = nil
 	}
 
-	// No quota applies to the operator, or where nothing is stored.
+	// No quota applies to the operator, or where nothing is stored. Such an upload is bound to no uploader.
 	if attachments == nil || call.IsOperator {
 		return receive(ctx, r, attachments, config.Random, anyUploader)
 	}

@@ -48,8 +48,8 @@ type BatchResult struct {
 // that is named twice, and input that belongs to a single case, are ErrInvalid.
 //
 // If the store fails or ctx ends, DoEach stops, and returns the error together with the results so far. The next case
-// may or may not have changed, and the rest have not. If the command has an ID, it is safe to send the whole batch
-// again, also after a crash: a case that has accepted the command returns its first result.
+// may or may not have changed, and the rest have not got the command. If the command has an ID, it is safe to send the
+// whole batch again, also after a crash: a case that has accepted the command returns its first result.
 func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
 	cases, err := c.findBatch(ctx, &b)
 	if err != nil {
@@ -104,7 +104,8 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, e
 		return nil, err
 	}
 
-	// A time that the clock does not allow fails the batch here, and not each of its commands.
+	// Command.At needs a virtual clock, and a virtual clock that has not started needs Command.At. Either fault fails
+	// the batch here, and not each of its commands.
 	if _, err := exec.commandTime(ctx, batch.Command.At); err != nil {
 		return nil, err
 	}

@@ -417,7 +417,8 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 }
 
 // checkAttachments rejects a command with an attachment that is not the caller's to hand in, or that is missing, was
-// handed in before or has expired. The retry of an accepted command passes despite the last three.
+// handed in before or has expired. The retry of an accepted command passes despite the last three. An engine that
+// stores no attachments checks nothing.
 func (x executor) checkAttachments(ctx context.Context, req *request) error {
 	if x.Node.Attachments == nil { // Config.Attachments is not set, so no upload was stored
 		return nil

@@ -339,8 +339,9 @@ func (e *Engine) followOwnVersions(ctx context.Context, own ownDistrict, log *sl
 	return err
 }
 
-// loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if an earlier
-// attempt was interrupted. alongside has the ids of all districts of Config.Files, which may not be loaded yet.
+// loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if it has the same
+// revision and the load of this very file and calendar was interrupted. alongside has the ids of all districts of
+// Config.Files, which may not be loaded yet.
 func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside []string, log *slog.Logger) error {
 	district := own.parsed.District
 	revision := max(own.parsed.Revision, 1)
@@ -375,7 +376,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside
 			return nil
 		}
 
-		// Unless its load was interrupted, the district did not come from this file, whose revision is no higher.
+		// The file's revision is no higher than the district's, so it is loaded only to finish an interrupted load.
 		wasInterrupted := string(stored) == unfinished && revision == state.Revision
 		if !wasInterrupted {
 			log.WarnContext(ctx, "the district was not loaded from this file and calendar, and stays as it is; to load them, write «revision: "+

@@ -43,8 +43,8 @@ type Health struct {
 	DeadLetters []view.Parked
 }
 
-// Health returns the state of the store. It fails if the whole store is unavailable or [Engine.Now] fails, but not
-// merely because some districts do not answer.
+// Health returns the state of the store. It fails if the whole store is unavailable or [Engine.Now] fails. On a real
+// clock, it does not fail merely because some districts do not answer.
 func (e *Engine) Health(ctx context.Context) (health Health, err error) {
 	status := e.core.Node.Health.Status()
 	health = Health{IsVirtual: e.core.Districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// replay answers a command whose id was accepted before with the entry made then, provided
+// replay answers a command whose id was accepted before with the outcome that it had then, provided
 // that checkIsRetry takes it for a retry.
 func (x executor) replay(ctx context.Context, req *request, first store.Record) (Result, error) {
 	entry, private, err := x.readCommand(ctx, req.key.District, first)

@@ -189,7 +189,8 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 	return named.Rights.AuthorIn(ctx, district)
 }
 
-// migrateDistrict migrates the open cases in the logs of a district's lineage one by one.
+// migrateDistrict passes to migrateCase, one by one, the open cases of the old version in the logs of a district's
+// lineage. by is the author of their entries.
 func (x *migrator) migrateDistrict(ctx context.Context, district, by string) error {
 	logs, err := x.Districts.Logs(ctx, district)
 	if err != nil {
