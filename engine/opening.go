@@ -153,8 +153,8 @@ func (x executor) openingID(req *request, id uuid.UUID) uuid.UUID {
 	return record.ParseID(id.String() + "/" + req.key.District)
 }
 
-// link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key, unless
-// the opening gives another.
+// link gives an opening its key and the case that Opening.Follows names. If that case is voided, the new one takes its
+// key, unless the opening gives another.
 func (x executor) link(ctx context.Context, req *request) (err error) {
 	var earlier txn.StoredCase
 	if req.opening.Follows != "" {

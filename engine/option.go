@@ -197,8 +197,8 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 	return subject.Options(presenter.ApplicantOptions(options)), nil
 }
 
-// chooseActorOfForms reports whether the caller may send any command to a case. If their post gives them no right to
-// move cases there, it replaces the actor of the request.
+// chooseActorOfForms reports whether the caller has the right to move cases in the district, or may send Admit to this
+// case. Without that right, it replaces the actor of the request.
 func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject *presenter.Case) (bool, error) {
 	reach, err := x.Rights.Reach(ctx, auth.OpCaseDo, req.key.District)
 	if err != nil {

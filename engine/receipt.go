@@ -21,8 +21,8 @@ import (
 )
 
 // ReceiptCode returns the number and the code with which [Engine.Receipt] finds a case, for a program that
-// tells the applicant itself. It needs the right to read the case's personal values. For a child case other than a
-// request for an opinion, they are those of the applicant's own case.
+// tells the applicant itself. It needs the right to read the case's personal values. For a child case they are those
+// on its receipt, which are usually those of the applicant's own case; see [Client.Slip].
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
 	// Of the services that act for no officer, only one that acts for an applicant is admitted. With the code, a worker
 	// could act as the applicant.

@@ -111,7 +111,7 @@ func (x executor) useDisplayNames(ctx context.Context, req *request, refusal *ca
 		refusal.Reason = i18n.T("choose one of the units that the form offers")
 	}
 
-	// An applicant is told of no officer. Anybody else gets the ids if the names cannot be read.
+	// An applicant gets "…" in place of an officer's name. Anybody else gets the ids if the names cannot be read.
 	if x.Who.IsApplicant() {
 		refusal.UseDisplayNames(func(string) string { return "…" })
 		delete(refusal.Args, "officer")

@@ -15,7 +15,7 @@ import (
 
 // Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
-// The Warning of an opening names likely duplicates, unless the result is for an applicant.
+// The Warning of an opening names likely duplicates, unless the caller is an applicant.
 func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, err error) {
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
 	if err != nil {

@@ -84,7 +84,8 @@ const exactRetryStops = 100
 // anySummaryLag, as the summaryLag of runOnce, leaves the summaries as they are.
 const anySummaryLag time.Duration = math.MaxInt64
 
-// advanceThroughStops moves a virtual clock from one timer or retry to the next, while they are before end.
+// advanceThroughStops moves a virtual clock from one timer or retry to the next, while they are before end. It stops at
+// timers only if a subscription heeds them.
 func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 	var (
 		retryStops   int

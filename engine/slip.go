@@ -36,8 +36,8 @@ type SlipQuery struct {
 // names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external
 // cases. It includes the cases that the district took in for others, as far as the caller may see them.
 //
-// The receipt and the supplement request of a child case carry the number and the code of the applicant's own case,
-// unless the child is a request for an opinion.
+// The receipt and the supplement request of a child case carry the number and the code of the applicant's own case.
+// A request for an opinion carries its own, and a confidential case never those of an ordinary parent.
 //
 // An external case has only one slip: an apology, while its time limit runs. The reason and the new date are blank,
 // and so is the applicant unless the name was stored and the caller may read it. Nothing is recorded.
@@ -111,7 +111,8 @@ func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) 
 }
 
 // addRoot adds the Root of a child case, and returns the code with which the applicant looks up that root. A case
-// without a parent, and a request for an opinion, get no Root and their own code.
+// without a parent, a request for an opinion, and a confidential child of an ordinary case get no Root and their own
+// code.
 func (c call) addRoot(ctx context.Context, subject *presenter.Case) (code string, err error) {
 	own := record.CaseKey(subject.File.District, subject.File.ID)
 

@@ -94,8 +94,8 @@ func checkSubscription(name string, lacksHandler bool) error {
 	return nil
 }
 
-// Retry resumes a paused subscription on any engine, and schedules its parked cases and dead letters for an
-// immediate retry. A case with a dead letter restarts at the rejected event. name is the name given to
+// Retry schedules the parked cases and dead letters of a subscription for an immediate retry and, if there are any,
+// lifts its pause on every engine. A case with a dead letter restarts at the rejected event. name is the name given to
 // [Engine.On], or the task of [Engine.Work]. Running engines retry within Config.Poll. If this engine is not
 // running, it runs its own subscriptions before it returns. It is not an error if there is nothing to retry.
 func (e *Engine) Retry(ctx context.Context, name string) error {

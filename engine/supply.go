@@ -132,8 +132,8 @@ func (e *Engine) findSupplied(
 		return nil, nil, err
 	}
 
-	// Without a base, the files are for the case whose wait the applicant is shown. The command rejects a
-	// malformed base.
+	// Without a readable base, the files are for the case whose wait the applicant is shown. The command then rejects
+	// a malformed one.
 	seen, isValidBase := record.ParseBase(base)
 	waiting := root.Waiting()
 	if len(waiting) > 0 && (base == "" || !isValidBase) {

@@ -72,7 +72,7 @@ func (e *Engine) Work(
 
 // checkTask returns ErrNotFound, with the nearest names, unless a published procedure has a task.
 func (e *Engine) checkTask(ctx context.Context, task string) error {
-	// Only the files that contain the word are compiled, because compiling a whole catalogue takes seconds.
+	// Only the files that contain the word "task" are compiled, because compiling a whole catalogue takes seconds.
 	candidates, err := e.core.Node.Machines.Mentioning(ctx, "task")
 	if err != nil {
 		return errmap.Wrap(err)
