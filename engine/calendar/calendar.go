@@ -53,8 +53,8 @@ type Calendar struct {
 	provisional [][2]int64 // first and last day of each provisional year, ascending
 }
 
-// New checks the data and builds a calendar from it. Invalid data gives an *InputError. The
-// data's top-level slices are copied.
+// New checks the data and builds a calendar from it. Invalid data gives an *InputError. The calendar shares some lists
+// with d, such as Source and the hours of its sessions, so the caller must not modify those.
 func New(d Data) (*Calendar, error) {
 	if err := checkData(&d); err != nil {
 		return nil, err

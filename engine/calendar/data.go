@@ -250,7 +250,8 @@ func (w Weekdays) Has(d time.Weekday) bool { return w&(1<<d) != 0 }
 // weekdayAt returns the day at index i of weekdayNames.
 func weekdayAt(i int) time.Weekday { return time.Weekday((i + 1) % 7) }
 
-// ParseWeekdays parses "mon-fri", "sat" or "tue, thu". No day may be named twice.
+// ParseWeekdays parses "mon-fri", "sat" or "tue, thu". No day may be named twice, not even as in "mon-mon", and a range
+// may not run on past Sunday.
 func ParseWeekdays(s string) (Weekdays, bool) {
 	var set Weekdays
 	for part := range strings.SplitSeq(s, ",") {
@@ -306,7 +307,7 @@ func (w *Weekdays) UnmarshalText(b []byte) error {
 	return unmarshal(w, b, ParseWeekdays, "invalid weekdays %q; write them like mon-fri or «tue, thu»")
 }
 
-// checkData returns an *InputError if the data does not describe a valid calendar.
+// checkData makes those checks of the data that need no index. A fault is an *InputError.
 func checkData(d *Data) error {
 	// The name and the edition become parts of the version, in which @ and # are separators.
 	switch {

@@ -99,7 +99,8 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 	return []run{{start: question.Start, pauses: pauses, due: due, provisional: provisional}}, nil
 }
 
-// restartedRuns returns the runs of a question whose count begins again after each pause.
+// restartedRuns returns the runs of a question whose count begins again after each pause. No run follows one that
+// reaches its limit, or one that ends in an open pause.
 func (c *Calendar) restartedRuns(question *Question) ([]run, error) {
 	var runs []run
 	start := question.Start

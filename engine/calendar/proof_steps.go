@@ -219,7 +219,8 @@ func (w *walk) canMerge(prev, next Step, isLong bool) bool {
 	return isLong && prevYear == nextYear && prevMonth == nextMonth
 }
 
-// addDurations adds, date by date, the parts of a duration that count.
+// addDurations adds the steps of a limit in minutes, from the local instant start. Working minutes are walked date by
+// date.
 func (w *walk) addDurations(start int64) {
 	stopped := w.run.due
 	if stopped.IsZero() { // the last pause is open
@@ -228,7 +229,7 @@ func (w *walk) addDurations(start int64) {
 	end := w.calendar.local(stopped)
 
 	if w.limit.Unit == Minute {
-		// Elapsed time is one step, split only by its pauses.
+		// Elapsed time ignores opening hours, so it is one step, from which the pauses are left out.
 		step := Step{From: Date(dayOf(start)), To: Date(dayOf(end)), Kind: StepCounted}
 		w.addUnpaused(&step, w.position(w.run.start), w.position(stopped))
 		w.steps = append(w.steps, step)
@@ -239,7 +240,7 @@ func (w *walk) addDurations(start int64) {
 	for date := dayOf(start); date <= dayOf(end-1); date++ {
 		step := w.openTimeStep(date, start, end)
 		if step.Kind == StepPaused && date == dayOf(start) && w.calendar.closeOf(date) <= start {
-			continue // nothing was paused: the run started after that day's close
+			continue // nothing was paused: that day had closed when the run started
 		}
 
 		prev := w.lastStep()

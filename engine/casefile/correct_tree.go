@@ -20,8 +20,9 @@ type PassedCorrection struct {
 	Documents []Document
 }
 
-// PassOn returns the deliveries that a Corrected entry of c calls for: to each earlier, current child that
-// was opened with one of its values or documents, and to the parent if the entry corrects values after c has ended.
+// PassOn returns the deliveries that a Corrected entry of c calls for: to each earlier, current child to which the
+// procedure passes one of its values or documents, unless the correction came from that child, and to the parent if the
+// entry corrects values after c has ended.
 func PassOn(m *procedure.Machine, c *Case, e *Entry) []PassedCorrection {
 	var deliveries []PassedCorrection
 	for i := range c.Children {
