@@ -44,7 +44,7 @@ type RecountedRun struct {
 // of p.Clocks. It keeps every recorded time: starts, pauses, extensions and ends. A run that has not
 // ended is counted until now.
 //
-// The errors are those of [Apply] and of the calendar.
+// It fails if [Apply] rejects an entry, if the calendar of a run is missing, or if that calendar cannot count a limit.
 func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
 	counter := recounter{decider: decider{m: p.Machine, c: new(Case)}, Premises: p}
 	if err := counter.readJournal(entries); err != nil {

@@ -115,7 +115,7 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 		refusal.Event = d.cmd.Event
 	}
 
-	// These arguments follow from the case. The caller adds any others with withArg.
+	// These arguments follow from the case and the command. The caller adds or replaces others with withArg.
 	switch code {
 	case CodeClosed:
 		refusal.Args = map[string]string{"outcome": string(d.c.Outcome)}

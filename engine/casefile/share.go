@@ -12,9 +12,9 @@ import (
 // is returned as it is. total is the procedure's clock as it is at start. A share is a row of the published table
 // that divides the total among the steps; see [procedure.Limit].
 //
-// If the total holds fewer office hours than the rows add up to, every row shrinks in that proportion, rounded down
-// to a minute. So whoever keeps their row keeps the total. A step that begins after the total's last office minute
-// cannot keep it, and a row without a time then gets as much as the total was published with.
+// If the total holds fewer office hours than the rows add up to, each row with a time shrinks in that proportion,
+// rounded down to a minute, so that the rows fit into the total. A row without a time gets what is left of the total
+// or, if not a minute is left, as much as the total was published with. A share gives at least one minute.
 func (d *decider) allowedOf(limit procedure.Limit, total *Timer, start time.Time) procedure.Limit {
 	if !limit.IsShare() {
 		return limit

@@ -120,7 +120,7 @@ func (c *Case) IsOverdue(m *procedure.Machine) bool {
 	return slices.ContainsFunc(c.Clocks, func(clock Timer) bool { return clock.Active && clock.Expired })
 }
 
-// ResultTimer returns the running timer that sets the applicant's due date, or nil. Of several clocks it is the one
+// ResultTimer returns the active timer that sets the applicant's due date, or nil. Of several clocks it is the one
 // that started first, and then the one that ends last, as on the receipt. The others limit a part of the work.
 func (c *Case) ResultTimer() *Timer {
 	if c.Ended() {

@@ -107,8 +107,8 @@ func (c *Case) mayTakeBack(now time.Time) bool {
 	return last.seq > 0 && !last.isFinal && !now.After(last.at.Add(TakeBackWithin))
 }
 
-// checkTakeBack refuses to take back the last move if there is none, the caller is stale, the move is final at now, or
-// the case cannot be restored. It returns errNeedsJournal if the snapshot is missing.
+// checkTakeBack refuses to take back the last move if the case has ended, the caller is stale, there is no such move,
+// it is final at now, or the case cannot be restored. It returns errNeedsJournal if it needs a missing snapshot.
 func (d *decider) checkTakeBack(now time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(CodeClosed, textEndingIsFinal)

@@ -110,8 +110,8 @@ func (t *Timer) Paused() bool {
 	return t.Active && n > 0 && t.Pauses[n-1].To.IsZero()
 }
 
-// BeyondCalendar returns the names of the limits that run but have no due date, because they end
-// after the calendar does. They get one when the district has a longer calendar.
+// BeyondCalendar returns the names of the limits that run but have no due date, because the calendar does not cover
+// their end. They get one when the district has a calendar that does.
 func (c *Case) BeyondCalendar() (timers []string) {
 	add := func(t *Timer) {
 		if !t.Active || t.Paused() || !t.Due.IsZero() {
@@ -399,7 +399,7 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 // start begins a run. The promise, the past limits and FromReception are kept. A later run of a clock also keeps
 // FirstStarted, FirstDue and FirstLimit.
 func (t *Timer) start(change *TimerChange, at time.Time) {
-	// Reuse or reserve room for pauses, so that applying a later one allocates nothing.
+	// Reuse or reserve room for pauses, so that applying the first of them allocates nothing.
 	pauses := t.Pauses[:0]
 	if cap(pauses) == 0 {
 		pauses = make([]calendar.Pause, 0, spareCapacity)

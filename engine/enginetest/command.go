@@ -280,7 +280,8 @@ func (r *runner) audit(ctx context.Context) error {
 	return nil
 }
 
-// auditCase is audit for one case.
+// auditCase folds the journal of one case, and compares its last entry's number, its state, its outcome and its holder
+// with those that the engine lists.
 func (r *runner) auditCase(ctx context.Context, named *namedCase) error {
 	client := r.client.Within(named.district)
 	folded := casefile.Case{ID: named.id, District: named.district}

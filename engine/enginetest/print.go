@@ -139,6 +139,7 @@ func (r *runner) formatDue(c *view.Case) string {
 	return strings.Join(parts, ", ")
 }
 
+// formatClock formats a clock for the verb show: its name, its condition, and those of its dates that are set.
 func (r *runner) formatClock(clock *view.Clock) string {
 	words := []string{clock.Name + ":"}
 	if !clock.Running {
@@ -240,7 +241,7 @@ func (r *runner) describeEvent(word func(string, ...any), entry *casefile.Entry)
 	r.describeDeadline(word, entry)
 
 	// Notified is written in a child whose parent has ended or no longer needs it, and in the parent for the child's
-	// reply. In both, Child.Event is the move that the child takes. The notice of a reopening has no such move.
+	// reply. In both, Child.Event is the move that the child takes, if any. The notice of a reopening has no such move.
 	isAboutParentsEnd := entry.Kind == casefile.Notified && entry.Event != casefile.EventParentReopened
 	if entry.Kind == casefile.ChildEnded || isAboutParentsEnd {
 		word("child %s", r.formatChildEvent(&entry.Child))
@@ -330,6 +331,7 @@ func (r *runner) formatChildEvent(child *casefile.RelativeEvent) string {
 	return strings.Join(parts, ", ")
 }
 
+// formatTimerChange formats a change of a timer as a clause of an entry's line, with the dates that it sets.
 func (r *runner) formatTimerChange(change *casefile.TimerChange) string {
 	isStart := change.Kind == casefile.TimerStart
 	isOfVisit := change.Timer == procedure.VisitClock

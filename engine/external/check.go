@@ -108,7 +108,7 @@ func compareList(list *districts.List, stored []externallist.List) (effect ListE
 		effect = ListEarlier
 	}
 
-	// A list is unchanged if any stored file of its day has the same rows, whatever that file's name.
+	// A list is unchanged if any stored file of its day has the same rows, applicants aside, whatever that file's name.
 	for _, old := range stored {
 		if old.Day != list.Day {
 			continue
@@ -233,7 +233,7 @@ func communeIn(title string) (name string, isCommune bool) {
 	return name, false
 }
 
-// unmatchedNames returns the holders of open external cases whose names fit no officer, or several, by name.
+// unmatchedNames returns the holders of open external cases whose names fit no officer, or several, sorted by ListedAs.
 func unmatchedNames(all []presenter.ExternalCase) (names []UnmatchedName) {
 	indexOf := map[string]int{} // into names, by ListedAs
 	for i := range all {

@@ -19,7 +19,7 @@ import (
 const scope = "github.com/motcua/motcua/engine"
 
 // Observer returns a function for engine.Config.Observe. It records a span for each command and delivery,
-// under the caller's span, and a histogram of their durations.
+// under the span of the observation's context, if any, and a histogram of their durations.
 func Observer(traces trace.TracerProvider, metrics metric.MeterProvider) (func(engine.Observation), error) {
 	tracer := traces.Tracer(scope)
 	durations, err := metrics.Meter(scope).Float64Histogram("motcua.duration",
