@@ -16,9 +16,9 @@ import (
 )
 
 // DailyReport summarises the stored lists of the client's district: which external cases are overdue, due soon, new or
-// stalled. Like every query it is as of the client's time, so a case whose due date has passed since the latest list is
-// overdue. A system that has no list for the day of the latest one is left out, and the report says so. The report
-// names no applicant.
+// stalled. It is as of the client's time, or the time of the latest list if that is later, so a case can be overdue
+// although that list shows it in time. A system that has no list for the day of the latest one is left out, and the
+// report says so. The report names no applicant.
 //
 // The caller needs [auth.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
 func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {

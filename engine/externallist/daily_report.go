@@ -305,7 +305,7 @@ func (m *DailyReport) classify() {
 			m.Closed = append(m.Closed, last.Code)
 		}
 
-		// A doubted case may be listed as overdue, but the index does not count it as overdue.
+		// A doubted case may be listed as overdue, but it is kept out of the index's LateOpen.
 		m.Index.add(snapshots, m.latestDay(), isLate && !isDoubted)
 	}
 }

@@ -129,9 +129,9 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *casefile.Timer
 }
 
 // owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. As a rule
-// that is whoever could have done so for longest on the last day or, if no holder owed work then, the holder at the
-// deadline, whose officer is not named if absent. For a deadline in a gap, as while the case had ended by mistake, it
-// is whoever is charged with the gap.
+// that is whoever could have done so for longest on the last day or, if nobody had working time for it then, the holder
+// at the deadline, whose officer is not named if absent. For a deadline in a gap, as while the case had ended by
+// mistake, it is whoever is charged with the gap.
 func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry) (Party, bool) {
 	timer := e.Before.Clock(clock)
 	if s.hasApologisedBeforeVoid(timer) {
@@ -145,7 +145,7 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 		return Party{}, false
 	}
 
-	// Walk back from e, to a gap that contains the deadline or else to the first entry after the deadline.
+	// Walk back from e, to a gap that contains the deadline or else to the first entry at or after the deadline.
 	afterDeadline := e
 	for i := e.Seq - 2; i > 0; i-- {
 		earlier := &s.Entries[i]
@@ -167,7 +167,7 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 		return longestUnit(steps).party(), true
 	}
 
-	// No holder owed work on the last day, so it falls to the holder at the deadline, if the state offered an apology.
+	// Nobody had time to apologise on the last day, so it falls to the holder at the deadline, if the state offered it.
 	if !couldApologise(afterDeadline) {
 		return Party{}, false
 	}

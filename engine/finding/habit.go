@@ -204,8 +204,8 @@ func (d *easyFirst) fresh() officeDetector {
 	return &c
 }
 
-// observe keeps the queue of each unit up to date. A case that leaves a queue by advancing overtakes those ahead of it.
-// One that stays and is worked on starts afresh, because it is not neglected.
+// observe keeps the queue of each unit up to date. A case that leaves a queue by advancing overtakes the harder ones
+// ahead of it. One that stays and is worked on starts afresh, because it is not neglected.
 func (d *easyFirst) observe(s *officeScan) {
 	e := s.entry
 	from, to := e.Before.Holder.Unit, e.Holder.Unit

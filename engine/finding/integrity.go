@@ -242,8 +242,8 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 
 // findRestart finds a case that was withdrawn or refused and then filed again, which restarts the clock. That is
 // reported if the earlier case ended when its time was nearly out. However much was left, it is also reported if an
-// officer ended it, it came back at once, and the new case runs past the earlier due date. The finding covers the time
-// since the first receipt.
+// officer ended it, it came back at once, and the new case got a later due date and runs past the earlier one. The
+// finding covers the time since the first receipt.
 func (d refiled) findRestart(s *search, earlier *casefile.Predecessor) {
 	if earlier.Due.IsZero() { // no clock was running
 		return

@@ -111,8 +111,8 @@ func (c chain) changesUnits(indexes []int) bool {
 	return slices.ContainsFunc(indexes, func(i int) bool { return c[i].Unit != c[indexes[0]].Unit })
 }
 
-// cameBack builds the finding of the returns to the last holder. A hub that tried another unit each time is not
-// responsible.
+// cameBack builds the finding of the returns to the last holder. That holder is not responsible if it only acted as a
+// hub: it sent the case out again as the procedure prescribes, and never got it back from one holder twice in a row.
 func (c chain) cameBack(level history.Level, returns []int) Finding {
 	end := len(c) - 1
 	first := returns[0] - 1

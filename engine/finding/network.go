@@ -320,6 +320,8 @@ const (
 	millionth = 10
 )
 
+// newBrandes prepares the searches over the edges with at least minCount handovers. The units of the other edges are
+// kept, so that they get a centrality too.
 func newBrandes(edges []Edge, minCount int) *brandes {
 	var units []UnitIndex
 	for _, edge := range edges {

@@ -187,7 +187,8 @@ func (s *search) owedApologyBeforeVoid(clock *casefile.Timer, deadline time.Time
 		return Party{}, false
 	}
 
-	// Between the void and the opening, there was no case in which to apologise.
+	// A zero deadline means that no apology is owed. Between the void and the opening, there was no case in which to
+	// apologise.
 	if deadline.IsZero() || deadline.After(s.Case.Predecessor.Ended) {
 		return Party{}, false
 	}

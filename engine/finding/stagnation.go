@@ -16,8 +16,8 @@ type span struct {
 	state *casefile.Case // the case at the end of the span
 }
 
-// eachSpan calls visit for the span from each entry that isBoundary accepts to the next,
-// and for the last span if the case is open.
+// eachSpan calls visit for the span from each entry that isBoundary accepts to the next, and for the last span if the
+// case is open. It leaves out the spans that end among the skipped entries.
 func (s *search) eachSpan(isBoundary func(*history.Entry) bool, visit func(span)) {
 	// The first span that matters may have begun among the skipped entries.
 	first := max(0, int(s.skip)-1)

@@ -399,9 +399,9 @@ func (s *Survey) addFindings(h *history.History) {
 	}
 }
 
-// scanOffices shows e, the last entry of h, to the detectors of office habits, unless it is an annotation. They start
-// afresh with each calendar quarter, so that a finding does not depend on the log before it, and whenever the
-// indicators change.
+// scanOffices shows e, the last entry of h, to the detectors of office habits, if any are in force. It skips an
+// annotation, and an entry dated before the running scan. The detectors start afresh with each calendar quarter, so
+// that a finding does not depend on the log before it, and whenever the indicators change.
 func (s *Survey) scanOffices(h *history.History, e *casefile.Entry) {
 	framework := s.Register.Framework(e.Register)
 	if scan := s.office; scan != nil {
