@@ -99,7 +99,7 @@ func (d *decider) receivedOrHolds(officer string) bool {
 
 // confirmers returns who may confirm a correction. Unless the case is confidential, these are heads, the nearest first:
 // the head of the unit that holds the case or held it last and, while a head is away and not covered, the next one
-// above. A head's own request goes to the heads above them. isTop reports that none was found. The engine's request
+// above. A head's own request goes to the heads above them, and isTop reports that there is none. The engine's request
 // stays with the unit that it was made in. Whoever asked for this case as an opinion is passed over.
 func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, isTop bool) {
 	// A head need not be a reader of a confidential case, so any other reader confirms.

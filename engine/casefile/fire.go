@@ -18,8 +18,8 @@ const maxFired = 100_000
 // next one.
 func (d *decider) fireTimers(now time.Time) error {
 	for range maxFired {
-		// A case has one request for a correction at a time. So the head is asked about a reopened
-		// child here, as soon as any entry has left the case without a request.
+		// A case has one request for a correction at a time, so the question about a reopened child may have to wait
+		// for an earlier request to be answered. That is why it is looked for in every round.
 		if child := d.c.doubtedChild(); child != nil {
 			if err := d.askToReturn(child); err != nil {
 				return err

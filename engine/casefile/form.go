@@ -77,11 +77,12 @@ const (
 // isMissing reports whether the field is required and not filled in.
 func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 
-// Forms returns the options of cmd's actor, each with its form filled in from cmd. If cmd names an event, only that
-// option is returned. An option whose required fields are all filled in is tried as a command, and gets the Refusal of
-// that trial, if any. Declared values and documents that an option does not take are ignored here, and must be left out
-// of the real command. The officer of a move is checked only if cmd names that move. The actor Engine means anybody,
-// and skips the trial and the checks of who may act.
+// Forms returns the options of the case for cmd's actor, each with its form filled in from cmd. If cmd names an event,
+// only that option is returned. An option that the actor may not choose has a Refusal. One that is not refused while
+// its form is built, and has all required fields filled in, is tried as a command and gets the Refusal of that trial,
+// if any. Declared values and documents that an option does not take are ignored here, and must be left out of the real
+// command. The officer of a move is checked only if cmd names that move. The actor Engine means anybody, and skips the
+// trial and the checks of who may act.
 //
 // The other arguments and the error are as for DecideIn.
 func Forms(
@@ -143,8 +144,8 @@ func (f *formBuilder) options(cmd *Command) []Option {
 	return []Option{impossible}
 }
 
-// fill sets the option's Fields and Refusal. If the form is complete and has a real actor, DecideIn has the last word,
-// so that the form agrees with the command.
+// fill sets the option's Fields and Refusal. If buildForm refuses nothing, and the form is complete and has a real
+// actor, DecideIn has the last word, so that the form agrees with the command.
 func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	d, err := f.deciderFor(option, cmd)
 	if err != nil {
@@ -195,8 +196,8 @@ func (f *formBuilder) deciderFor(o *Option, cmd *Command) (*decider, error) {
 	return d, nil
 }
 
-// commandFor returns a copy of cmd for one option, without the input meant for other options. Values and documents with
-// unknown names are kept, so that they can be refused.
+// commandFor returns a copy of cmd for one option, without the values, documents, amounts and requests for documents
+// meant for other options. Values and documents with unknown names are kept, so that they can be refused.
 func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	mv := option.Move
 	if mv == nil {
@@ -357,7 +358,7 @@ func (d *decider) officerField(title i18n.Text, officers []string) Field {
 }
 
 // addMoveFields adds the fields of the move's extensions, of the branch that it will take, and of the state to
-// which that leads. It stops at the first refusal.
+// which that leads. It returns the first refusal, and the fields may then be incomplete.
 func (d *decider) addMoveFields(option *Option, draft *Entry) error {
 	mv := option.Move
 	for i := range mv.Extends {

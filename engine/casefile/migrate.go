@@ -207,8 +207,8 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 		Target:     timer.Target,
 	}
 
-	// A migration neither hides nor creates lateness, so a timer that has stopped or run out keeps its limit. So does
-	// one whose allowance is the same in both versions, without its guards being evaluated again.
+	// A timer that has stopped or run out keeps its limit, so that a migration cannot change whether it was late. So
+	// does one whose allowance is the same in both versions, without its guards being evaluated again.
 	if !timer.Active || timer.Expired || allowance.Equal(*was.allowance(timer.Name)) {
 		return kept, nil
 	}
@@ -234,7 +234,7 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 	change.Limit = newBase
 	change.Limit.N += timer.Limit.N - oldBase.N
 
-	// The limits are compared without pauses, because an open pause would leave both without a due date.
+	// The limits are compared without pauses, because an open pause could leave both without a due date.
 	oldDue, err := d.limitDue(timer.Limit, timer.Started, nil)
 	if err != nil {
 		return kept, err

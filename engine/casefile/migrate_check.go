@@ -313,7 +313,8 @@ func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 }
 
 // runsAlike reports whether a clock pauses and stops alike in the steps that both versions have, and whether the
-// versions agree on its having started for this case. Between two runs, it must also start in the same steps.
+// versions agree on its having started for this case. If it has stopped, and the case is not in a step that stops it,
+// it must also start in the same steps.
 func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) bool {
 	isInOneVersion := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
 	shared := func(states []string) []string { return slices.DeleteFunc(slices.Clone(states), isInOneVersion) }
