@@ -140,8 +140,8 @@ const (
 	endedLate
 )
 
-// judge returns endedLate if any clock of the case had run out by a given time, and otherwise the worst verdict
-// among the clocks that ran until last.
+// judge returns endedLate if any clock of the case had run out by a given time. Otherwise it ignores the clocks without
+// a limit, and returns the worst verdict among those of the rest that ran until last, or unlimited if there are none.
 func judge(h *History, by dueKind, now time.Time) verdict {
 	result := unlimited
 	var lastEnd time.Time // of the clocks that have a limit

@@ -30,7 +30,7 @@ func pairs(list string) map[rune]rune {
 }
 
 // Plain returns the text that a reader sees in s, so that texts that look the same compare
-// equal. It keeps case and accents, composes them (NFC), drops invisible characters, and
+// equal. It keeps case and accents, composes them (NFC), drops invisible characters other than control codes, and
 // replaces look-alikes, such as the Icelandic Ð or a Cyrillic о. Cyrillic and Greek letters stay
 // if some of them look like no Latin letter, because the text is then really in that script.
 func Plain(s string) string {

@@ -110,7 +110,7 @@ func isFormat(text string) bool {
 	})
 }
 
-// fitsVerbs reports whether a translation prints the arguments of the English, and no others.
+// fitsVerbs reports whether a translation prints the arguments of the English, with suitable verbs, and no others.
 // The translation of a plural message may leave out the count, which is the first argument.
 func fitsVerbs(translation, english string, isPlural bool) bool {
 	if !isFormat(english) {

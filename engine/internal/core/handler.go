@@ -25,7 +25,8 @@ const handlerGrace = time.Second
 // reports it. handle is the program's code, which may panic, end its goroutine or never return. A goroutine for each
 // call would be simpler, but costs as much as the event.
 //
-// A panic is returned as an error. In the other two cases the delivery is abandoned, and CallHandler never returns.
+// A panic is returned as an error. If handle ends its goroutine, or is still running a grace period after its context
+// has ended, the delivery is abandoned, and CallHandler never returns.
 func (e *Engine) CallHandler(
 	outer context.Context, name string, delivery subscription.Delivery, handle func(context.Context) error,
 ) (err error) {
@@ -106,7 +107,7 @@ func (e *Engine) reportDelivery(
 	}
 }
 
-// EventOf describes a delivered entry with its case as it was then, so that a repeat says the same.
+// EventOf describes a delivered entry with its case as it was then, so that a repeat shows no later move of the case.
 // Without names, officers appear by their ids.
 func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, withNames bool) (view.Event, error) {
 	ctx, call, err := Begin(ctx, e.Operator(), Present)

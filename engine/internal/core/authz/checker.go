@@ -101,8 +101,8 @@ func findRight(op auth.Operation) *auth.Right {
 	return &auth.Rights[i]
 }
 
-// CheckServing returns ErrDenied if the caller's own district has no such officer, as after a typing error
-// in a program. For them no case exists, but that would not tell them why.
+// CheckServing returns ErrDenied if the caller is not a serving officer of their own district, as after a typing error
+// in a program. For them no case exists, but that would not tell them why. The operator and services always pass.
 func (c *Checker) CheckServing(ctx context.Context) error {
 	who := c.Who
 	if c.IsOperator || who.Service != nil {

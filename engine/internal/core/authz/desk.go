@@ -161,7 +161,7 @@ func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, key store.Ke
 }
 
 // OthersInProvince returns the lineages for which the desk of home receives, as far as they answer. It reads no other
-// district unless home names a province.
+// lineage unless that of home names a province.
 func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*register.Metadata, error) {
 	if others, isKnown := c.provinces[home]; isKnown {
 		return others, nil

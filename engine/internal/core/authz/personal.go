@@ -23,6 +23,7 @@ func (c *Checker) MayRead(ctx context.Context, m *procedure.Machine, f *casefile
 
 // Access returns why the caller may read the personal values of a case, or NoAccess. Those whose right reaches the
 // whole district count as members, unless the case is confidential. So does a desk for which [Checker.TookIn] is true.
+// The operator counts as a member even of a confidential case, unless acting for an officer.
 func (c *Checker) Access(
 	ctx context.Context, machine *procedure.Machine, file *casefile.Case,
 ) (casefile.Access, error) {
@@ -101,7 +102,7 @@ func (c *Checker) MayReadExternalCase(ctx context.Context, external *presenter.E
 	if err != nil {
 		return false, err
 	}
-	if reach != auth.ReachUnits {
+	if reach != auth.ReachUnits { // only a right that is limited to units depends on what the lists say
 		return reach >= auth.ReachDistrict, nil
 	}
 

@@ -25,7 +25,7 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 
 	var withdrawals districts.Withdrawals
 	if !r.IsConfined {
-		// Districts that do not answer are tolerated, because the registers show most withdrawals too.
+		// Districts that do not answer are tolerated, because the registers of the others record these withdrawals too.
 		withdrawals, err = r.Districts.Withdrawals(ctx)
 		if _, err := directory.Missing(err); err != nil {
 			return view.Catalogue{}, errmap.Wrap(err)

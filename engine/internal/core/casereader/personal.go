@@ -12,7 +12,7 @@ import (
 )
 
 // AddPrivate adds the personal values and reasons of a case, if the caller may read them and the store is no audit
-// copy. If there are any, it records that in the access log. It adds the case's procedure for every caller.
+// copy. If there are any, it notes that in Config.AccessLog, if set. It adds the case's procedure for every caller.
 func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 	if err := r.AddProcedure(ctx, c); err != nil {
 		return err

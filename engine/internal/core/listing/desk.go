@@ -26,7 +26,7 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 }
 
 // takenInIDs returns the cases of a log that the desks of some districts took in. It reads the index of search values.
-// If the query can match only open cases, or those opened in a period, it leaves out most of the others.
+// If the query sets Open, Mine or Opened, it leaves out those that a current summary rules out by status or opening.
 func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) ([]uuid.UUID, error) {
 	filter := store.SummaryQuery{District: log, Opened: store.TimeRange(b.query.Opened)}
 	if b.query.Open || b.query.Mine != "" { // a worklist has only open cases from other districts

@@ -40,7 +40,7 @@ func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 }
 
 // mayFollowUp reports whether a summary can be of a case with a finding that goes to an officer. A summary merges the
-// parties of all findings, so it decides only if each unit alone has the same recipients as all parties together.
+// parties of all findings, so it rules a case out only if each unit alone has the same recipients as all together.
 func mayFollowUp(org *organisation.View, officer string, summary *store.Summary, now time.Time) bool {
 	var units, officers []string
 	for party := range strings.FieldsSeq(summary.AwaitsAnswerFrom) {
@@ -56,6 +56,7 @@ func mayFollowUp(org *organisation.View, officer string, summary *store.Summary,
 		return true
 	}
 
+	// An empty unit stands for a finding without parties, whose recipients the summary does not tell.
 	mayGoElsewhere := func(unit string) bool {
 		return unit == "" || !slices.Equal(org.HeadsOver([]string{unit}, nil, now), heads)
 	}

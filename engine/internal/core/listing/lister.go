@@ -97,9 +97,9 @@ func (l *Lister) Each(
 	})
 }
 
-// CountLogs counts the cases in each group of logs from their summaries, except confidential ones, and returns the
-// counts in the order of the groups. recounted replaces the counts of some logs, and may be nil. If some logs do not
-// answer, it returns the counts of the others together with the error.
+// CountLogs counts the cases in each group of logs from their summaries, except confidential and [store.Uncounted]
+// ones, and returns the counts in the order of the groups. recounted replaces the counts of some logs, and may be nil.
+// If some logs do not answer, it returns the counts of the others together with the error.
 func (l *Lister) CountLogs(
 	ctx context.Context, groups [][]string, by store.Grouping, recounted map[string][]store.Count,
 ) ([][]store.Count, error) {
