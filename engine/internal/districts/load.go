@@ -61,7 +61,7 @@ type Loaded struct {
 // Load checks a district file and then records, schedules or previews it, as the options say.
 //
 // It does not check the right to load the file. It does check the rights that depend on the file's changes, and
-// returns ErrDenied if the author lacks one. A file with faults gives an ErrInvalid that carries those found as a
+// returns ErrDenied if the author lacks one. A file with errors gives an ErrInvalid that carries the faults found as a
 // *source.Error. If the file has an older revision than the register, or conflicts with a change that was made
 // after its base, the error is ErrConflict.
 func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions) (loaded Loaded, err error) {

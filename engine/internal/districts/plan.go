@@ -79,7 +79,7 @@ func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
 
 // ReplacePlans removes some plans and stores others, under their District and ID. The registers record that first,
 // with by as the author. It then writes the items of each district in one transaction, beginning with the districts
-// that get plans. If that fails, an audit reports the new plans until the call is repeated.
+// that get plans. If that fails, the items may differ from the commitments until the call is repeated.
 func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by string) error {
 	if err := svc.recordPlans(ctx, old, plans, by); err != nil {
 		return err

@@ -35,7 +35,7 @@ type planSchedule struct {
 // A file that cannot be recorded stays scheduled, unless its author has lost the right to load it. On a real clock it
 // is tried again after planPollInterval. On a virtual clock that waits until a plan is stored or another falls due.
 func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool, err error) {
-	if now.UnixMicro() < svc.plans.next.Load() {
+	if now.UnixMicro() < svc.plans.next.Load() { // until the next check is due, callers need not take the lock
 		return false, nil
 	}
 	svc.plans.mu.Lock()

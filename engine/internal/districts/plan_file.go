@@ -352,7 +352,7 @@ func (svc *Service) previewPlans(
 		slices.SortFunc(plans, func(a, b Plan) int { return cmp.Compare(a.ID, b.ID) })
 	}
 
-	// Each plan is applied both to file and to before, which tells new conflicts from old ones.
+	// Each stored plan is also applied to before, if there is one, which tells new conflicts from old ones.
 	for i := range plans {
 		plan := &plans[i]
 		var known []i18n.Text // the conflicts that exist without this load, in things that it leaves alone

@@ -105,7 +105,7 @@ func (svc *Service) namedRegister(ctx context.Context, plan *Plan, own *register
 	return own, nil
 }
 
-// planRegisters is planRegister for each of some plans. It reads the register of an existing district once.
+// planRegisters is planRegister for each of some plans. Plans of one existing district share a read of its register.
 func (svc *Service) planRegisters(ctx context.Context, plans []Plan) ([]*register.State, error) {
 	states := make([]*register.State, len(plans))
 	existing := map[string]*register.State{}

@@ -57,8 +57,9 @@ type fileTrial struct {
 	records       []register.Record
 }
 
-// tryFile returns what a file would do to a register now, leaving out the records of names and of calendar overrides.
-// district is the file's district, or one that it continues. tryFile writes nothing.
+// tryFile returns what a file would do to a register now. It leaves out the records of names and of calendar overrides,
+// and the plans and the epoch of a new district. district is the file's district, or one that it continues. tryFile
+// writes nothing.
 func (svc *Service) tryFile(ctx context.Context, checked *checkedFile, district string) (fileTrial, error) {
 	now, err := svc.Now(ctx)
 	if err != nil {

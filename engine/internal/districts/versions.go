@@ -107,8 +107,8 @@ func (o *organisations) inForce(
 	return versions, adoptions
 }
 
-// chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes
-// those that were withdrawn. It warns where the file says otherwise. isAlone is as in [LoadOptions].
+// chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes those that were
+// withdrawn. It returns the warnings about those choices. isAlone is as in [LoadOptions].
 func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lookup, isAlone bool) source.Faults {
 	running, adoptions := o.inForce(file.File)
 	// The copy keeps all adoptions for the file's records and for adoptedCalendar, because the loop below deletes some.
@@ -131,7 +131,7 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lo
 	// withdraws a procedure, has no version to keep.
 	isNotRun := func(name string) bool { return running[name] == 0 }
 	unlisted := slices.DeleteFunc(slices.Sorted(maps.Keys(adoptions)), isNotRun)
-	if len(unlisted) > 0 && len(file.Procedures) > 0 {
+	if len(unlisted) > 0 && len(file.Procedures) > 0 { // only a partial list gets a warning, not an absent one
 		chooser.warnOfUnlisted(unlisted)
 	}
 	for _, name := range unlisted {
@@ -262,7 +262,7 @@ func (o *organisations) usualVersion(name string, local source.Lookup) (version 
 	}
 	exists := len(versions) > 0
 
-	// The other districts are read only if there is a choice.
+	// Counting the users reads the metadata of all districts, so it is done only if there is a choice.
 	versions = o.withdrawals().Without(name, versions)
 	switch len(versions) {
 	case 0:
@@ -360,8 +360,8 @@ func withoutRolesOf(machine *procedure.Machine, roles []string) []string {
 	})
 }
 
-// withdrawalWarnings warns of the open cases under each version that a file has left for an earlier version.
-// before is the organisation before the file was recorded, or nil.
+// withdrawalWarnings warns of the open cases, except confidential ones, under each version that a file has left for an
+// earlier version. before is the organisation before the file was recorded, or nil.
 func (svc *Service) withdrawalWarnings(
 	ctx context.Context, file source.DistrictFile, before *organisation.View,
 ) (warnings source.Faults, err error) {

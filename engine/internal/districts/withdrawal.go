@@ -32,8 +32,8 @@ func (w Withdrawals) Without(procedure string, versions []int) []int {
 	return slices.DeleteFunc(versions, func(v int) bool { return w.Has(procedure, v) })
 }
 
-// Withdrawals returns the versions that are withdrawn from all districts. All registers record them, so it can do
-// without the districts that do not answer.
+// Withdrawals returns the versions that are withdrawn from all districts. A withdrawal is recorded in every register
+// that the database then has in use, so the result does without the districts that do not answer.
 func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
 	present := svc.present()
 	logs, err := present.Node.Districts.Logs(ctx)

@@ -363,7 +363,7 @@ func settles(m *procedure.Machine, name string, seen []string) bool {
 	if state == nil {
 		return false
 	}
-	if state.Final() || slices.Contains(seen, name) {
+	if state.Final() || slices.Contains(seen, name) { // a cycle adds no work; the state's first visit checks its moves
 		return true
 	}
 	if state.WaitsFor != procedure.WaitsForApplicant {

@@ -139,7 +139,8 @@ func NewProjector(n *Node, until time.Time, isPast bool) *projection.Projector {
 	return projection.NewProjector(config, until, isPast)
 }
 
-// build makes the parts that the node does not share with another. It runs for every query, so it must stay cheap.
+// build makes the parts that the node does not share with another. [Node.Over] calls it for a single query, so it must
+// stay cheap.
 func (n *Node) build(instantDelivery bool) {
 	if n.Machines == nil {
 		n.Machines = catalogue.New(n.Store)

@@ -290,7 +290,7 @@ func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, er
 }
 
 // Confidential returns the names of the procedures that have a confidential version, sorted, and whether one of
-// them has an ordinary version too. Their opinions are among them.
+// them has an ordinary version too. The opinions of the confidential versions are among the names.
 func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bool, err error) {
 	list, err := m.List(ctx)
 	if err != nil {
