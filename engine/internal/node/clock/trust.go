@@ -294,8 +294,8 @@ func (c *Clock) Distrust() {
 	c.trust.state = unjudged
 }
 
-// Watch records the trusted instant each minute, and logs and records an untrusted clock, until ctx ends.
-// It looks at the clock once in every poll. It returns at once if the clock is one that is never doubted.
+// Watch records the trusted instant each minute, logs an untrusted clock, and records a jump that this process has
+// seen, until ctx ends. It looks at the clock once in every poll. It returns at once if the clock is never doubted.
 func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 	var recordedAt time.Time // when the trusted instant was last recorded; zero if that is due at once
 	var loggedAt time.Time   // when the untrusted clock was last logged; zero while the clock is trusted
@@ -310,8 +310,8 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 		case isUntrusted && time.Since(loggedAt) >= health.LogRepeatInterval:
 			c.log.ErrorContext(ctx, "the system clock has jumped, so timers are paused and commands are rejected; correct the clock, or confirm it if it is right",
 				"clock", untrusted.Seen, "trusted", untrusted.Trusted)
-			// The jump is recorded once, when it is first logged. Clearing recordedAt makes the first trusted reading
-			// replace that record at once.
+			// A jump that this process has seen is recorded when it is first logged. Clearing recordedAt makes the
+			// first trusted reading replace that record at once.
 			if loggedAt.IsZero() {
 				c.recordJump(ctx, untrusted)
 			}

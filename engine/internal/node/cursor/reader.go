@@ -61,7 +61,7 @@ func (r *Reader) ResumeAfter(position int64) { r.read = position }
 func (r *Reader) DelayRetries(delay time.Duration) { r.retryAt = time.Now().Add(delay) }
 
 // CatchUp calls handle for each page of records: first those that failed before, unless their retry is delayed, then
-// those after r.read. end is where the log ended when the district was last looked at.
+// those that [Reader.Unread] yields. end is where the log ended when the district was last looked at.
 //
 // handle reports a record that it could not process with r.Fail. Such a record holds back
 // the cursor, but not the records after it. If handle returns an error or loses the

@@ -72,7 +72,7 @@ func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T
 
 // Gather reads districts so that the trouble of some does not keep the others from being read. It
 // returns, in no order, the results of reads that together cover each district once. As a rule
-// there is one for each host. If some districts fail, or do not answer within a second, it returns
+// there is one for each host. If some districts fail, or do not answer in time, it returns
 // the results of the others with a *MissingError. If none answers, or if one fails and ctx has ended, it returns only
 // the error of one.
 func Gather[T any](ctx context.Context, dir *Directory, names []string, read Read[T]) ([]T, error) {

@@ -79,7 +79,8 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 	decoding.Wait()
 }
 
-// Metadata returns the metadata of a district: the cached one, the stored one, or else that of its register.
+// Metadata returns the metadata of a district: the cached or the stored one if it is up to date, or else that of its
+// register.
 func (ds *Districts) Metadata(ctx context.Context, district store.District) (*register.Metadata, error) {
 	if meta := ds.registers.cachedMetadata(district.Name); meta != nil && meta.Position >= district.Register {
 		return meta, nil
@@ -124,8 +125,8 @@ func decodeMetadata(value []byte, district store.District) *register.Metadata {
 	return &meta
 }
 
-// SaveMetadata stores the metadata of a register, unless it is there. A failure only costs time, because
-// the register is then read in its place.
+// SaveMetadata stores the metadata of a register, unless it is there with its logins. A failure only costs time,
+// because the register is then read in its place.
 func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 	old, _ := kv.Metadata.Bytes(ctx, ds.store, state.District, "")
 	stored := decodeMetadata(old, store.District{Name: state.District, Register: state.Position})

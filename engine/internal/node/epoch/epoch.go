@@ -261,6 +261,7 @@ const inheritableItem = "inheritable"
 // approval, the database may be a copy for testing, and the new district must send nothing either.
 // Districts that have left or cannot be read do not count.
 func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, error) {
+	// The item is set when an epoch begins that a new district may have to inherit. Without it the search is skipped.
 	_, mayInherit, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem)
 	if err != nil {
 		return register.Epoch{}, err

@@ -237,7 +237,7 @@ func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, befor
 // somebody else has begun one since. known is the register as the node knew it then.
 //
 // If that other epoch is a promotion, the standby did lag. It may then lack a revocation in any district, so an epoch
-// that needs approval begins in all of them.
+// that needs approval begins in all that have not left.
 func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *register.State) error {
 	ctx = context.WithoutCancel(ctx) // the caller may be background work, which is stopped now
 	k.stopWork()

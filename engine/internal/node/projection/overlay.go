@@ -389,7 +389,8 @@ func (s *Overlay) Register(ctx context.Context, district string, after int64) it
 	}
 }
 
-// Private implements [store.PrivateValues]. Values that were erased later are missing, too.
+// Private implements [store.PrivateValues]. For a past instant it leaves out the values of hidden entries, and cannot
+// bring back those that have been erased since.
 func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
 	key := store.Key{District: district, Case: id}
 	values, err := s.Store.Private(ctx, district, id)

@@ -147,7 +147,7 @@ func (p *Projector) projectDue(ctx context.Context, district string) error {
 	}
 }
 
-// projectUndelivered projects the cases that have sent a message which is not delivered yet.
+// projectUndelivered projects the cases that may have sent a message which is not delivered yet.
 func (p *Projector) projectUndelivered(ctx context.Context, district string) error {
 	delivered, err := p.deliveredUpTo(ctx, district)
 	if err != nil {
@@ -172,7 +172,7 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 	return nil
 }
 
-// projectUncorrected projects the cases that a new record of the register concerns and has
+// projectUncorrected projects the cases that a new record of the register may concern and has
 // not reached yet.
 func (p *Projector) projectUncorrected(ctx context.Context, district string) error {
 	found, err := p.store.Districts(ctx, district)

@@ -54,8 +54,8 @@ func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) 
 	return true, nil
 }
 
-// handleUnopenedChild handles a failure to open a child. If the child can never be opened, it tells the parent that
-// the child is cancelled. It returns any other failure, so that the opening is tried again.
+// handleUnopenedChild handles a failure to open a child that does not exist. If it can never be opened, the parent is
+// told that it is cancelled. Any other failure is returned, so that the opening is tried again.
 func (co *Courier) handleUnopenedChild(
 	ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key, failure error,
 ) error {
@@ -221,8 +221,8 @@ func childEndOf(child *casefile.Case, ending *casefile.Entry) *casefile.ChildEnd
 	return end
 }
 
-// passOnCorrection gives the values that msg corrects to the relatives that have the wrong ones, and reports
-// whether there are any. A child that was never opened is skipped.
+// passOnCorrection gives the values that msg corrects to the relatives that [casefile.PassOn] names, and reports
+// whether there are any. A child that was never opened counts, but is sent nothing.
 func (co *Courier) passOnCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
@@ -307,8 +307,8 @@ func (co *Courier) fetchMissedCorrections(ctx context.Context, msg *Message) (ac
 	return acted, nil
 }
 
-// sendCorrections gives a relative the corrections of a case that concern it, up to the entry last and not before the
-// instant notBefore. It reports whether it sent any. It does nothing if one of the two was never opened.
+// sendCorrections gives a relative the corrections of a case that concern it, up to the entry last. It dates none of
+// them before notBefore. It reports whether it sent any. It does nothing if one of the two was never opened.
 //
 // It always starts with the first. A case ignores a correction that is older than one which it has taken, so a
 // correction that was overtaken would be lost.
