@@ -98,9 +98,9 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 // RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to the registers of a lineage,
 // with one transaction for each register. It returns the open cases whose due dates have moved.
 //
-// It writes the register of district last, because that register shows whether the work is complete. It
-// returns ErrInvalid if the district can no longer run a version, and ErrConflict if the district's calendar
-// changes during the adoption of a calendar.
+// It writes the register of district last, because that register shows whether the work is complete. It returns
+// ErrInvalid if the district can no longer run a version, or if its own hours and closures do not fit the calendar, and
+// ErrConflict if the district's calendar changes during the adoption of a calendar.
 func (svc *Service) RecordAdoptions(
 	ctx context.Context, district string, list []*Adoption, by string,
 ) ([]scheduler.Adjustment, error) {
@@ -387,7 +387,8 @@ func (svc *Service) checkKeepsPlan(ctx context.Context, file *checkedFile, plan 
 	}
 }
 
-// scheduleWarnings warns of each scheduled adoption that the lineage of a recorded file cannot take.
+// scheduleWarnings warns of each scheduled adoption in the lineage of a recorded file for which
+// [Service.AdoptionObstacle] finds an obstacle.
 func (svc *Service) scheduleWarnings(ctx context.Context, file source.DistrictFile) (source.Faults, error) {
 	state, err := svc.Register(ctx, file.District)
 	if err != nil {

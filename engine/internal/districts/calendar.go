@@ -71,7 +71,7 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Fa
 //
 //   - adopted, which may be nil;
 //   - the calendar beside the file;
-//   - a calendar of the same name that was beside an earlier file;
+//   - the district's current base calendar, if it has that name and was beside an earlier file;
 //   - the calendar from Config.Calendars.
 func (svc *Service) loadCalendar(
 	file *organisation.File, local source.Lookup, adopted *calendar.Data,

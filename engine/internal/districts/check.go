@@ -142,7 +142,8 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 	return found, errmap.WrapFileError(file.warnings.Err())
 }
 
-// checkAuthor replaces the name of a file's author with their id, and checks that they may make the file's changes.
+// checkAuthor replaces the name of a file's author with their id. It then checks the changes that depend on who makes
+// them: those to delegations, to logins, and to the author's own role as administrator.
 func (o *organisations) checkAuthor(file *checkedFile) error {
 	// The operator is no officer, and the author of a scheduled file was identified when it was scheduled. Any other
 	// text that is not the id of a possible author may be an officer's name.
@@ -378,8 +379,8 @@ func (o *organisations) strandedCaseWarnings(
 	return warnings, nil
 }
 
-// openCasesText says how many open cases a procedure version has in one district's log. It returns the
-// zero text if there is nothing to warn of.
+// openCasesText says how many open cases a procedure version has in one district's log or, if it is confidential, only
+// that there may be some. It returns the zero text if there is nothing to warn of.
 func (o *organisations) openCasesText(log string, machine *procedure.Machine) (i18n.Text, error) {
 	org := o.find(log)
 	if org == nil { // a new district has no cases; after a failed read, o.err is set

@@ -161,8 +161,8 @@ func (svc *Service) LineageOf(ctx context.Context, district string) (string, *or
 	return successor, state.Timeline.Latest(), nil
 }
 
-// IsEmpty reports whether the store has no district. It uses no cache, and never treats a district that does not
-// answer as absent.
+// IsEmpty reports whether the store has no district. It reads the store's directory afresh, and never treats a district
+// that does not answer as absent.
 func (svc *Service) IsEmpty(ctx context.Context) (bool, error) {
 	listed, err := svc.Store.Directory(ctx)
 	if err != nil {

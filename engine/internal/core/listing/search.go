@@ -205,7 +205,7 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 
 	// The index may have found the case by a value that a field no longer has, or by a field that only a former
 	// version made searchable. If neither is possible, it found a personal value. A case with needsTextCheck did not
-	// come from the index at all: it was loaded because its summary is out of date.
+	// come from the index at all, so its values have not been compared yet.
 	hasSearchableField := slices.ContainsFunc(m.Fields, func(field procedure.Field) bool { return field.Search })
 	mayBeStale := hasSearchableField || len(file.Former) > 0
 	if !item.needsTextCheck && !mayBeStale {

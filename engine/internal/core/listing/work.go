@@ -92,7 +92,7 @@ func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.D
 	}
 
 	for _, name := range names {
-		// The district has cases of a procedure only if it has adopted a version, or may be asked for that opinion.
+		// The district has cases of a procedure only if it has ever run a version, or may be asked for that opinion.
 		adoptedName, opinion := procedure.SplitOpinion(name)
 		mayBeAsked := opinion != "" && len(district.Organisation().Answers()) > 0
 		if !mayBeAsked && len(district.Register.Timeline.Versions(adoptedName)) == 0 {
@@ -272,6 +272,7 @@ const endedCaseLife = 90 * 24 * time.Hour
 // casesAwaitingAnswer returns, as true, the cases with a finding or a leader's question that the officer must answer.
 // It adds as false the others whose summary shows a pending correction, because a summary does not say who may confirm
 // it. The summaries of the changed cases are out of date, so it reads their journals, and adds none of them as false.
+// Of the unchanged cases, it omits the ended ones that last changed more than endedCaseLife ago.
 func (b *builder) casesAwaitingAnswer(
 	ctx context.Context, org *organisation.View, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {

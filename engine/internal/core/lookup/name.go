@@ -18,8 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Resolve returns the id of the unit, officer, procedure or state that somebody has typed. It looks in a district or,
-// for "", in all districts that the caller may see. procedure, unless it is "", limits the states to its own.
+// Resolve returns the id of the unit, officer, procedure or state that somebody has typed. It looks for staff in a
+// district or, for "", in all districts that the caller may see. A procedure or state may be of any published version.
+// procedure, unless it is "", limits the states to its own.
 func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedure, typed string) (string, error) {
 	isID, err := f.isID(ctx, noun, district, typed)
 	if err != nil {
@@ -127,7 +128,8 @@ func (f *Finder) ResolveDistrict(ctx context.Context, typed string) (string, err
 	return candidates.Find(errs.NounDistrict, typed)
 }
 
-// districtCandidates returns all districts with their titles, including those that do not answer or are only planned.
+// districtCandidates returns all districts, including those that do not answer, under their last known titles, and
+// those that are only planned, without a title.
 func (f *Finder) districtCandidates(ctx context.Context) (match.Candidates, error) {
 	source := f.ForLookup()
 	logs, err := source.Node.Districts.Logs(ctx)

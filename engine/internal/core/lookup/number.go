@@ -213,7 +213,7 @@ func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLi
 	return f.casesByNumberEnd(ctx, ref, logs)
 }
 
-// casesByNumberEnd finds cases whose number ends with ref. It asks each log for only one more than an error can
+// casesByNumberEnd finds cases whose number ends with ref. It takes from each log at most one more than an error can
 // suggest, which is enough to show that there are others.
 func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	if suffix := childEnd.FindString(ref); suffix != "" { // a child, as in "0001.2"
