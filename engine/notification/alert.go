@@ -85,8 +85,8 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 }
 
 // alertsOfNames returns the alerts about changed logins and e-mail addresses in the items of names that are about to be
-// stored. A person without a post gets no alert. A district that has merged into another holds copies of its
-// successor's names, and leaves the alerts to the successor.
+// stored. A person without a post, or whom no sender reaches, gets no alert. A new district has no earlier staff to
+// warn, and one that has merged into another leaves the alerts to its successor.
 func (nf *notifier) alertsOfNames(
 	ctx context.Context, state *register.State, names []store.Item, by string, now time.Time,
 ) ([]store.Item, error) {
@@ -128,8 +128,8 @@ func (nf *notifier) alertsOfNames(
 }
 
 // alertOfErasure sends an officer who still has a post their waiting alerts, and one about the erasure of their login.
-// It cannot store that alert, which would keep the address. If sending fails, it refuses the erasure to anybody but the
-// operator, because an administrator could otherwise hide the takeover of an account.
+// It cannot store that alert, which would keep the address. If an alert has to be tried again, it refuses the erasure
+// to anybody but the operator, because an administrator could otherwise hide the takeover of an account.
 func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by string) error {
 	sending := &round{notifier: nf, districtID: district}
 	ctx, err := sending.begin(ctx)

@@ -327,7 +327,7 @@ func (r *round) tellApplicant(
 	ctx context.Context, delivery subscription.Delivery, addressee *applicant, to view.Recipient, now time.Time,
 ) error {
 	site := r.site
-	if r.plugin.IsInternal {
+	if r.plugin.IsInternal { // only officers can open the site, so an applicant gets no link
 		site = ""
 	}
 	owed := addressee.owed

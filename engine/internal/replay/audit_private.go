@@ -91,8 +91,8 @@ type absentValue struct {
 	commitment casefile.Commitment
 }
 
-// notePrivate notes the erasures that the case records, and counts the values that it lacks. It keeps for
-// auditMissingValues those that no case so far has erased.
+// notePrivate notes the erasures that the case records, and counts its erased or withheld values unless the case is
+// hidden. Outside an audit copy, an absent value that no case so far has erased is kept for auditMissingValues instead.
 func (ca *caseAudit) notePrivate() {
 	for i := range ca.entries {
 		if entry := &ca.entries[i]; entry.Kind == casefile.Erased {
@@ -139,7 +139,7 @@ func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefi
 			return err
 		}
 		switch {
-		case digest == nil: // erased, lost, or not given to the auditor; noteMissing tells which
+		case digest == nil: // erased, lost, or not given to the auditor; noteMissing picks out the lost ones
 			lacksFile = true
 		case !bytes.Equal(digest, file.Digest):
 			matches = false
@@ -230,7 +230,8 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 	return ca.discrepancy(p.Seq, i18n.T("the search key %q does not match the case's data", p.Name))
 }
 
-// noteMissing counts the files of the case, and the case if it has lost a file or its texts.
+// noteMissing counts the case's documents whose files are intact, and those that lack a file. It also notes the case if
+// it has lost a file or its texts.
 func (ca *caseAudit) noteMissing() {
 	ca.verdict.Attachments += ca.intactFiles
 

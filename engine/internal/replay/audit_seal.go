@@ -188,10 +188,10 @@ func (a *audit) hasOtherKey() bool {
 	return again.Key != a.seals[0].Key
 }
 
-// auditTree reports the first seal that a tree contradicts: which entries it is about, and between
-// which two seals they changed.
+// auditTree reports the first seal that a tree contradicts: which entries it is about and, as far as the seals show,
+// when they changed.
 func (a *audit) auditTree(tree *sealedTree) error {
-	// The change happened after the last seal that disagrees, and before the next one, which agrees again.
+	// The change happened after the last seal that disagrees, and before the next one that agrees, if there is one.
 	var firstBad, lastBad, nextGood *heldSeal
 	var intact int64 // how much the last seal before firstBad covers
 	for i := range a.seals {
@@ -254,7 +254,7 @@ func (a *audit) sealDiscrepancy(d *view.Discrepancy, disagrees, after, before *h
 // minute formats an instant for a message.
 func (a *audit) minute(t time.Time) string { return view.FormatTime(t, a.zone) }
 
-// addCover adds to a.cover how much of the district's history its seals prove. None of them disagrees with the store.
+// addCover adds to a.cover how much of the district's history its seals prove. It does not check the seals itself.
 func (a *audit) addCover() {
 	var previous *heldSeal
 	var sealedEntries int64

@@ -41,8 +41,8 @@ var errNoProof = i18n.NewError("it is not a motcua proof")
 const incompatibleFormat = "motcua-proof-1"
 
 // Verify checks the JSON of a [view.CaseProof], by the steps in docs/reference/proofs.md. If seals is not nil, the
-// proof's seal must be among them, and contradict none. A proof that fails is no error: the error means that the file
-// is not a proof in this format, or that seals cannot be read.
+// proof's seal must be among them, and not contradict an earlier one. A proof that fails is no error: the error means
+// that the file is not a proof in this format, or that seals cannot be read.
 func Verify(file []byte, seals seal.Archive) (Verified, error) {
 	file = bytes.TrimPrefix(file, []byte("\ufeff")) // as Notepad saves it
 	if err := checkFormat(file); err != nil {

@@ -37,10 +37,10 @@ const copyPage = 512
 // attachments or secret. Copying blocks no writer and holds no snapshot, because it reads immutable data
 // in the order of writing. It commits the same changes to the other store, which numbers the cases again.
 //
-// A value that is erased during the backup is missing from the copy, although its Erased entry
-// may be past the end. In that case the backup continues to the current end of the logs.
+// A value that is erased during the backup may be missing from the copy, although its Erased entry
+// is past the end. So if it finds such an entry, the backup continues to the current end of the logs.
 //
-// With opts.Leave, it first closes the districts in the original. They stay closed if the copy then fails.
+// With opts.Leave, it first closes the named districts in the original. They stay closed if the copy then fails.
 func Backup(
 	ctx context.Context, from *node.Node, to store.Store, districts []string, opts store.BackupOptions,
 ) (store.BackupResult, error) {
@@ -420,8 +420,8 @@ func (c *copier) copyDamage(ctx context.Context, district string) error {
 
 // copySummaries copies the summaries that match the last copied entry of their case, and rebuilds the others.
 //
-// An audit copy must not repair anything. It gets all summaries and their cursors as they are, except for the summaries
-// of cases that have moved since the end of the copy.
+// An audit copy must not repair anything. It gets the summaries and their cursors as they are, except where both a
+// summary and its case are ahead of the copy.
 func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	toRebuild, err := c.copyStoredSummaries(ctx, log)
 	if err != nil {

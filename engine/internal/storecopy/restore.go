@@ -220,7 +220,8 @@ func (c *copier) compareDistrict(
 	// An epoch's id is random, so a register that has it descends from the one in which it began.
 	isDescendant := slices.ContainsFunc(inBackup.Epochs(), func(e register.Epoch) bool { return e.ID == here.Epoch().ID })
 	if here.HasLeft() && isDescendant {
-		// A backup of a whole store can have the district closed, too. It is not returning then.
+		// A backup of a whole store can have the district closed, too. It is not returning then. A backup that has only
+		// this district is treated as if the caller had named it.
 		isWholeStore := c.districts == nil && len(wanted) > 1
 		if isWholeStore && inBackup.Head == here.Head {
 			return true, nil

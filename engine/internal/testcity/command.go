@@ -150,7 +150,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 	ids := c.CaseIDs(engine.Query{Open: true})
 
 	for i := range commands {
-		// Half of the commands come a minute after the last one, and the others up to about eight hours.
+		// About half of the commands come a minute after the last one, and the others up to about eight hours.
 		at = at.Add(time.Duration(random.IntN(2)*random.IntN(500)+1) * time.Minute)
 		Must(c.T, c.Advance(ctx, at))
 

@@ -12,8 +12,8 @@ import (
 )
 
 // PartTexts returns the files of three procedures by name. The move "consult" of the permit opens two opinions, and
-// "again" leads back to it. An opinion may "request" documents from the applicant, for ten days; "finish" and wait to
-// hand its result over; or "refer" to a study, which may do the same but refers no further.
+// "again" returns to the state "check". An opinion may "request" documents from the applicant, for ten days; "finish"
+// and wait to hand its result over; or "refer" to a study, which may do the same but refers no further.
 func PartTexts() map[string]string {
 	study := strings.NewReplacer(
 		"documents: {", "documents: {plan: Bản vẽ | Plan, ",
