@@ -145,7 +145,8 @@ type deferredChild struct {
 	Seq      int64     `json:"seq"`
 }
 
-// deferChild remembers a child that cannot be opened yet.
+// deferChild stores an item for a child that cannot be opened yet. If the child turns out to be accepted by then, it
+// opens the district's deferred children at once.
 func (co *Courier) deferChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
 	deferred := deferredChild{District: msg.From.District, Case: msg.From.Case, Seq: msg.Entry.Seq}
 	err := kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
@@ -236,8 +237,8 @@ func (co *Courier) readDeferredRequest(ctx context.Context, item store.Item) (*M
 	return msg, nil
 }
 
-// redeliver gives a deferred child what its parent has told its children since the request msg. The child must exist
-// already, so that later messages reach it by themselves.
+// redeliver gives a deferred child what its parent has told its children since the request msg. It must be called after
+// openChild, so that later messages reach the child by themselves.
 func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.ChildRequest, openedAt time.Time) error {
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {

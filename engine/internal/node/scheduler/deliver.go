@@ -89,8 +89,9 @@ func (s *Scheduler) deliverPage(
 		}
 
 		worker.delivery.Fail(attempt.Position, attempt.Case)
-		// Without the pause, every pass would wait for that district's timeout again.
-		if errors.Is(attempt.err, context.DeadlineExceeded) && ctx.Err() == nil { // another district is slow
+		// A deadline that is not that of ctx points to the timeout for another district. Without the pause, every pass
+		// would wait for that district again.
+		if errors.Is(attempt.err, context.DeadlineExceeded) && ctx.Err() == nil {
 			worker.delivery.DelayRetries(otherDistrictPause)
 		}
 		if attempt.err != nil {

@@ -93,8 +93,8 @@ func newCourier(config Config, workers *districtWorkers) *Courier {
 	}
 }
 
-// Deliver carries out one message, and reports whether it had a recipient. After an error, some of the recipients may
-// have got the message, and it is safe to deliver it again.
+// Deliver carries out one message, and reports whether it had a recipient, which an erasure has in its own case. After
+// an error, some of the recipients may have got the message, and it is safe to deliver it again.
 func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err error) {
 	entry := &msg.Entry
 	switch entry.Kind {

@@ -49,9 +49,10 @@ func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cu
 	return logs, err
 }
 
-// Lags returns the calls of jobs that have not returned, and the districts whose messages or summaries have not reached
-// the end that the log had at an earlier call. It reads the stored cursors, so it does not matter which node has the
-// work, or why that is late. A cursor with nothing to do may be left unsaved for summary.RenewalInterval.
+// Lags returns what has been awaited for more than a second: the calls of jobs that have not returned, and the
+// districts whose messages or summaries have not reached the end that the log had at an earlier call. It reads the
+// stored cursors, so it does not matter which node has the work, or why that is late. A cursor with nothing to do may
+// be left unsaved for summary.RenewalInterval.
 //
 // Only a node that runs on a real clock has lags. Districts that do not answer stay as they were.
 func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {

@@ -22,8 +22,8 @@ import (
 const summaryPause = 20 * time.Second
 
 // summarise writes the summaries of the cases that have new entries, and then renews outdated summaries. If all of
-// that succeeds, it stores the time of the renewal and extends the Merkle tree over the log. A case that fails is named
-// in the error, and does not hold back the others.
+// that succeeds, it calls saveRenewal and extends the Merkle tree over the log. A case that fails is named in the
+// error, and does not hold back the others.
 func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now time.Time) error {
 	state, err := s.registers.Refresh(ctx, worker.district)
 	if err != nil {
@@ -97,9 +97,9 @@ func (s *Scheduler) renewSummaries(
 			return err
 		}
 
-		// Failed cases stay outdated, so a page of nothing else would be read for ever.
 		slices.SortFunc(ids, record.CompareIDs)
 		rows, _ := s.summaries.Build(ctx, state, ids, now, errs)
+		// Failed cases stay outdated, so a page of nothing else would be read for ever.
 		if len(rows) == 0 {
 			return nil
 		}

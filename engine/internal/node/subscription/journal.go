@@ -65,7 +65,8 @@ func (j Journal) takeHistory(state *register.State) (*history.History, error) {
 }
 
 // JournalUpTo returns the journal of a delivery's case, which ends with the delivered entry. In a context from
-// [directory.WithRegisterCache], the register is not read again if the cached one has all that the entry rests on.
+// [directory.WithRegisterCache], it also spares [directory.Registers.Recent] a read if the cached register has all
+// that the entry rests on.
 func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, error) {
 	last, err := record.DecodeEntry(d.Record)
 	if err != nil {

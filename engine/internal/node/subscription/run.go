@@ -133,8 +133,8 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 	return err
 }
 
-// Run starts the subscribers that have work, after each signal of planned and each commit of
-// this node. It returns when ctx has ended and they have stopped.
+// Run starts the subscribers that have work after each signal of planned. While it runs, a commit of this node starts
+// those that want one of its entries. It returns when ctx has ended and they have stopped.
 func (dp *Dispatcher) Run(ctx context.Context, planned concurrent.Signal) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -166,7 +166,8 @@ func (dp *Dispatcher) setStart(start func(*subscriber)) {
 }
 
 // runSubscriber runs the sessions of a subscriber, until ctx ends, or one ends and no wakeup is left for this
-// goroutine. A session holds one of startSlots until it has read its backlog or begins to wait for a held lease.
+// goroutine. A session holds one of startSlots at most until it has read its backlog or begins to wait for a held
+// lease.
 func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, startSlots concurrent.WorkSlots) {
 	for {
 		releaseSlot := sync.OnceFunc(startSlots.Take())

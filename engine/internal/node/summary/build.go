@@ -22,7 +22,7 @@ import (
 )
 
 // Build builds the summaries of cases, sorted by id. It also returns those of ids for which it has none, and adds the
-// reasons to errs. The voided cases that these cases replace get summaries too, but their failures are not reported.
+// reasons to errs. It tries the voided cases that these cases replace too, and skips in silence those that fail.
 func (s *Summariser) Build(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
 ) (rows []store.Summary, failed []uuid.UUID) {

@@ -15,8 +15,8 @@ import (
 )
 
 // Erase carries out an Erased entry. It removes the values to which the entry commits, with the applicant's handle if
-// the applicant is among them, and the case's drafts. It does the same in the relatives that hold any of those values.
-// Repeating it is safe.
+// the applicant is among them, the attachments that no other case has, and the case's drafts. It does the same in the
+// relatives that hold any of those values. Repeating it is safe.
 func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry) error {
 	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
@@ -110,7 +110,7 @@ func (cs *Cases) erasedValues(ctx context.Context, key store.Key, entry *casefil
 	var values []casefile.Document
 	isErased := map[string]bool{} // by name
 	for _, stored := range private {
-		// EraseOwn removes the handle together with the applicant. An empty value has been erased already.
+		// EraseOwn removes the handle together with the applicant. An empty value is only a salt, and nothing personal.
 		if stored.Name == store.HandleName || len(stored.Value) == 0 {
 			continue
 		}

@@ -463,7 +463,7 @@ func (tx *Txn) number() store.Number {
 	return number
 }
 
-// searchValues returns the search values of the decided entries.
+// searchValues returns [record.EntrySearchValues] for the decided entries. encode adds those of the private values.
 func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
 	machine := tx.Loaded.Machine
 	after := tx.decision.After()
