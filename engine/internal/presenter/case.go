@@ -69,8 +69,8 @@ type Case struct {
 
 var unknownDue = i18n.T("no due date yet: it falls beyond the calendar")
 
-// Summary says who holds the case, what they owe and by when. Given History, it also says where an overdue case became
-// late, if an earlier holder caused the delay.
+// Summary describes the state of the case and, while it is open, who holds it, what they owe and by when. Given
+// History, it adds [District.Inherited] for an overdue case.
 func (c *Case) Summary() view.Case {
 	file := c.File
 	cal := c.Calendar()
@@ -155,6 +155,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 
 	// An open case has either a due time or a stated wait (law 3).
 	// Once the requested documents have arrived, the holder must act next, and the visit's due date no longer applies.
+	// Nor does it apply during a suspension, which pauses every timer.
 	if file.Supplied {
 		doc.StepDue = timeOrNull(status.Due)
 	} else if !file.Suspended() {
@@ -251,7 +252,8 @@ func (d *District) prompt(p *casefile.Prompt) view.Prompt {
 	return view.Prompt{Seq: p.Seq, At: p.At, Kind: p.Kind, Officer: p.Officer, Message: message.In(d.Lang)}
 }
 
-// currentHolder describes the holder of an open case.
+// currentHolder describes the holder of an open case. The holder is vacant if no officer is eligible, or if the case is
+// confidential and none of its readers is there to take or assign it.
 func (c *Case) currentHolder() *view.Holder {
 	holder := c.File.Holder
 	doc := c.Holder(holder)
@@ -273,8 +275,8 @@ func (c *Case) currentHolder() *view.Holder {
 	return &doc
 }
 
-// hasReaderAtWork reports whether a reader who is not on leave can take a confidential case, or can assign it in the
-// absence of the officer who has claimed it. officers are those who have the holder's role.
+// hasReaderAtWork reports whether a reader who is not on leave can take a confidential case, or can assign it because
+// the officer who holds it is away and no substitute is present. officers are those who have the holder's role.
 func (c *Case) hasReaderAtWork(officers []string) bool {
 	holder := c.File.Holder
 	org := c.Organisation()
@@ -458,7 +460,7 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 				part.Worked += share.Work.Microseconds()
 			}
 		}
-		if !hasShare { // a move that was taken back made nobody a holder
+		if !hasShare { // as for somebody who held the case only by a move that was taken back
 			return
 		}
 

@@ -70,7 +70,7 @@ func CompareTimes(a, b time.Time) int {
 	return a.Compare(b)
 }
 
-// prove adds the proof of a timer's last run to its document.
+// prove adds to a timer's document how the limit of its last run is counted, with a proof if it can be counted.
 func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 	// The limit is declared by a clock, or else by the current state.
 	state := c.Machine.State(c.File.State)
@@ -87,7 +87,7 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 	// Only a step whose limit is a share of the case's total has a published time.
 	published, _ := casefile.PublishedTime(c.Machine, c.File)
 	if timer.Name == procedure.VisitClock && published.N > 0 {
-		// BaseLimit is set after a migration or an extension with the case, and is the limit without extensions.
+		// BaseLimit is the limit without extensions. It is not always set.
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
 		doc.Published = new(publishedTime(within.Limits[0].Limit, published, allowed).In(c.Lang))
 	}

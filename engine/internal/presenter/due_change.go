@@ -30,7 +30,7 @@ func (c *Case) dueChanges(t *casefile.Timer) []view.DueChange {
 		}
 	}
 
-	// A stated receipt that awaits a head has changed no timer yet. Once confirmed, it moves the start of the timers
+	// A stated receipt that awaits a head has changed no timer yet. Once confirmed, it can move the start of the timers
 	// that reception started.
 	pending := c.File.Pending
 	if pending != nil && pending.Event == casefile.EventReceivedEarlier && t.FromReception {

@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Overdue describes an overdue case by the limit that expired first among those still overdue.
-// It needs History.
+// Overdue describes an overdue case by the earliest missed limit, among that of the current visit and those of the
+// clocks that are still overdue. It needs History.
 func (c *Case) Overdue() view.OverdueCase {
 	var missedStep casefile.DeadlineEvent // of the current visit
 	var missedClocks []casefile.DeadlineEvent

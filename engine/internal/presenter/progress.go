@@ -113,7 +113,7 @@ func (c *Case) addWait(doc *view.Progress) {
 		return
 	}
 
-	// The reason is that of the latest request for documents.
+	// The reason comes from the latest entry that has Lacks, as a request for documents does.
 	for _, e := range slices.Backward(c.History.Entries) {
 		if len(e.Lacks) > 0 {
 			doc.Why = c.withoutNames(c.reasons()[e.Seq])
@@ -165,7 +165,7 @@ func (c *Case) withoutNames(words string) string {
 		}
 		wholeWord, err := regexp.Compile(`(?i)(^|[^\pL\pN])` + regexp.QuoteMeta(name) + `($|[^\pL\pN])`)
 		if err != nil {
-			continue
+			continue // as for a name that is not valid UTF-8
 		}
 
 		// A match consumes the separator after it, so one pass skips every other name of "Lan,Lan,Lan".

@@ -71,7 +71,7 @@ func caseOfProof(proof *view.CaseProof, state *register.State, entries []casefil
 	return proved
 }
 
-// provedSummary is the part of [Case.Summary] that needs only the titles of the procedure.
+// provedSummary is a reduced [Case.Summary] for the case of a proof, whose procedure has titles but no rules.
 func (c *Case) provedSummary() view.Case {
 	file := c.File
 	doc := view.Case{

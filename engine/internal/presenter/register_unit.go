@@ -24,7 +24,7 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	parts := r.unitDifferences(old, now)
 	oldTitle := titleOf(r.units, id)
 	r.units[id] = title  // for the changes that follow
-	if len(parts) == 0 { // as when only the other language or an ordering changed
+	if len(parts) == 0 { // as when only the other language or the order of the officers changed
 		return oldTitle + r.Say(": wording changed")
 	}
 
