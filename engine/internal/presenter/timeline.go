@@ -147,7 +147,7 @@ func (b *timelineBuilder) addSegment(segment view.TimelineSegment, route history
 	case isSameVisit && isSameLane && last.Title == segment.Title && last.To.Equal(segment.From):
 		last.To = segment.To
 	case last.Kind == view.SegmentWaiting && isSameLane && last.From.Equal(segment.From):
-		// The wait took no time, because the answers had already come.
+		// The wait took no time, as when the answers had already come.
 		segment.Returned = last.Returned
 		*last = segment
 	default:
@@ -179,7 +179,7 @@ func (b *timelineBuilder) addGap(entry *history.Entry) {
 	segment := view.TimelineSegment{From: entry.Gap.From, To: entry.Gap.To, Entry: entry.Seq}
 	segment.Lane = b.laneOf(laneKey{unit: entry.Gap.Holder.Unit}, entry.At)
 
-	// The gap of an earlier receipt lies before the whole path.
+	// The gap of an earlier receipt goes before the path, and is cut off where that begins.
 	if entry.Kind == casefile.ReceivedEarlier {
 		segment.Title = b.c.say("Received, but not yet entered")
 		if len(b.Segments) > 0 { // a voided case may account for some of that time
@@ -436,10 +436,10 @@ func (b *timelineBuilder) addCause(cause *finding.StepUse) {
 	allowed := view.WorkingSpan(cause.Allowed, day)
 	b.Cause = &view.TimelineCause{Unit: unit, Detail: c.say("Used %s, allowed %s", used, allowed)}
 	switch {
-	case cause.OverAt.IsZero():
+	case cause.OverAt.IsZero(): // the unit went over no limit of a step
 		b.Cause.Summary = c.say("%s: held for %s", unit, used)
 		b.Cause.Detail = c.say("It had the case longest before the due date")
-	case cause.Excess() == 0: // the office has been closed since
+	case cause.Excess() == 0: // the unit has used no working time since its limit ran out
 		b.Cause.Summary = c.say("%s: its time has run out", unit)
 	default:
 		b.Cause.Summary = c.say("%s: %s over", unit, view.WorkingSpan(cause.Excess(), day))

@@ -244,13 +244,13 @@ func Salt(b []byte) (salt [32]byte) {
 // maxSearchBytes is the length to which a search value is truncated.
 const maxSearchBytes = 80
 
-// SearchWords splits text into words of lower-case letters and digits without diacritics. Groups of digits are joined
-// unless a comma or semicolon ends one, so that an identity or telephone number is one word however it is spaced.
+// SearchWords splits text into words of lower-case letters and digits without diacritics. A group of digits joins the
+// one before it unless that was typed with a comma or semicolon, so that a spaced telephone number is one word.
 func SearchWords(text string) []string {
 	text = strings.ReplaceAll(i18n.Plain(text), "+84", "0") // Viet Nam's country code
 
 	var words []string
-	inNumber := false // the previous word is a number that no comma has ended
+	inNumber := false // the previous word is a number that the next may continue
 	for typed := range strings.FieldsSeq(text) {
 		word := i18n.Fold(typed)
 		if word == "" {

@@ -210,8 +210,8 @@ func (ca *caseAudit) versionActs() []act {
 	}
 	acts := ca.adoptionActs(adoptions, choice.pinned)
 
-	// The case may have an earlier version than the one in force at its opening. That is nobody's act if the case
-	// replaces a voided one, because it then has the version of the first receipt.
+	// The case may have an earlier version than the one in force at its opening. That is nobody's act if it inherited
+	// the version from a voided case that it replaces, and no earlier receipt was confirmed or declined since.
 	inheritsVersion := choice.entry == opening && !ca.c.Predecessor.Receipt.IsZero()
 	if len(adoptions) > 0 && !inheritsVersion {
 		inForce := adoptions[len(adoptions)-1].machine
@@ -444,9 +444,9 @@ func (ca *caseAudit) newRecount() *recount {
 	return r
 }
 
-// decisiveActs returns the acts without which the case would have a worse result, with at most one of versions, which
-// are the acts that chose the case's version, the latest first. If no act has that effect alone, it returns several
-// that have it together, or nil if it finds none.
+// decisiveActs returns the acts for which isWorseWithout holds, with at most one of versions, which are the acts that
+// chose the case's version, the latest first. If no act worsens the result when it is undone alone, it returns several
+// that do so together, or nil if it finds none.
 func (r *recount) decisiveActs(versions, others []act) []act {
 	var decisive []act
 	for _, other := range others {

@@ -357,7 +357,7 @@ func upTo(end int64, log iter.Seq2[store.Record, error]) iter.Seq2[store.Record,
 				return
 			}
 
-			// Asking for the next entry would read another page from the store.
+			// Asking for the next entry could read another page from the store.
 			if rec.Position == end {
 				return
 			}

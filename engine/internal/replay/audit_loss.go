@@ -10,8 +10,8 @@ import (
 
 // noteLosses adds what each restore of the district has lost of its sealed history to the verdict.
 //
-// The code by which an auditor accepts a restore derives from the hashes of its records in all districts. The id of
-// the epoch would not do, because the operator can give it to a later restore as well.
+// The code by which an auditor accepts a restore derives from the hashes of its records in the districts with a loss.
+// The id of the epoch would not do, because the operator can give it to a later restore as well.
 func (a *audit) noteLosses() {
 	for _, epoch := range a.state.Epochs() {
 		lostEntries := a.sealedAndLost(epoch)
