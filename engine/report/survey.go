@@ -43,8 +43,8 @@ type survey struct {
 	recorded, applied *finding.Framework // the last that frameworkAt found in a register, and what it chose for that
 }
 
-// survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The
-// caller may set the owner or a callback in base, which then becomes part of the survey.
+// survey reads the logs of a district and its predecessors, the procedures that it runs, and what addSurveyedCases
+// adds. The caller may set the owner or a callback in base, which then becomes part of the survey.
 func (c *call) survey(
 	ctx context.Context, district *presenter.District, query *ReportQuery, base *finding.Survey,
 ) (*survey, error) {
@@ -68,7 +68,7 @@ func (c *call) survey(
 	var progress func(entries int)
 	if query.Progress != nil {
 		progress = query.Progress(district.Register.District)
-		defer progress(0)
+		defer progress(0) // 0 tells the receiver that the reading has ended
 	}
 
 	lineage := append([]*register.State{district.Register}, district.Continued...)

@@ -129,7 +129,7 @@ func (s *survey) addPraised(doc *DistrictReport, external []presenter.ExternalCa
 	results := mapSlice(s.Sum.Results, resultOf)
 	blamed := s.blamedUnits()
 	for i := range external {
-		// The time is zero for a case that has no countable result.
+		// The time is zero for a case that has no countable result. A result from before the period is left out too.
 		if settlement := external[i].Settlement(); !settlement.At.IsZero() && !settlement.At.Before(s.From) {
 			results = append(results, resultOf(settlement))
 		}
@@ -377,7 +377,7 @@ func (s *survey) addUnjudged(doc *DistrictReport) {
 	}
 }
 
-// addUnits adds and ranks the units.
+// addUnits adds the workload and the score of each unit that the query covers, and ranks those with enough cases.
 func (s *survey) addUnits(doc *DistrictReport) {
 	for _, workload := range s.Sum.Units {
 		if !s.coversUnit(workload.Unit) {

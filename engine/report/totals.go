@@ -27,12 +27,12 @@ type StoreTotals struct {
 // totalsAtOnce is how many districts are counted in one read. It keeps each read short.
 const totalsAtOnce = 200
 
-// Totals counts the cases of all districts, except confidential ones. It reads no case, and keeps no register in
-// memory.
+// Totals counts the open and the overdue cases of all districts, except confidential and [store.Uncounted] ones. It
+// reads no case, and keeps no register in memory.
 //
-// It has no caller, and checks no right. A district that cannot be counted is left out without an error, which shows in
-// StoreTotals.Districts. Totals fails if the time or the list of districts cannot be read, if a district's metadata is
-// damaged, or if ctx ends.
+// It acts for nobody, and checks no right. A district that cannot be counted is left out without an error, which shows
+// in StoreTotals.Districts. Totals fails if the time or the list of districts cannot be read, if a district's metadata
+// is damaged, or if ctx ends.
 func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err error) {
 	host := core.Unwrap(eng)
 	now, err := host.Districts.Now(ctx)

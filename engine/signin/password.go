@@ -136,7 +136,7 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 		return engine.Identity{}, account{}, err
 	}
 
-	// Nobody has such credentials. The attempt goes on, and fails like that of any unknown login.
+	// Credentials this long are taken to be nobody's. The attempt goes on, and fails like that of any unknown login.
 	if len(in.Login) > maxLoginBytes || len(in.Password) > maxPasswordBytes {
 		in.Login = ""
 		in.Password = ""

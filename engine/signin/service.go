@@ -22,11 +22,11 @@ import (
 // [Client.NewToken], and is listed and revoked alike. A service that works in several districts has a token from
 // each. To replace a token, issue another under the same name.
 //
-// An administrator must be signed in to issue one, and it ends when they no longer administer the district. Only the
-// operator may grant ForHeads; for anybody else it is ErrDenied. It is ErrConflict if an administrator takes a name
-// that the operator has used, or the operator one under which an administrator's token is still stored. The error is
-// ErrInvalid for a malformed name, a procedure that is unknown or confidential, an unknown task, a service that could
-// do nothing, or a life that is out of range.
+// The operator or a signed-in administrator may issue one. An administrator's ends when they no longer administer the
+// district. Only the operator may grant ForHeads; for anybody else it is ErrDenied. It is ErrConflict if an
+// administrator takes a name that the operator has used, or the operator one under which an administrator's token is
+// still stored. The error is ErrInvalid for a malformed name, a procedure that is unknown or confidential, an unknown
+// task, a service that could do nothing, or a life that is out of range.
 func (c *Client) NewServiceToken(
 	ctx context.Context, district string, service auth.Service, life time.Duration,
 ) (view.Token, error) {

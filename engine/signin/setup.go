@@ -97,6 +97,7 @@ type Setup struct {
 // the administrator. Of several different attempts at once, on any nodes, at most one succeeds; the others get
 // ErrConflict or ErrUnauthenticated. An invalid file is ErrInvalid, and leaves the link valid.
 func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err error) {
+	// The attempt and the link together determine the invitation's secret, so the attempt must not be short.
 	if len(setup.Attempt) < 16 {
 		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
 	}
@@ -164,9 +165,9 @@ func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) stri
 // so that a repeated attempt can compute a secret that is stored only as a hash.
 func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(link + " " + attempt)) }
 
-// leaseSetup keeps other nodes from finishing a set-up until release is called. Each node writes its
-// lease before it reads the others', so of two at least one sees the other and gives way.
-// The caller must call release even after an error.
+// leaseSetup keeps other nodes from finishing a set-up until release is called or the lease lapses. Each node writes
+// its lease before it reads the others', so of two at least one sees the other and gives way. The caller must call
+// release even after an error.
 func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	own := grant{district: setupDistrict, name: rand.Text()}
 	release = func() {
