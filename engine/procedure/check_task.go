@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// checkTask checks the task of an open state and its moves by a program, each of which needs the other (C48). It warns
-// if, apart from the moves of everywhere, only the program can take a case out of the state (C49).
+// checkTask checks the task of an open state and its moves by a program, each of which needs the other (C48). C49 is
+// the warning that, apart from the moves of everywhere, only the program can take a case out of the state.
 func (c *compiler) checkTask(def *StateDef, state *State) {
 	path := "states." + state.Name
 	// checkFinalState reports a task or a move in a final state, and the parser has reported an unreadable task.

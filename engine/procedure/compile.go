@@ -236,7 +236,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 
 	state.Moves = c.buildStateMoves(path, def)
 	for _, move := range state.Moves {
-		// The file gives the title of an event at only one of its moves.
+		// The file need give the title of an event at only one of its moves.
 		if event := findNamed(c.m.Events, move.Event); event != nil {
 			move.Title = event.Title
 		}
@@ -291,7 +291,7 @@ func (c *compiler) buildStateMoves(path string, state *StateDef) []*Move {
 	return sortedByName(moves, func(m *Move) string { return m.Event })
 }
 
-// buildMove compiles the move at path. The caller sets its title.
+// buildMove compiles the move at path. It leaves the title to build and buildState.
 func (c *compiler) buildMove(path string, def *MoveDef) *Move {
 	move := &Move{
 		Event:      def.Event,

@@ -144,7 +144,7 @@ type cycle struct {
 }
 
 // cycles returns one cycle for each back edge of a depth-first search over the reachable
-// states and the edges that use accepts. The result is empty only if there is no cycle.
+// states and the edges that use accepts. The result is empty only if these form no cycle.
 func (g *graph) cycles(use func(edge) bool) []cycle {
 	var found []cycle
 	var path []int

@@ -171,7 +171,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 		return
 	}
 
-	// This must precede the type check, because it also rewrites decimal literals as integers.
+	// walk must precede the type check, because it also rewrites decimal literals as integers.
 	check := &guardCheck{c: c, path: path}
 	check.walk(parsed.NativeRep().Expr(), nil)
 	if check.faulty {

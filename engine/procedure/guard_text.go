@@ -69,7 +69,7 @@ func guardTitles(def *Definition, children func(string) *Definition) map[string]
 	}
 
 	for _, move := range def.moves() {
-		if !move.Title.IsZero() { // only one move of an event has its title
+		if !move.Title.IsZero() { // another move of the same event may be the one with the title
 			titles["count."+move.Event] = move.Title
 		}
 	}

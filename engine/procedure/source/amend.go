@@ -38,16 +38,15 @@ type Amendment struct {
 	Kept []i18n.Text
 }
 
-// Amend makes a draft, which a table has become, into the given version of a published file. The file takes what the
-// table states: title, code, level, template, total, legal sources, and the rows with their duties, times and roles.
-// What only a dropped step used goes with it. The time of a row that states none stays, and so do the owner of a row
-// whose key written is unchanged, and a total, time or duty of which the table still says what its [TotalComment] or
-// [RowComment] says. A row keeps the name of the step that it continues, and no new row but the hand-over gets the name
-// of a dropped one. The deciding step stays too, unless its row is gone or the draft's deciding row is new.
+// Amend makes a draft, which a table has become, into the given version of a published file. As a rule, the file takes
+// what the table states: title, code, level, template, total, legal decision and dates, and the rows with their duties,
+// times and roles. The time of a row that states none stays, and so do the owner of a row whose key written is
+// unchanged, and a total, time or duty of which the table still says what its [TotalComment] or [RowComment] says.
+// A row keeps the name of the step that it continues, and no new row but the hand-over gets the name of a dropped one.
+// The deciding step stays too, unless its row is gone or the draft's deciding row is new.
 //
-// A published file in the long form loses its steps and rules. It keeps its heading, the fee, the confidentiality, and
-// the documents and fields of the opening. If either file cannot be read, or the draft is not a short file with a
-// total, the draft is returned as it is.
+// A published file in the long form loses its steps and rules, and the table amends what [keepOpening] leaves of it.
+// If either file cannot be read, or the draft is not a short file with a total, the draft is returned as it is.
 func Amend(published, draft []byte, version int) Amendment {
 	publishedReader, root := parseYAML("", published)
 	draftReader, table := parseYAML("", draft)
@@ -198,7 +197,7 @@ func keepOpening(long *node) *node {
 		short.put(key, long.get(key))
 	}
 
-	// Keep the documents and fields that the opening needs, except those that a parent case supplies.
+	// Keep the documents and fields under the opening's own key needs, except those that a parent case supplies.
 	var needs []string
 	for _, section := range []string{"documents", "data"} {
 		kept := &node{kind: mapNode}
@@ -439,7 +438,8 @@ func rowLikeness(old, row pair) int {
 	sameRole := sameWritten || isSameText(old.value, row.value, "owner")
 
 	// The same duty and role weigh most, then the duty alone, then the role alone. The same time breaks ties in the
-	// first case, and the words that the duties have in common do so in the last.
+	// first case, and the words that the duties have in common do so in the last. Two hand-overs are the same step,
+	// however they are worded.
 	switch {
 	case isHandOver, sameDuty && sameRole:
 		sameTime := old.value.get("within").String() == row.value.get("within").String()

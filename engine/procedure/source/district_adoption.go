@@ -15,8 +15,8 @@ type Obstacles struct {
 	Others []i18n.Text
 }
 
-// CheckAdoption checks one procedure's bindings, staffing and tightened limits as [DistrictFile.Check] does, but for
-// a district as it is in force. Every vacancy is an obstacle, and other warnings are dropped.
+// CheckAdoption checks that a district, as it is in force, can run one procedure: that its roles are bound and staffed,
+// and that its tightened limits fit. Every vacancy that [VacantUnits] reports is an obstacle. Warnings are dropped.
 func CheckAdoption(org *organisation.View, machine *procedure.Machine, def *procedure.Definition) Obstacles {
 	var obstacles Obstacles
 	check := &districtCheck{reader: &reader{}, file: &organisation.File{Units: org.Units()}}

@@ -66,7 +66,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	check.checkRoleNames()
 
 	// Any error skips the remaining checks, because they could report its consequences: a misspelt role would also
-	// show as a vacancy. Unbound roles, with one error each, are exempt: they have no units for these checks to examine.
+	// show as a vacancy. The errors about unbound roles are exempt: those have no units for these checks to examine.
 	if check.faults.ErrorCount() != len(check.unbound) {
 		return check.faults.sorted()
 	}

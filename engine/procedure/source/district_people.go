@@ -43,7 +43,7 @@ func VacantUnits(
 		}
 	}
 
-	// A request for an opinion would wait unseen in a vacant unit, although the role has no work in m itself.
+	// A request for an opinion would wait unseen in a vacant unit, even if the role has no work in m itself.
 	givesOpinion := slices.ContainsFunc(m.Opinions, func(opinion *procedure.Machine) bool {
 		return holds(opinion, role)
 	})
@@ -88,7 +88,7 @@ func (c *districtCheck) unit(id string) *organisation.Unit {
 }
 
 // checkSeparation warns about a move with not_by that only one officer can make, if that
-// officer can also make the earlier move. Nobody would be left to continue such a case.
+// officer can also make the earlier move. Nobody would be left to make it then. Each event gets at most one warning.
 func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.Machine) {
 	reported := map[string]bool{}
 	for _, state := range m.States {

@@ -47,8 +47,8 @@ func ReadHeading(b []byte) Heading {
 	}
 }
 
-// headingLines returns the lines of the heading's keys. It returns none if a line that should begin a key begins with
-// something else, such as a quotation mark or a brace, since the file is then laid out in some other way.
+// headingLines returns the lines of the heading's keys. It returns none if a top-level key has anything but the letters
+// a to z and underscores, such as a quotation mark or a brace, since the file may then be laid out in some other way.
 func headingLines(b []byte) (lines []byte) {
 	isForeignToKey := func(c rune) bool { return (c < 'a' || c > 'z') && c != '_' }
 
