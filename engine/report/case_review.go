@@ -106,8 +106,8 @@ func buckPassers(f *finding.Finding) []string {
 	return mapSlice(f.Answerable(), func(p finding.Party) string { return p.Unit })
 }
 
-// addToFamily adds the reviewed cases of the district that have a finding of a family. Every late result counts as a
-// delay, even if its finding is that of a loop.
+// addToFamily adds the reviewed cases of the district that have a finding of a family. An application that was settled
+// late in the period counts as a delay, even if its finding is that of a loop.
 func addToFamily(d *presenter.District, family *FamilyCount, reviews []caseReview) {
 	for _, review := range reviews {
 		isMember := family.Family == finding.Delay && review.isSettledLate
@@ -135,8 +135,8 @@ func addToFamily(d *presenter.District, family *FamilyCount, reviews []caseRevie
 func sumTimeLost(d *presenter.District, reviews []caseReview, last calendar.Date, byUnit bool) []TimeLost {
 	var all []TimeLost
 	for _, review := range reviews {
-		// The unit is empty if the case is not late in the period, if an outside body caused the delay, or if its parent
-		// counts it. A case that lost less than a minute is not listed either.
+		// The unit is empty if the case is not late in the period, if no unit is responsible for the delay, or if its
+		// parent counts it. A case that lost less than a minute is not listed either.
 		if review.unit == "" || review.lost < time.Minute {
 			continue
 		}

@@ -33,7 +33,7 @@ type logQuery struct {
 // readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. It leaves
 // out confidential cases, unless the query asks for them.
 func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID, *casefile.Entry) error) error {
-	// Bring the cases up to the time of the query, so that the figures include timers that are due but have not fired.
+	// Bring the cases up to the time of the call, so that the figures include timers that are due but have not fired.
 	if err := c.ProjectDistrict(ctx, query.district); err != nil {
 		return err
 	}
@@ -63,8 +63,8 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 	})
 }
 
-// readRecords visits the records of the selected cases. It visits the whole log if the period has no start, or if there
-// are no summaries to select the cases by.
+// readRecords visits the records of the selected cases. It visits the whole log if the period has no start, or if the
+// summaries, by which it selects the cases, are absent or obsolete.
 func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store.Record) error) error {
 	reader := periodReader{logQuery: query, store: c.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
 	hasSummaries, err := c.hasSummaries(ctx, query.district)

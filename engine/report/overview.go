@@ -168,7 +168,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 			o.recounted[log.District] = nil
 			log.Summarised = 0
 		}
-		o.doc.Behind += int(max(0, log.End-log.Summarised)) // the cursor was read later than the end
+		o.doc.Behind += int(max(0, log.End-log.Summarised)) // max is a safeguard: no cursor is past the end
 	}
 	return nil
 }
@@ -239,7 +239,7 @@ func (c *call) countCases(
 	return byDistrict, nil
 }
 
-// addFigures counts the cases of each district.
+// addFigures counts the cases of each district, and keeps its description and its results of all time for later steps.
 func (o *overview) addFigures(ctx context.Context) error {
 	counts, err := o.countCases(ctx, o.districts, store.Grouping{Found: true}, o.recounted)
 	if err != nil {
@@ -305,8 +305,8 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 	return nil
 }
 
-// addDueSoon adds the cases that are neither overdue nor waiting, and whose last working day before their due date is
-// today or the next. It does nothing unless the query asks for the urgent cases of a single district.
+// addDueSoon adds the cases that are neither overdue nor waiting, and that must be finished today or on the next
+// working day. It does nothing unless the query asks for the urgent cases of a single district.
 func (o *overview) addDueSoon(ctx context.Context) error {
 	if !o.query.Urgent || len(o.districts) != 1 {
 		return nil

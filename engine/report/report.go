@@ -66,7 +66,7 @@ func (r Report) HasFindings(least finding.Severity) bool {
 // out. The report quotes the answers to findings if the caller may read them.
 //
 // Report reads the journals of the cases that are open, or were active between the start of the period's first quarter
-// and the end of the period. Without a start, it reads each district's whole log.
+// and the end of the period. Without a start, or without usable summaries, it reads a district's whole log.
 //
 // It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed or ends before it
 // starts, or if no district has the unit, owner and procedure that the query names.

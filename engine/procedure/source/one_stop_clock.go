@@ -13,7 +13,8 @@ import (
 
 // This file is the part of [oneStop] that counts the total.
 
-// addClock adds the legal clock. It starts at the first counted step, and again from zero when a supplement has come.
+// addClock adds the legal clock. It starts at the first counted step, and again from zero when a supplied case returns
+// to a counted step.
 func (x *expansion) addClock() {
 	clock := procedure.ClockDef{
 		Name:   legalClock,
@@ -29,7 +30,7 @@ func (x *expansion) addClock() {
 
 	for _, row := range x.steps {
 		name := row.state.Name
-		// A supplied case returns to the step that asked, so each asker starts the clock too.
+		// A supplied case returns to the step that asked, so each asker that is counted starts the clock too.
 		switch {
 		case row.pauses:
 			clock.PausedIn = append(clock.PausedIn, name)

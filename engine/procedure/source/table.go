@@ -52,8 +52,8 @@ type TableItem struct {
 	IsPersonal bool   // of a field
 }
 
-// ReadTable returns a file as a table, with its texts in one language. It returns nil if the file
-// is in the long form, or if its YAML is too broken to be rewritten without loss.
+// ReadTable returns a file as a table, with its texts in one language. It returns nil if the file's YAML has a fault,
+// if the file is not in the short form, or if it has an empty value or a part whose shape a table does not expect.
 func ReadTable(b []byte, lang i18n.Lang) *Table {
 	r, root := parseYAML("", b)
 	if root == nil || len(r.faults) > 0 || !fitsTable(root) {
