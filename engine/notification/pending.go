@@ -74,7 +74,8 @@ func (nf *notifier) handleOfficers(ctx context.Context, delivery subscription.De
 }
 
 // recordPending stores the pending notifications of an entry. If there are any, or the entry is a leader's prompt, it
-// makes the district's next round due. A prompt needs no item, because the officer's work list shows it.
+// makes the district's next round due. A prompt needs no item, because the officer's work list shows it. It does
+// neither for a confidential case.
 func (nf *notifier) recordPending(ctx context.Context, delivery subscription.Delivery) error {
 	entry, err := record.DecodeEntry(delivery.Record)
 	if err != nil {

@@ -81,7 +81,7 @@ func (r *round) run(ctx context.Context) error {
 	}
 	tellsOfWork := isOpen && r.district.Organisation().ContinuedBy() == ""
 
-	// Take no lease if there is nothing to send. Otherwise tellOfficers reads the alerts again, and reports an error.
+	// Take no lease if there is nothing to send. Otherwise err is dropped: tellOfficers reads the alerts again.
 	alerts, err := kv.Alert.Items(ctx, r.Store, r.districtID)
 	if !tellsOfWork && len(alerts) == 0 {
 		return errmap.Wrap(err)

@@ -157,7 +157,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	if current.isInProgress() && progress.PromisedBefore != nil && isDateReliable(progress) {
 		owed.topic = view.TopicNewDate
 	}
-	// After a restore, what the applicant was last told is unknown, so the message replaces any earlier one.
+	// A restore may have lost the record of the last message, so this one replaces any earlier one.
 	if i.mayBeLostInRestore(presented) {
 		owed.replaces = view.TopicStatus
 		return owed

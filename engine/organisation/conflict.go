@@ -54,8 +54,8 @@ type part struct {
 // wholePart is the field that holds all of a thing. It conflicts only with the removal of that thing.
 const wholePart = "*"
 
-// parts returns the values in a file that can conflict. Sets, such as the units of a role, always merge. A procedure
-// without a version has its version in base, which may be nil.
+// parts returns the values in a file that can conflict. The units of a role are a set, which can be merged, so they are
+// no part of their own. A procedure without a version has its version in base, which may be nil.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
 		{i18n.T("the district's title"), ""}:    f.Title,
@@ -80,8 +80,8 @@ func (f *File) parts(base *File) map[part]any {
 	return all
 }
 
-// addUnitParts adds the fields of each unit. Its officers belong only to the whole, because their posts are parts of
-// the officers.
+// addUnitParts adds the fields of each unit, except Succeeds, which is merged as a set. Its officers belong only to the
+// whole, because their posts are parts of the officers.
 func (f *File) addUnitParts(all map[part]any) {
 	for _, u := range f.Units {
 		unit := i18n.T("the unit «%s»", u.ID)

@@ -28,9 +28,9 @@ func (f *File) SetPerson(officer string, p Person) {
 	}
 }
 
-// SetPost lists an officer in a unit with exactly these roles. It binds the unit to each role that the officer gains.
-// A role that the officer loses is unbound from the units in which nobody has it, if somebody has it in another bound
-// unit. The bindings of built-in roles are left alone. It does nothing for an unknown unit.
+// SetPost lists an officer in a unit with exactly these roles. It calls [File.Bind] for each role that the officer
+// gains. For a role that the officer loses, the district's binding drops the units in which nobody has it, if somebody
+// has it in another bound unit. The bindings of built-in roles are left alone. It does nothing for an unknown unit.
 func (f *File) SetPost(unit, officer string, roles []string) {
 	u := f.Unit(unit)
 	if u == nil {
@@ -154,7 +154,8 @@ func withoutRepeats(list []string) (first []string) {
 }
 
 // NewID makes an id of a name: its last word and the initials of the others, as in "mydt" for Đỗ Thị My, cut to 24
-// bytes. A number from 2 follows while the id is reserved or isTaken reports true.
+// bytes. A name without a usable word gives "id". A number from 2 follows while the id is reserved or isTaken reports
+// true.
 func NewID(name string, isTaken func(id string) bool) string {
 	const maxStem = 24
 	keepASCII := func(c rune) rune {

@@ -47,8 +47,9 @@ func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 	return lowest
 }
 
-// firstImpartial returns who acts for the first head, from a unit upwards, who is not named. If nobody does, it falls
-// back on the highest head, or on that head's substitutes if they are present and not named.
+// firstImpartial goes from a unit upwards to the first head who is not named and for whom somebody who is not named is
+// present, and returns that head or those substitutes. If there is none, it falls back on the highest head or, if that
+// head is away, on any substitutes who are present and not named.
 func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []string {
 	isNamed := func(officer string) bool { return slices.Contains(named, officer) }
 
@@ -60,7 +61,7 @@ func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []strin
 
 		present := slices.DeleteFunc(v.presentFor(unit.Head, now), isNamed)
 		switch {
-		case len(present) == 0: // the head and any substitutes are away or named
+		case len(present) == 0: // the head is present but named, or away with no substitute who can act
 			fallback = []string{unit.Head}
 		case isNamed(unit.Head): // the substitutes of a named head act only if there is no head above
 			fallback = present

@@ -55,7 +55,8 @@ func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
 	return merged, nil
 }
 
-// mergeFileFields merges three files field by field. It leaves the officers' personal details to the caller.
+// mergeFileFields merges three files field by field. It leaves the officers' personal details to the caller. The result
+// has no Revision, Base, ContinuedBy or Inherited.
 func mergeFileFields(yields bool, base, edited, current *File) *File {
 	closureDate := func(c calendar.Closure) calendar.Date { return c.Date }
 	workedDate := func(d calendar.WorkedDay) calendar.Date { return d.Date }

@@ -466,7 +466,8 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 }
 
 // File returns the view as the file of a district, whose officers have the names of people. It says
-// nothing of the title and the calendar. The caller may change it.
+// nothing of the title and the calendar. The caller may change it, except for the elements of a leave's Hours, which
+// it shares with the view.
 func (v *View) File(district string, people map[string]Person) *File {
 	file := &File{
 		District:  district,

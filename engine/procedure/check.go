@@ -199,7 +199,7 @@ func isSlug(name, sep string) bool {
 	return true
 }
 
-// checkNames checks that every name is a slug, is not reserved and is unique in its namespace (C10).
+// checkNames checks that every name is well formed (C04), and is neither reserved nor repeated in its namespace (C10).
 // States share a namespace with clocks, and documents with fields. Roles and children each have their own.
 // An event must be unique only in its state, or among the moves of everywhere.
 func (c *compiler) checkNames() {
@@ -226,7 +226,8 @@ func (c *compiler) checkNames() {
 		roles.declare("roles."+role.Name, role.Name, ByHolder, ByApplicant, ByParent, ByProgram)
 	}
 
-	// Children are unique in the whole procedure, because a guard names one without its state.
+	// Children are unique in the whole procedure, because a guard names one without its state. Only an opinion may be
+	// asked for again in another state.
 	children := &namespace{compiler: c}
 	childCount := 0
 	for _, state := range def.States {

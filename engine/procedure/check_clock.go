@@ -152,7 +152,7 @@ func (l Limit) Length() int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
 
 // checkDesignedPaths warns if the longest designed path under a clock exceeds the clock's limit
 // (C35). A designed path visits no state twice and uses no return, no move of everywhere and no
-// move that extends the clock. Each state counts with its full allowance.
+// move that extends the clock. Each state counts with the limit that [pathSearch.stateLimit] gives it.
 //
 // It is no error, because published procedures do it. The clock binds all the same.
 func (c *compiler) checkDesignedPaths(g *graph, spans []clockSpan) {
@@ -206,8 +206,8 @@ func (ps *pathSearch) starts() []int {
 	return starts
 }
 
-// visit extends the current path, which has the given length, by state s, and tries every way to continue it.
-// It does nothing once the search has taken maxSteps.
+// visit extends the current path, which has the given length, by state s. It goes on along each edge that keeps the
+// clock on, keeps the path a designed one, and can be taken under this limit. It gives up after maxSteps.
 func (ps *pathSearch) visit(s int, length int64) {
 	ps.steps++
 	if ps.steps > maxSteps {

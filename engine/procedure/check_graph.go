@@ -164,7 +164,8 @@ func (c *compiler) checkNotBy(g *graph) {
 	}
 }
 
-// canPrecede reports whether a person can have made the event before the case is in the state target.
+// canPrecede reports whether the event, as the opening or as a move that is not automatic, can have happened before the
+// case is in the state target.
 func (g *graph) canPrecede(target int, event string) bool {
 	if event == OpenEvent {
 		return g.reached[target]
@@ -267,7 +268,8 @@ type usedNames struct {
 	facts []string // documents and fields
 }
 
-// addState adds the names that a state mentions: in its roles, its limits, its children and its moves.
+// addState adds the names that a state uses: in its roles, its limits, its children and its moves. It does not read
+// what a move issues.
 func (u *usedNames) addState(state *State) {
 	u.roles = append(u.roles, state.Owner)
 	u.roles = append(u.roles, state.ForwardTo...)

@@ -14,8 +14,8 @@ func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 // checkKnown checks that every field or document has a value wherever it is read (C21).
 //
 // This is a forward must-analysis. A name is known in a state if every path from the opening
-// passes a move that requires it or a guard that tests it with has(). That a child returns a value
-// does not make it known.
+// passes a move that requires it or a guard whose truth implies has() of it. That a child returns a
+// value does not make it known.
 func (c *compiler) checkKnown(flow *graph) {
 	knownByState := flow.knownNames()
 	for s, state := range flow.states {
