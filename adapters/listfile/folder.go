@@ -372,8 +372,8 @@ func Sample() (*Folder, error) {
 const maxWarnings = 5
 
 // Notes describes the skipped files, except the one that err from [Open] names, and the files of the same day that
-// were not asked for. For the lists of the latest day it adds which are later downloads, and their first warnings.
-// The warnings of an earlier list belong to its own day.
+// were not asked for. For the lists of the latest day it adds which are later downloads of another of them, and their
+// first warnings. The warnings of an earlier list belong to its own day.
 func (f *Folder) Notes(err error) []i18n.Text {
 	var notes []i18n.Text
 	for i := range f.Skipped {

@@ -84,8 +84,8 @@ type table struct {
 	layout *layout
 }
 
-// parse finds the cases in a file. The error is a *noListError, or a hint if the
-// codes are under another heading.
+// parse finds the cases in a file. It can fail only if it finds none. The error is then a *noListError, or a hint if
+// the codes are under another heading.
 func parse(book *officefile.Book, corrections Corrections) (*List, error) {
 	list := &List{}
 	reader := &parser{
@@ -108,7 +108,7 @@ func parse(book *officefile.Book, corrections Corrections) (*List, error) {
 		return list, nil
 	}
 
-	// A list may be empty, but only if it has a header and nothing suggests that its codes were missed.
+	// A list may be empty, but only if it has a header, no codes in another column, and no numbers in that for codes.
 	header := reader.layout
 	if reader.codeHeading != "" {
 		return nil, &misplacedCodes{found: reader.codeHeading, expected: header.columns[header.at[Code]].Heading}

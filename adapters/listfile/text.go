@@ -101,7 +101,7 @@ func splitCSV(text string, separator rune) (book *officefile.Book, truncated boo
 			return nil, false, officefile.ErrDamaged
 		}
 
-		// A total or a signature may be shorter than the row above. The row of a case may not.
+		// A total or a signature is often shorter than the row above, so only a short row of a case suggests a cut.
 		truncated = len(cells) < width && looksLikeCase(cells)
 		width = len(cells)
 

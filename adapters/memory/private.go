@@ -52,7 +52,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 
 		stored.private = slices.DeleteFunc(stored.private, func(value store.PrivateValue) bool {
 			if source, isSearchValue := searchSource(value.Name); isSearchValue && isNamed(source) {
-				return true // search values are not counted
+				return true // search values are neither counted nor overwritten
 			}
 			if !isNamed(value.Name) {
 				return false

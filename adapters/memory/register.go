@@ -29,7 +29,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		// Nothing can be rolled back here, so all records are checked before the first is added.
 		last := district.last
 		for _, record := range records {
-			// A record that is older than an earlier record or entry would change past decisions.
+			// A record that is older than an earlier record or entry could change past decisions.
 			if record.At.Before(last) {
 				return &store.PastError{District: name, NotBefore: last}
 			}

@@ -49,9 +49,10 @@ type watch struct {
 // blocks vacuum, and on Citus the workers that do not answer or have unsafe settings. With an error it returns those
 // that it has found so far.
 //
-// Call it every few seconds, because most problems are timed from the first call that saw them. If commits need a
-// standby and none is waiting, it commits an empty message at most every ten seconds, about 100 bytes of WAL, so that
-// an idle server detects a failure too. While that standby is unresponsive, the store then refuses writes at once.
+// Call it every few seconds, because some problems are timed from the first call that saw them. If commits need a
+// standby and no commit is waiting, it commits an empty message at most every ten seconds, about 100 bytes of WAL, so
+// that an idle server detects a failure too. Once it has seen a commit wait for more than five seconds, the store
+// refuses writes until that wait is over.
 //
 // Unless the store borrows its connections from a pool, Alerts also asks all hosts of the URL for their timelines, and
 // moves the store to a later one.
@@ -115,8 +116,8 @@ func (l *alertList) addTimed(alert view.Alert, key string) {
 	l.add(alert)
 }
 
-// addStandbyAlerts reports a synchronous standby that does not answer, and standbys of which none is synchronous.
-// The caller holds s.watch.mu.
+// addStandbyAlerts reports a synchronous standby that does not answer, and a server whose commits wait for no standby
+// although it has or recently had one. The caller holds s.watch.mu.
 func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 	current, err := s.readServer(ctx)
 	if err != nil {
@@ -136,7 +137,7 @@ func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 		})
 	}
 
-	// A server that runs alone gets no alert, unless it had a standby until recently.
+	// A server that runs alone is not expected to have a standby, unless it had one until recently.
 	if current.standbys > 0 {
 		s.watch.standbyAt = alerts.now
 	}

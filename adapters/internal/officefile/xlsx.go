@@ -31,7 +31,7 @@ func openArchive(b []byte) (*archive, error) {
 	return &archive{z, io.LimitedReader{N: maxUnzip}}, nil
 }
 
-// walkPart walks the XML of a part, matching its name in any case. A missing part is
+// walkPart walks the XML of a part, matching its name in any case and with either kind of slash. A missing part is
 // treated as empty.
 func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	i := slices.IndexFunc(a.File, func(f *zip.File) bool {
