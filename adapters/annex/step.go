@@ -55,7 +55,8 @@ func (t *table) readSteps() (steps []step, closing *row) {
 		endsWithTime := len(steps) > 0 && isLastRow && tableRow.text() == next.Time && tableRow.merged == 0
 		switch {
 		case isTotal(tableRow), endsWithTime:
-			// A second total with no step in between replaces the first only if it calls itself a total ("tổng").
+			// Once there are steps, a total that follows another with no step in between replaces it only if it calls
+			// itself a total ("tổng").
 			followsTotal := closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line
 			if followsTotal && !begins(unnumbered(tableRow.text()), "tong") {
 				t.note("line %d, after the table, was not used: «%s»", tableRow.line, shorten(tableRow.text(), 200))

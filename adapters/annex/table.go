@@ -112,6 +112,7 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 // searchOtherHeadings looks for the columns that are still missing. In what is surely a row of headings, such a column
 // may have its word anywhere.
 func (c *columns) searchOtherHeadings(found *columnCandidates) {
+	// A cell that reads like a time limit may be in the row of a step, so it is no sure sign of headings.
 	hasTimeHeading := c.time >= 0 && !timeWords().MatchString(words(c.headings.cells[c.time]))
 	isSurelyHeadings := len(found.labels) > 0 || (len(found.duties) > 0 && hasTimeHeading)
 	if !isSurelyHeadings {
@@ -412,7 +413,8 @@ func (t *table) readTextAbove(text []row, before *table) {
 		return
 	}
 
-	// A later case, such as "b)", belongs to the procedure of the table before.
+	// The procedure's title is taken from the text above. If there is none, or if this is a later case such as "b)",
+	// the case belongs to the procedure of the table before, provided that there is such a table.
 	if i := titleAmong(text); i < len(text) && (before == nil || !laterCase().MatchString(t.title)) {
 		t.parent = text[i].text()
 		// The procedure's codes may stand on the lines below its title. table.codes looks for them in t.parent.

@@ -149,6 +149,7 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 
 	result.NeedsBody = false
 	result.Text = nil
+	// An unchanged procedure has a file only if the published one belongs to the decision that is being imported.
 	if isSameDecision {
 		result.Text = old.file
 	}

@@ -91,7 +91,7 @@ func (f Seals) last(district string, names []string) (seal.Kept, error) {
 // the seal came without one.
 //
 // After a contradiction, later seals are still verified against the earlier one, so the alarm recurs. The exception is
-// a contradicting seal that declares a restore, which an audit then reports: later seals are verified against that.
+// a contradicting seal that declares a restore: later seals are verified against that.
 func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
 	doc := view.WitnessedSeal{
 		District: next.District,

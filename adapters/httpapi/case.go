@@ -66,8 +66,8 @@ func (c *call) lookUp(in *struct{ Body view.ReceiptCode }) (doc view.Progress, e
 	return c.Access.Receipt(c.ctx(), in.Body.Number, in.Body.Code, c.r.RemoteAddr, c.lang)
 }
 
-// queryCases returns one page of cases. The caller sets in query whose work is wanted or
-// what to search for; the rest comes from in.
+// queryCases returns one page of cases. The caller may set in query whose work is wanted, what to search for, or a
+// sample to draw; the rest comes from in.
 func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cases, err error) {
 	query.Procedure = in.Procedure
 	query.State = in.State

@@ -248,8 +248,8 @@ func mountFeed(s *server, op huma.Operation) {
 	})
 }
 
-// stream sends the entries after a position until the client disconnects or loses its right, an epoch begins, the
-// server stops, or a write or its own read of the log fails. The response has begun by then, so no error is sent.
+// stream sends the entries after a position until the client disconnects or fails a check of its right, the tail is
+// lost, the server stops, or a write or its own read of the log fails. The response has begun, so no error is sent.
 func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID) {
 	ctx := c.ctx()
 	web.LiftTimeLimit(ctx) // the feed must outlast the limit of a query

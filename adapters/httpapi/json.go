@@ -18,7 +18,7 @@ var jsonFormat = huma.Format{Unmarshal: huma.DefaultJSONFormat.Unmarshal, Marsha
 	return huma.DefaultJSONFormat.Marshal(w, v)
 }}
 
-// writeCoverage writes the JSON of a coverage procedure by procedure.
+// writeCoverage writes the JSON of a coverage procedure by procedure. doc must have at least one procedure.
 func writeCoverage(w io.Writer, doc admin.Coverage) error {
 	// Encode the document with an empty list, and cut the text just inside that list.
 	const key = `"procedures":[` // no string can contain it, because of its quotes

@@ -195,7 +195,7 @@ func Caller(ctx context.Context) (engine.Identity, bool) {
 
 // logRequest reports a finished request to Config.Observe and Config.Log.
 func (s *server) logRequest(r *http.Request, state *requestState, w http.ResponseWriter, took time.Duration) {
-	// The status is still 0 if the handler has written nothing, and net/http then sends 200.
+	// The status is still 0 if the handler has written nothing. net/http then sends 200, unless the handler panicked.
 	status := http.StatusOK
 	if writer, ok := w.(*statusWriter); ok && writer.status != 0 {
 		status = writer.status

@@ -160,8 +160,9 @@ func (c *call) safeBodyPlace(path string) string {
 	return safe
 }
 
-// formPlace returns where a form has the input that a refusal is about, and whether it was sent. If it was not, the
-// place is where it belongs. The place is "" unless the name is built in or the procedure declares it.
+// formPlace returns where a form has the input that a refusal is about, and whether it was sent among the values,
+// documents or amounts. If it was not, the place is where it belongs, or "" if that is not known. The place never has a
+// name that is neither built in nor declared by the procedure.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
 	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeClock
@@ -183,7 +184,7 @@ func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool
 		}
 	}
 
-	// The input was not sent, so say where it belongs.
+	// The input is in none of those members, so say where it belongs.
 	switch {
 	case machine.Field(name) != nil || name == engine.Reason:
 		return "body.values." + name, false

@@ -80,8 +80,8 @@ func withHTTPClient(ctx context.Context) context.Context {
 }
 
 // discover returns the provider and the OAuth2 configuration for it. Unless the provider's endpoints are known, it
-// fetches them from the issuer and keeps them. The scope is "email" if the login comes from that claim, which the scope
-// "profile" does not include.
+// fetches them from the issuer and keeps them. Besides "openid" it asks for the scope "profile", or for "email" if the
+// login comes from that claim, which "profile" does not include.
 func (c *openIDClient) discover(ctx context.Context, redirectURL string) (*oidc.Provider, *oauth2.Config, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
