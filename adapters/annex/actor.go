@@ -355,8 +355,8 @@ func (m *mention) means(other *mention) bool {
 	return m.rank == other.rank && division.is(otherDivision) && agenciesAgree
 }
 
-// readActor returns the rank and the bodies that an actor names. Of several people it takes the first rank, but the
-// bodies may come from any of them. An actor without a rank is an officer.
+// readActor returns the rank and the bodies that an actor names. Of several people it takes one rank (see rankOf), but
+// the bodies may come from any of them. An actor without a rank is an officer.
 func readActor(text string) mention {
 	text = inFull(text)
 	plain := words(text)
@@ -429,8 +429,8 @@ func (m *mention) readBodies(rest phrase) {
 			continue
 		}
 
-		// An agency without a name yields to a later one that says more. A committee stays, because place finds
-		// its level in the other words.
+		// An agency that still needs a name yields to a later one that needs none, and an unspecified agency to any.
+		// A committee stays, because place finds its level in the other words.
 		isReplaceable := m.agency.needsName() && !m.agency.isCommittee()
 		isMorePrecise := !found.needsName() || m.agency.isUnspecified()
 		if isReplaceable && isMorePrecise {

@@ -218,7 +218,7 @@ func (r *Report) addActors(t *table, unconfirmed []Actor, index map[string]int) 
 		listed.Tables = append(listed.Tables, t.index)
 	}
 
-	// An actor that names no body is listed with its rank alone. That would hide the tables in which it turns out
+	// An actor that names no body is proposed with its rank alone. That would hide the tables in which it turns out
 	// to be an outside body, so those are listed with it.
 	for _, s := range t.steps {
 		i, isListed := index[s.proposedActor().Key]

@@ -161,7 +161,8 @@ func (m *mention) namesBody() bool {
 }
 
 // complete gives an agency that is named only by its kind, such as "Sở", the name that it has elsewhere in the table,
-// or in own, if there is one. A committee is that of the table's level, and so is an unspecified agency in a commune.
+// or in own, if there is one. A committee without a level is that of the table's level, and so is an unspecified agency
+// in a commune.
 func (t *table) complete(agency body, own mention) body {
 	isAny := agency.isUnspecified()
 	switch {
@@ -202,7 +203,8 @@ func (t *table) agencyOf(i int, own mention) body {
 	s := &t.steps[i]
 	_, isInCommune := s.division.inCommune()
 	isInCommune = isInCommune && t.isOfCommune()
-	// In a commune's table, a division that communes have is taken for the commune's own until a leader has signed.
+	// A row that names an agency needs no search. Nor does a division that communes have, in a commune's table: it is
+	// taken for the commune's own until a leader has signed.
 	if !s.agency.isZero() || (isInCommune && !t.isSigned(i)) {
 		return t.complete(s.agency, own)
 	}
@@ -411,7 +413,7 @@ func (t *table) checkOwners() (needsBody bool) {
 
 		written := shorten(current.written, 80)
 		isBareClerk := current.rank == procedure.RankClerk && current.agency.isZero()
-		// Such a clerk's agency was inferred from the other rows alone, so somebody should check it.
+		// Such a clerk's agency was only inferred, so somebody should check it.
 		if current.IsOutside && isBareClerk && !current.isSettled && t.isOfCommune() {
 			t.note("line %d: «%s» was taken to belong to an outside body, as %s", current.line, written, current.Owner)
 		}
@@ -479,8 +481,9 @@ func (t *table) checkSigning(i int) {
 		return
 	}
 
-	// An approval is noted for any rank but a head, and a mere signature or decision only for an officer. Initialling
-	// ("ký nháy", "ký tắt"), signing for receipt ("ký nhận") and "kỹ thuật" (technical) only begin like a signature.
+	// Of the remaining ranks, only a head may approve without a note, and only an officer is noted for a mere signature
+	// or decision. Initialling ("ký nháy", "ký tắt"), signing for receipt ("ký nhận") and "kỹ thuật" (technical) only
+	// begin like a signature.
 	approves := begins(duty, "ky duyet", "phe duyet", "xem xet ky", "xem xet phe duyet")
 	signs := begins(duty, "ky", "quyet dinh") && !begins(duty, "ky nhay", "ky tat", "ky nhan", "ky thuat")
 	if (approves && rank != procedure.RankHead) || (signs && rank == procedure.RankOfficer) {

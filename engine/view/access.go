@@ -52,6 +52,7 @@ func (s *Service) Describe(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 
 	var actsFor []string
+	// The right to act for heads includes that to act for officers.
 	if s.ForOfficers || s.ForHeads {
 		actsFor = append(actsFor, p.Say("officers"))
 	}

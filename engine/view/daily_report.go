@@ -331,8 +331,8 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 	return strings.Join(codes[:limit], ", ") + i18n.T(" and %d more", more).In(lang)
 }
 
-// Headline summarises the report in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm nay", "2
-// hạn ngày mai". The first covers late cases, and the others those due next.
+// Headline summarises the report in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm nay", "2 hạn ngày mai". The
+// first covers late cases, and the others those due today or on the next working day.
 func (m DailyReport) Headline() []i18n.Text {
 	late := i18n.T("Nothing is overdue")
 	if n := len(m.Overdue); n > 0 {

@@ -221,7 +221,8 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	return i18n.Text{VI: strings.TrimSuffix(m.Fee.VI, " đồng"), EN: match[1]}
 }
 
-// NewProcedure returns the response for a compiled procedure. def supplies the order of the file.
+// NewProcedure returns the response for a compiled procedure. Its roles, documents, data, clocks and states are in the
+// order of def, which is that of the file.
 func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedure {
 	doc := Procedure{
 		VersionRef:   VersionRef{machine.Name, machine.Version, machine.RulesHash, machine.TextsHash},

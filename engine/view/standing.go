@@ -82,7 +82,7 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 		standing.Headline = i18n.T("Waiting")
 	case deadline.IsZero():
 		standing.Headline = i18n.T("No due date")
-	case hasPassed: // the time of somebody outside the office has run out
+	case hasPassed: // no office is recorded as late, as when the time of somebody outside the office has run out
 		standing.Urgency = DueToday
 		standing.Headline = i18n.T("Time is up")
 	default:

@@ -188,8 +188,8 @@ type Change struct {
 }
 
 // Change gives a webhook another address or secret, and returns it, with the secret if that is new. The webhook keeps
-// its position, and whatever it has not accepted is posted at once, as by [Client.Retry]. Once Change has returned,
-// only a post that was already under way can still use the old values.
+// its position. Change then retries what it has not accepted, as [Client.Retry] does, but ignores a failure to do so.
+// Once Change has returned, only a post that was already under way can still use the old values.
 //
 // The caller becomes the webhook's author, even if nothing else changes, and that ends a suspension. The district's
 // register records the change.
@@ -255,7 +255,7 @@ func (c *call) saveChange(ctx context.Context, hook storedWebhook) error {
 // arrive. The district's register records who removed the webhook.
 //
 // It needs the right [auth.OpWebhookChange]. It returns [engine.ErrNotFound] if id is not among the webhooks that
-// [Client.List] returns.
+// [Client.List] would return in the districts where the caller has that right.
 func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) {
 	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
