@@ -32,7 +32,7 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeCoverageTable writes a row for each procedure, with the cases of all districts added up.
+// writeCoverageTable writes a row for each procedure, with the figures that its districts show added up.
 func (p *Printer) writeCoverageTable(coverage admin.Coverage) {
 	rows := Table{{
 		p.Say("procedure"), p.Say("version"), p.Say("best"), p.Say("districts"),

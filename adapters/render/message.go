@@ -58,7 +58,7 @@ func (m *message) text(lang i18n.Lang) (text string) {
 }
 
 // textNaming returns the message with at most overdueLimit numbers in each line of overdue cases, and at most
-// otherLimit in each line of the other groups. overdueLimit also limits the numbers in the doubts.
+// otherLimit in each line of the other groups. m.doubts is given overdueLimit too, capped at maxReminderCodes.
 func (m *message) textNaming(overdueLimit, otherLimit int, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.writeDoubts(m.doubts(min(overdueLimit, maxReminderCodes)))
@@ -132,8 +132,8 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 			urgency = view.StepLate
 			note = standing.Due
 		}
-		// A case that became late before it reached its holder says where, so that the holder is not blamed. For an
-		// external case, Origin says that.
+		// If the delay is charged to an earlier holder, the note says where, so that the present one is not blamed.
+		// For an external case, Origin says that.
 		if c.Inherited != nil {
 			note = i18n.T("Time lost at %s", c.Inherited.UnitTitle)
 		}

@@ -14,8 +14,7 @@ import (
 // optionsText lists the possible commands with their forms, then the others with the reasons.
 func optionsText(options view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	// An empty list is taken as the end of the case, but an ended case may still have options: its corrections and
-	// answers.
+	// An empty list is taken as the end of the case, but an ended case may still have options, such as corrections.
 	if options.IsEnded || len(options.Options) == 0 {
 		p.Line("%s", p.Say("The case has ended."))
 	}

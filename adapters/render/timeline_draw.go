@@ -257,7 +257,7 @@ func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
 	}
 }
 
-// drawSegments draws the path of the case. A segment in which the unit owed work is a thick bar, and any other is thin.
+// drawSegments draws the path of the case. A segment of the kind SegmentHeld is a thick bar, and any other is thin.
 func (d *drawing) drawSegments() {
 	for i, s := range d.t.Segments {
 		b := bar{TimelineSegment: s, along: d.axis.segments[i].span, across: around(d.centre(s.Lane), d.barRadius)}
@@ -266,7 +266,7 @@ func (d *drawing) drawSegments() {
 		}
 		isLast := i == len(d.t.Segments)-1
 		if !isLast && d.centre(d.t.Segments[i+1].Lane) == d.centre(s.Lane) && b.along.length() > 1 {
-			b.along.end-- // a hairline between two steps
+			b.along.end-- // a hairline between two steps in one lane, unless it would leave nothing of the bar
 		}
 		switch {
 		case s.Kind == view.SegmentWaiting, s.Kind == view.SegmentPaused:

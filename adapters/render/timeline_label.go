@@ -128,7 +128,7 @@ func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines 
 	return name
 }
 
-// drawAxis draws the grid with its dates, and says how long each fold is.
+// drawAxis draws the grid and, where there is room, writes its dates and the length of each fold.
 func (d *drawing) drawAxis() {
 	ticks, caption := d.axis.ticks()
 	corner := box{span{2, d.axis.start}, span{2, 2 + lineHeight}}
@@ -145,11 +145,12 @@ func (d *drawing) drawAxis() {
 
 	for _, t := range ticks {
 		isLabelled := d.labelTick(t)
-		if !isLabelled && t.length() >= minStretch { // a narrow day borrows room from its neighbours
+		// A narrow day borrows room from its neighbours, unless it is a mere sliver.
+		if !isLabelled && t.length() >= minStretch {
 			shortest := t.labels[len(t.labels)-1]
 			d.labelAxis(label{{"t-note", shortest.In(d.lang)}}, around(t.middle(), 0))
 		}
-		// A day always gets its line. A point in time gets one only with its label, which gives it its meaning.
+		// A day that takes up room always gets its line. A point gets one only with its label, which gives it meaning.
 		if isLabelled || t.length() > 0 {
 			d.line("t-grid", d.box(around(t.start, 0), d.across))
 		}

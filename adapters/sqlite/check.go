@@ -17,8 +17,8 @@ type strayRow struct {
 	Seq    int64  `db:"seq"`
 }
 
-// Check implements [store.Checker]. It looks for rows of a district that does not exist, private
-// values without an entry, numbers without a case, and gaps in the numbering of definitions.
+// Check implements [store.Checker]. It looks for register records, cases and entries of an unknown district, private
+// values without an entry or a district, numbers without a case, and gaps in the numbering of definitions.
 func (s *Store) Check(ctx context.Context) error {
 	checks := []struct{ statement, column string }{
 		{sqlStrayRegister, "register.district_id"},

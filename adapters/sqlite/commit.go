@@ -17,7 +17,8 @@ import (
 // another.
 func (s *Store) MixesDistricts() bool { return true }
 
-// Commit implements [store.Committer].
+// Commit implements [store.Committer]. It decides the changes in order and in one transaction, so each sees what the
+// earlier ones wrote.
 func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	if len(changes) == 0 {
 		return nil, translate(ctx.Err())
