@@ -113,7 +113,7 @@ func (s *Store) checkAllStrays(ctx context.Context) error {
 }
 
 // checkStray reports the first row of a table whose district does not exist. It skips from one district id to the
-// next instead of reading every key. known are the districts that surely exist, and it adds those that it finds.
+// next instead of reading every key. known remembers districts that were found to exist, from one table to the next.
 func (s *Store) checkStray(ctx context.Context, statement, table string, known map[int64]bool) error {
 	from := int64(math.MinInt64)
 	for {

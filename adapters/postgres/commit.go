@@ -110,7 +110,8 @@ func eachDistrict(ctx context.Context, batch []pending, do func(context.Context,
 	return nil
 }
 
-// commit commits a sorted batch in one transaction, and sets its outcomes.
+// commit commits a sorted batch and sets its outcomes. That takes one transaction, unless the server rejects the values
+// of a change.
 func (s *Store) commit(ctx context.Context, batch []pending) error {
 	// batch_v1 is a shortcut to the result of commit_v1, for tables on one server and changes of different cases. It
 	// writes all changes with one statement for each table, and does not take the first parameter.
@@ -233,8 +234,8 @@ func (s *Store) setReplays(ctx context.Context, replays []pending) error {
 	return nil
 }
 
-// commitOneByOne commits the changes of one district in one transaction, with a savepoint each. A change that the
-// server rejects fails alone.
+// commitOneByOne commits the changes of one district in one transaction, with a savepoint each. A change whose values
+// the server rejects fails alone.
 func (s *Store) commitOneByOne(ctx context.Context, batch []pending) error {
 	// The write may outlive this call, so it works on copies, and touches neither the changes nor their outcomes.
 	args := make([][]any, len(batch))

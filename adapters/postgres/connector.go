@@ -85,8 +85,8 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 
 var errNotPostgresURL = fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
 
-// completeURL adds the parameters that every connection needs. sslmode defaults to verify-full, or to disable if all
-// hosts are on this machine. Of several hosts, one that accepts writes is taken by default.
+// completeURL adds the parameters that every connection needs. sslmode defaults to verify-full if any host may be
+// another machine, and otherwise to disable. Of several hosts, one that accepts writes is taken by default.
 func completeURL(rawURL string) (string, error) {
 	rawURL, listedHosts, listedPorts := cutHostList(rawURL)
 	parsed, err := url.Parse(rawURL)

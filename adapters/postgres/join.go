@@ -35,7 +35,7 @@ func (s *Store) CommitWith(
 	if s.readOnly {
 		return store.Outcome{}, store.ErrReadOnly
 	}
-	// checkStandby refuses the write while the synchronous standby is unreachable, because it would only wait there.
+	// Once the synchronous standby is found unreachable, checkStandby refuses the write, which would only wait for it.
 	if err := cmp.Or(s.CheckJoin(), s.checkUsable(ctx), s.checkStandby(ctx)); err != nil {
 		return store.Outcome{}, err
 	}

@@ -93,7 +93,7 @@ const (
 //   - ErrEdition, before anything is written, if it belongs to an incompatible release;
 //   - ErrOlder if migrations are pending that the role or Mode does not allow;
 //   - ErrUnavailable if the server cannot be reached, or the role lacks privileges; see [ErrNotGranted];
-//   - a *SettingsError if the server's settings are unsafe.
+//   - a *SettingsError if the server's settings are unsafe, unless Config.Unsafe is set.
 //
 // It returns when ctx ends, even if a connection attempt is still hanging in the background.
 func Open(ctx context.Context, config Config) (*Store, error) {
@@ -126,8 +126,8 @@ func Open(ctx context.Context, config Config) (*Store, error) {
 	return opened.store, nil
 }
 
-// prepareSchema checks the schema and migrates it if it may. It reports whether the URL is the
-// owner's, and whether the schema is new.
+// prepareSchema checks the schema and migrates it if it may. It reports whether the role has the privileges of the
+// schema's owner, and whether the schema is new.
 func prepareSchema(ctx context.Context, config Config, db *sqlx.DB) (isOwner, isNew bool, err error) {
 	var schema struct {
 		Owner bool // the role has the privileges of the schema's owner

@@ -193,8 +193,8 @@ func (p *primary) connect(ctx context.Context, hosts []host) (driver.Conn, insta
 	return p.connectToChosen(ctx, hosts)
 }
 
-// connectToChosen opens a connection to the chosen host. It fails if no primary can be settled on, or if the connection
-// is known to lead to another server.
+// connectToChosen opens a connection to the chosen host. With one host, it refuses a server that has gone back to an
+// earlier timeline. With several, it fails if none is chosen any more, or if the instance is known to have changed.
 func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Conn, instance, error) {
 	index, _, _ := p.chosen()
 	conn, server, err := hosts[index].connect(ctx)

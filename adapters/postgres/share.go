@@ -171,7 +171,7 @@ func (s *shares) onHost(ctx context.Context, statement string, first any, run fu
 	case districtIDs:
 		key = shareKey{kind: ofHost, host: placed.hosts[first.first]}
 	default:
-		// A statement that reads the tables of districts without naming a district goes to every worker. sqlHosts
+		// A statement that mentions districts without selecting one is taken to go to every worker. sqlHosts
 		// mentions the table district only to compute shards, and does not read it.
 		staysOnCoordinator := statement == sqlHosts || !strings.Contains(statement, "district")
 		if staysOnCoordinator {

@@ -196,7 +196,7 @@ func (p *Printer) writeOverdue(city *report.City) {
 		if len(city.Districts) > 1 {
 			where += ", " + c.DistrictTitle
 		}
-		if c.Inherited != nil { // it became late before it reached this holder, so say where
+		if c.Inherited != nil { // the delay arose earlier, and the message says where
 			where += "; " + c.Inherited.Message
 		}
 
