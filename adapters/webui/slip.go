@@ -59,7 +59,7 @@ func (req *request) showSlip() error {
 		return errNoPage
 	}
 
-	// A missing or invalid number means the latest slip.
+	// If entry is missing or is no number, seq is 0, which means the latest slip.
 	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64)
 	slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: kind, Case: ref, Entry: seq})
 	if err != nil {

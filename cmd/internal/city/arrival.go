@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// scheduleArrivals schedules the applications that a district receives, day by day.
+// scheduleArrivals schedules the applications that a district receives, day by day. A quiet district gets no random
+// arrivals.
 func (c *City) scheduleArrivals(d *district) {
 	sites := c.sitesByFrequency(d)
 	if d.quiet || len(sites) == 0 {
@@ -100,8 +101,8 @@ type application struct {
 	values             map[string]string
 }
 
-// openCase opens a case and starts its process. If the engine refuses, it tries again with other values. After
-// maxAttempts refusals it drops the application silently.
+// openCase opens a case and starts its process. If the engine refuses and no repair helps, it draws the values again.
+// After maxAttempts draws it drops the application silently. Any other failure is left in c.err.
 func (c *City) openCase(at site, actor string, filed application, script func(*process)) {
 	opening := engine.Opening{
 		Procedure: at.Name,

@@ -266,8 +266,8 @@ func (d *district) hasLeavePlans(officer string) bool {
 	})
 }
 
-// replaceOfficer replaces an officer, if any may leave, with a newcomer who has the same roles. It leaves the officer's
-// cases to reload.
+// replaceOfficer replaces an officer with a newcomer who has the same roles, if one may leave and a newcomer is left.
+// It leaves the officer's cases to reload.
 func (c *City) replaceOfficer(d *district) {
 	candidates := d.possibleLeavers()
 	if len(candidates) == 0 {

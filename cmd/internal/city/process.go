@@ -159,7 +159,8 @@ func (p *process) noteChanges(seen *observation) {
 		p.handedOverAt = seen.At
 	}
 
-	// heldSince and hasWorked last through a suspension or a wait, but idle time is measured afresh after one.
+	// heldSince and hasWorked last while the holder and the state do. Idle time also restarts when a suspension or a
+	// wait begins or ends.
 	hasMoved := seen.Holder != before.Holder || seen.State != before.State
 	if hasMoved {
 		p.heldSince = seen.At

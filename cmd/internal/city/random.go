@@ -153,8 +153,8 @@ func (c *City) randomValue(field *procedure.Field, within *district) string {
 	return c.randomText(field, within)
 }
 
-// randomText draws the value of a text field: a name if it is personal, and otherwise one of its texts or the title of
-// a unit. A field with a fixed format gets a value that is derived from that draw.
+// randomText draws the value of a text field. One that is not personal and has a list in texts gets an item of it. Any
+// other gets a name if it is personal, or else the title of a unit; a value of a fixed format is derived from that.
 func (c *City) randomText(field *procedure.Field, d *district) string {
 	if list := texts[field.Name]; list != nil && !field.Personal {
 		return pick(c, list)

@@ -65,7 +65,7 @@ func (p *process) waitForApplicant() {
 
 	for range days {
 		tomorrow := c.now.AddDate(0, 0, 1)
-		if swept := p.sweptAt(); swept.After(c.now) && p.latest.Due.Before(tomorrow) { // wake when the wait expires
+		if swept := p.sweptAt(); swept.After(c.now) && p.latest.Due.Before(tomorrow) { // wake once the expiry is swept
 			tomorrow = swept
 		}
 		if !p.waitUntil(tomorrow) {
@@ -150,7 +150,7 @@ func (p *process) takeOn() bool {
 		return p.replaceAbsentOfficer()
 	}
 
-	// The work is done without a claim if nobody can make a move, and sometimes if time is short.
+	// The case stays unclaimed if no available officer can make a move, and sometimes if time is short.
 	p.assignee = p.chooseOfficer()
 	if p.assignee == "" {
 		return true

@@ -13,8 +13,8 @@ import (
 
 // This file deals with commands and flags that were mistyped.
 
-// checkCommand refuses a command or help topic that does not exist, and names the one that was probably meant. Cobra
-// would first complain about the flags that follow it, or print the help of its parent and succeed.
+// checkCommand refuses a command or help topic that does not exist, and suggests similar ones, if any. Cobra would
+// first complain about the flags that follow it, or print the help of its parent and succeed.
 func checkCommand(root *cobra.Command, args []string) error {
 	words := commandWords(root, args)
 	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {

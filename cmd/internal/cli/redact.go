@@ -36,7 +36,8 @@ func Redact(db string) string {
 }
 
 // RedactError wraps err so that its message does not contain the password of db. It returns err unchanged unless db is
-// a PostgreSQL address. If the address cannot be parsed, its password is unknown, so the whole address is hidden.
+// a PostgreSQL address. If the address cannot be parsed, its password is unknown, so only exact copies of the whole
+// address are hidden.
 func RedactError(db string, err error) error {
 	if !IsPostgres(db) {
 		return err

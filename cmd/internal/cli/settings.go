@@ -35,7 +35,8 @@ func envName(flag string) string {
 
 // LoadSettings sets the flags that are not on the command line from the environment, or else from a YAML file with the
 // same names; file may be "". It returns all settings, sorted by name. The error lists every fault, including those
-// that check returns. But an unreadable file or a faulty address of attachments is reported alone, without settings.
+// that check returns. But an unreadable or malformed file, or a faulty address of attachments, is reported alone,
+// without settings.
 func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.Text) ([]Setting, error) {
 	inFile, err := readSettings(file)
 	if err != nil {
