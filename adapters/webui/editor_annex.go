@@ -257,8 +257,8 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 	return slices.DeleteFunc(diff.Differences, isOfDecision), nil
 }
 
-// adoptAnnex previews the adoption of the ticked tables, and of those that the decision has published already. If the
-// form is complete and confirms that preview, it publishes and adopts them. The form may also ask only to publish
+// adoptAnnex previews the adoption of the ticked tables, and of those that the decision has published already. It
+// publishes and adopts them only once a complete form confirms that preview. The form may instead ask just to publish
 // them, for a decision that goes to chosen districts or has to wait for some.
 func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 	var adoption admin.Adoption

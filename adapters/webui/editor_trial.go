@@ -335,7 +335,7 @@ func (t *trialRun) explainStep(err error, f *moveForm) (string, error) {
 }
 
 // buildPage returns the page for the current case. It suggests a time if at is empty and, unless the case has ended,
-// an actor if actor is not among those on offer.
+// an actor if actor is not among those on offer. A procedure that only a parent case can open gets just a notice.
 func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (page trialPage, err error) {
 	district, err := t.client.District(t.ctx())
 	if err != nil {

@@ -84,8 +84,9 @@ func (req *request) loadLists(part *listsPart) error {
 		req.rememberApplicantsChoice(part.KeepsApplicants)
 	}
 
-	// A list with warnings always gets a line. While the lists are doubted nothing is loaded, so no other does.
-	// After a load, so does each list that was not simply added, and the last one in the order of system, day and file.
+	// A list with warnings always gets a line. While the lists are doubted nothing is loaded, so the others get none.
+	// After a load, a line is also given to each list that was not simply added, and to the last one in the order of
+	// system, day and file.
 	for i, list := range doc.Lists {
 		isNoteworthy := list.Effect != external.ListAdded || i == len(doc.Lists)-1
 		if len(list.Warnings) > 0 || (isNoteworthy && !part.IsDoubted) {

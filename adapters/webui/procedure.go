@@ -136,7 +136,8 @@ func (req *request) showProcedure() error {
 }
 
 // addDistrictUse adds a district that runs a version, with the date of adoption. For the version that the page shows,
-// it also adds the limits that the district has tightened. A tightened limit of a state is shown at that state.
+// it also adds limits that the district has tightened: those of a state at that state, and those of one clock, the
+// last by name, at the district.
 func (req *request) addDistrictUse(page *procedurePage, version int, adoption view.Adoption) {
 	use := districtUse{District: adoption.DistrictTitle}
 	if !adoption.Since.IsZero() {
@@ -360,7 +361,8 @@ func (d *moveDescriber) describe(row int, move *procedure.Move) moveRule {
 	switch {
 	case move.Automatic():
 		parts = append(parts, d.say("automatic"))
-	case !slices.Contains(move.By, procedure.ByHolder): // the row already names the holder's role
+	// The row already names the holder's role. Others who share a move with the holder are not named.
+	case !slices.Contains(move.By, procedure.ByHolder):
 		var roles []string
 		for _, name := range move.By {
 			roles = appendPhrase(roles, d.roleTitle(name))

@@ -151,7 +151,7 @@ func (req *request) askAdoption(page *adoptPage, form *inputs) (admin.Adoption, 
 	return adoption, err
 }
 
-// rollOut previews an adoption, and makes it if the form confirms that preview.
+// rollOut previews an adoption. It makes it only if no ward refuses, and the form is valid and confirms that preview.
 func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adoption) error {
 	client := admin.For(req.client.Within(""))
 	variant := form.tick("variant", "", nil, []view.Choice{
@@ -168,7 +168,8 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 		part.Variant = variant
 	}
 	isUndo := adoption.Cancel || adoption.Withdraw
-	// A version that a higher one has replaced is left alone on purpose, so it does not count as unplaced.
+	// A cancellation or a withdrawal is not meant to place a version, and one that a higher version has replaced is
+	// left alone on purpose. Neither counts as unplaced.
 	for _, version := range rollout.Versions {
 		if !isUndo && version.Districts == 0 && !version.IsAmended {
 			part.Unplaced++

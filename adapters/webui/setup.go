@@ -501,7 +501,8 @@ func (s *setup) forgiveGaps() {
 	}
 }
 
-// finish creates the ward, unless something is missing or the user has not seen it yet.
+// finish creates the ward, unless an answer is missing or wrong, or the user has yet to see a pasted row, a suggested
+// answer or a warning.
 func (s *setup) finish(administrator string) error {
 	if err := s.check(); err != nil {
 		return err

@@ -55,8 +55,8 @@ func isPersonName(name string) bool {
 
 // parseStaff reads rows that were copied from a spreadsheet. The columns are those that a heading
 // names, or else name, unit and post. A row without a unit has that of the row above, as merged cells
-// do, and a ditto mark repeats the cell above. Rows without words and those above the first heading are ignored.
-// skipped are the other rows that are neither a person, a heading nor the title of a unit.
+// do, and a ditto mark repeats the unit or the post above. Rows without words and those above the first heading are
+// ignored. skipped are the other rows that are neither a person, a heading nor the title of a unit.
 func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 	table := splitTable(pasted)
 	isOneColumn := !slices.ContainsFunc(table, func(cells []string) bool { return len(wordsAmong(cells)) > 1 })
