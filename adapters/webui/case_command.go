@@ -277,7 +277,7 @@ func (req *request) resendIfStale(
 }
 
 // isStaleID reports whether the id of a command was already used for different content,
-// or for a move that has been taken back. It passes any other error on.
+// or for a move that has been taken back. It passes any other error of the command on.
 func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error) {
 	// A conflict with the state of the case comes as a refusal, and a conflict of ids does not.
 	_, isRefused := errors.AsType[*engine.RefusedError](cmdErr)
@@ -293,7 +293,7 @@ func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error)
 
 	for entry, err := range req.client.Journal(req.ctx(), result.Case, result.Entry.Seq) {
 		if errors.Is(err, engine.ErrNotFound) {
-			// The user received the case for another district, and can take nothing back.
+			// The user cannot see the case, as after receiving it for another district, and can take nothing back.
 			return false, nil
 		}
 		if err != nil {

@@ -288,7 +288,8 @@ func (req *request) valueRows(c *view.CaseDetail) (rows []valueRow) {
 	return rows
 }
 
-// lastCorrection says who last corrected a value or document, and what it was before, or returns "".
+// lastCorrection says who last corrected a value or document, and gives the old value if there is one. It returns "" if
+// there was no such correction.
 func (req *request) lastCorrection(c *view.CaseDetail, name string) string {
 	for _, entry := range slices.Backward(c.Journal) {
 		if entry.Kind != casefile.Corrected {

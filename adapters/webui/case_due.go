@@ -85,8 +85,8 @@ func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) d
 	return due
 }
 
-// describeTimeLeft says how much of a time limit is left or that it was missed, and returns the class that colours
-// this text.
+// describeTimeLeft says how much of a running time limit is left, that it was missed, or that a waiting period has
+// ended. It also returns the class that colours this text. The text is "" if there is nothing to say.
 func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (text, tone string) {
 	now := c.AsOf.At
 	isOfStep := limit.Name == procedure.VisitClock

@@ -59,7 +59,8 @@ func (req *request) holderFact(c *view.CaseDetail) caseFact {
 	return fact
 }
 
-// dutyFact says what the holder must do, and how the time limit of that step stands.
+// dutyFact says what the holder must do, and how the time limit of that step stands. For an external or a suspended
+// case it gives the status instead.
 func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 	wait := view.Capitalise(deref(detail.Wait))
 	switch {

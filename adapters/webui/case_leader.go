@@ -43,7 +43,8 @@ func (req *request) pastReminders(c *view.CaseDetail) []reminderRow {
 		}
 		row := reminderRow{When: req.formatMoment(c, entry.Seq), By: entry.By, Words: entry.ReasonText}
 
-		// The response is the next entry by the reminded officer, or on their behalf.
+		// The response is the next entry by the reminded officer, or on their behalf. If the reminder names no officer,
+		// there is none: "" would match every entry that was made on nobody's behalf.
 		reminded := entry.Officer
 		isResponse := func(e view.Entry) bool { return reminded != "" && (e.Actor == reminded || e.For == reminded) }
 		later := c.Journal[i+1:]

@@ -38,7 +38,7 @@ func (req *request) showReplay(present *view.CaseDetail, query url.Values) error
 	page := req.newCasePage(&past)
 	page.JournalURL += "&" + url.Values{"entry": query["entry"], "at": query["at"]}.Encode()
 	page.Replay = req.newReplayNote(present, &past)
-	if query.Get("at") != "" { // a date means its last tick; show it as the end of that day
+	if query.Get("at") != "" { // if this is a date, it means its last tick; show that as the end of the day
 		page.Replay.When = view.LongTime(present.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)
 	}
 	if err := req.addAudit(page.Replay, present.ID); err != nil {

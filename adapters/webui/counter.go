@@ -168,7 +168,7 @@ func (req *request) searchAtCounter(page *counterPage) error {
 		req.countDownToResult(&page.Found[i], c)
 	}
 
-	// If only one case is open, its move gets the primary button, or its form is opened.
+	// Unless several cases are open, the first one's move gets the primary button, or its form is opened.
 	first := &page.Found[0]
 	severalAreOpen := len(found) > 1 && found[1].Outcome == nil
 	if first.Move == nil || severalAreOpen {
@@ -226,7 +226,7 @@ type intake struct {
 	counts map[string]int
 }
 
-// countReceived counts the district's recent cases by procedure. Where that takes more than a page of cases, the count
+// countReceived counts the district's recent cases by procedure. If it has read more than listPageSize cases, the count
 // is reused for an hour. Each user has their own, because not all of them see the same confidential cases.
 func (req *request) countReceived() (map[string]int, error) {
 	user := [2]string{req.user.District, req.user.Officer}

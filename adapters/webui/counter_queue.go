@@ -184,8 +184,8 @@ func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from strin
 	}
 }
 
-// checkSupplement returns an error if a move leaves out a document that the applicant was asked for. It reports nothing
-// if the move's base is outdated, the move is not possible or it lacks a required field, because it is refused anyway.
+// checkSupplement returns an error if a move leaves out a document that the applicant was asked for. If the move's base
+// is outdated, the move is not possible or it lacks a required field, it leaves the answer to the engine.
 func (req *request) checkSupplement(ref string, move engine.Command) error {
 	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
 	if err != nil {

@@ -113,7 +113,7 @@ func (req *request) cancelAdoption() error {
 		return errNoPage
 	}
 	form := req.r.PostForm
-	version, _ := strconv.Atoi(form.Get("version")) // none stands for a procedure that is to be stopped
+	version, _ := strconv.Atoi(form.Get("version")) // 0 stands for a procedure that is to be stopped
 
 	_, err := admin.For(req.client.Within("")).Adopt(req.ctx(), admin.Adoption{
 		Procedure: form.Get("procedure"),
@@ -376,7 +376,7 @@ func (c *coverage) scheduledRows() []coverageRow {
 		// The version is 0 for a calendar, and for a procedure that the districts stop running.
 		if plan.Version != 0 {
 			row.URL = procedureVersionURL(plan.Procedure, plan.Version)
-			// Only the first rows get their differences, because each costs two compilations.
+			// Only the first rows get their differences, because each needs two versions of the procedure to be read.
 			if len(rows) < coverageRows {
 				row.Remarks = append(row.Remarks, c.changes(plan.Procedure, plan.Version)...)
 			}
