@@ -21,8 +21,9 @@ func (s *Store) CheckJoin() error { return nil }
 // errNotWon rolls back the transaction of a change that has not won.
 var errNotWon = errors.New("the change has not won")
 
-// CommitWith implements [store.Joiner]. All other writers of the file wait for first. The program's tables must be in
-// this file, and must be created after the store has created it. A backup does not include them.
+// CommitWith implements [store.Joiner]. All other writers of the file wait while first runs, until it times out. The
+// program's tables must be in this file, and must be created after the store has created it. A backup does not include
+// them.
 func (s *Store) CommitWith(
 	ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error,
 ) (store.Outcome, error) {

@@ -425,8 +425,7 @@ const immutable = "immutable"
 //   - Normally the file is opened read-write but never written. SQLite then removes its extra files
 //     when the last connection closes.
 //   - If the -wal holds commits, closing the last read-write connection would merge them into the
-//     file, so it is opened read-only. The -wal and -shm belong to another process, running or
-//     killed.
+//     file, so it is opened read-only. The -wal and -shm belong to a writer that is running or was killed.
 //   - A -wal with commits but without a -shm means that somebody copied the file and its -wal. A temporary copy of
 //     both is read.
 //   - If the file or its folder is read-only, nobody is expected to write, so the file is read without locks.

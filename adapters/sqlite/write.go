@@ -114,7 +114,8 @@ func (t *tx) moveCursor(district districtRow, reader string, from, to int64) (er
 }
 
 // PutItems implements [store.Items]. If it removes an old value, it empties the WAL. If that item has IsErasure, it
-// also clears the copies that SQLite may have left in the pages of the items, as Erase does.
+// also clears the copies that SQLite may have left in the pages of the items, as Erase does. Within [Store.Atomically],
+// both wait for the end of the transaction.
 func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
 	if err := store.CheckItems(district, items); err != nil {
 		return err
@@ -198,7 +199,8 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 }
 
 // Erase implements [store.PrivateValues]. If it erases a value and returns no error, it leaves no copy of the values in
-// the file or its WAL, nor of an item that was deleted before.
+// the file or its WAL, nor of an item that was deleted before. Within [Store.Atomically], the copies go only at the
+// end of the transaction.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	var erased int64
 	err := s.write(ctx, func(t *tx) (err error) {

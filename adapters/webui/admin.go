@@ -376,7 +376,8 @@ func (a *administration) calendarSection() adminSection {
 	}
 
 	for _, closure := range slices.SortedFunc(slices.Values(a.file.Closures), compareClosureDates) {
-		// The file has all holidays of an announced year. Its row counts them, so only the near ones are listed.
+		// Closures more than 30 days ago are left out. So are those more than 30 days ahead in an announced year: the
+		// file has all the holidays of such a year, and the year has a page of its own.
 		isLongPast := closure.Date < a.today-30
 		isDistantHoliday := closure.Date > a.today+30 && slices.Contains(a.file.Announced, closure.Date.Year())
 		if isLongPast || isDistantHoliday {
@@ -400,7 +401,7 @@ func (a *administration) yearRow(year int) (adminRow, bool) {
 	if a.cal.Provisional(calendar.DateOf(year, time.January, 1)) {
 		row.Detail = a.say("Due dates are calculated with a provisional calendar")
 		row.Actions = []link{{a.say("Enter the days off of %d", year), editURL}}
-		// Next year's days off are announced in the autumn.
+		// Next year's days off are announced in the autumn, so the warning moves on to next year 90 days before it.
 		if year == (a.today + 90).Year() {
 			row.Warning = a.say("Not entered yet")
 		}

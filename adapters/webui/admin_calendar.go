@@ -87,7 +87,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 	switch {
 	case errors.Is(err, engine.ErrNotFound): // there is no official list
 		return nil
-	case errors.Is(err, engine.ErrDenied):
+	case errors.Is(err, engine.ErrDenied): // the user may not read the report, so its cases cannot be named
 		return c.warnOfLists()
 	case err != nil:
 		return err

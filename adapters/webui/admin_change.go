@@ -127,9 +127,9 @@ func (c *change) answerPost(page *changePage) error {
 	return c.render(http.StatusOK, "admin_change.html", page)
 }
 
-// submit loads the edited file if the user has confirmed its preview and the form is neither stale nor withheld.
-// Otherwise it gives the page a preview. The adoptions are recorded after the file and separately from it, so the file
-// stays loaded if one of them fails.
+// submit loads the edited file if it passes the checks, the user has confirmed its preview, and the form is neither
+// stale nor withheld. If it only passes the checks, the page gets a preview. The adoptions are recorded after the file
+// and separately from it, so the file stays loaded if one of them fails.
 func (c *change) submit(page *changePage) (isDone bool, err error) {
 	if err := c.check(); err != nil {
 		return false, err

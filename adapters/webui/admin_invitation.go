@@ -52,7 +52,7 @@ func (a *administration) invite() error {
 	})
 }
 
-// inviteAll is invite for everybody but the user who has a post at present and no password.
+// inviteAll lists the officers, other than the user, who are serving and have no password. A POST invites them.
 func (a *administration) inviteAll() error {
 	district := a.district.District
 	rosters, err := signin.ReadOfficers(a.ctx(), a.engine, district)

@@ -14,7 +14,8 @@ import (
 // asNewcomer is the choice that makes an officer of a name. No id has a space.
 const asNewcomer = "new officer"
 
-// matchNames asks who is meant by each name in the official lists that fits no officer, or several.
+// matchNames asks who is meant by each name that holds open cases in the official lists and fits no officer, or
+// several.
 func (c *change) matchNames() error {
 	doc, err := external.For(c.client).CheckLists(c.ctx(), "", nil)
 	if err != nil {

@@ -41,7 +41,8 @@ func (c *change) chooseProcedures() error {
 	return nil
 }
 
-// tickProcedures asks which procedures to run. It returns the new ones, with those that they open.
+// tickProcedures asks which procedures to run, and edits the file to match. It returns the new ones, including those
+// that [change.tickChildProcedures] ticks for their child cases.
 func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition, err error) {
 	choices, usual, err := c.offeredProcedures()
 	if err != nil {

@@ -140,8 +140,8 @@ func (a *administration) procedureTitles(names []string) (titles []string) {
 	return titles
 }
 
-// webhooks lists the webhooks. A POST first removes, retries, changes or adds one. With the parameter change, the form
-// changes that webhook.
+// webhooks lists the webhooks, and handles the POSTs that remove, retry, change or add one. With the parameter change
+// in the URL, the form changes that webhook.
 func (a *administration) webhooks() error {
 	form, err := a.newInputs()
 	if err != nil {

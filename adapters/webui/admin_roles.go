@@ -53,7 +53,9 @@ func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 	return roles
 }
 
-// staffNeededFor reports whether a procedure needs an officer in a role, and whether it needs a second one.
+// staffNeededFor reports whether a procedure needs an officer in a role, and whether it needs a second one. A unit is
+// enough for a role that only receives the child cases of other procedures. A second officer is taken to be needed if
+// a state of the role has a move that excludes somebody.
 func staffNeededFor(definition *procedure.Definition, role string) (needsPerson, needsTwo bool) {
 	excludesSomebody := func(move procedure.MoveDef) bool { return len(move.NotBy) > 0 }
 
@@ -170,8 +172,9 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 	return unit
 }
 
-// fillRanks gives the ranks of a body's roles that need a person and that nobody in its units has: the unit's head
-// becomes a head, and its other people officers. It asks who has any such rank that is still missing.
+// fillRanks gives the ranks of a body's roles that need a person and that nobody in its units has. Among those with a
+// post in the body's first unit, its head becomes a head, and the others officers. It asks who has any such rank that
+// is still missing.
 func (c *change) fillRanks(body string, roles []neededRole) {
 	units := c.boundTo(body)
 	for _, role := range roles {

@@ -208,7 +208,7 @@ func (c *change) someOf(titles []string) string {
 	return c.say("%s and %d more", shortest, len(titles)-1)
 }
 
-// usedIDs returns a test for the ids that were ever given in the district, or that are logins. A
+// usedIDs returns a test for the ids that were ever given in the district, or that are logins in its file. A
 // newcomer with the id of a leaver would get their history.
 func (c *change) usedIDs() (func(string) bool, error) {
 	past, err := admin.For(c.client).DistrictHistory(c.ctx())

@@ -137,7 +137,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	return req.render(status, "case.html", page)
 }
 
-// newCasePage returns the text of a case's page. The caller adds the layout, the picture and the moves.
+// newCasePage returns the text of a case's page, without the layout, the picture and the moves.
 func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 	page := casePage{
 		Name:         detail.Heading(),
@@ -211,7 +211,7 @@ func (req *request) caseRemarks(c *view.CaseDetail) (remarks []string) {
 	return remarks
 }
 
-// documentRows returns the documents that the case has now, each with its files by name.
+// documentRows returns the documents that the case has now, each with links to the files that the user can open.
 func (req *request) documentRows(c *view.CaseDetail) []documentRow {
 	var rows []documentRow
 	for _, document := range c.Documents {
@@ -356,7 +356,7 @@ func (req *request) relatives(c *view.CaseDetail) []relatedCase {
 		add(cmp.Or(child.Title, req.say("Child case")), child.Number, req.describeChildState(child), child.IsVisible)
 	}
 
-	// Predecessors and followers are in the same ward, so they always get a link.
+	// Predecessors and followers are in the case's own lineage of districts, so they always get a link.
 	if c.Follows != nil {
 		add(req.say("Follows"), c.Numbers[*c.Follows], "", true)
 	}
