@@ -118,7 +118,8 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 		b.Cases = 5000 // with --years, Cases is the number for each year
 	}
 
-	// These benchmarks replace the comparison with the ceiling, unless --districts asks for it.
+	// These benchmarks replace the comparison with the ceiling, which needs Districts. Giving --districts brings it
+	// back, except that bench.Run ignores Districts with --years or --life.
 	hasOtherBenchmark := b.startsServer() || b.Audit != 0 || b.Subscriber
 	if !hasOtherBenchmark || given("districts") {
 		if b.Districts, err = parseNumbers("--districts", b.districtList, 1, 1000); err != nil {

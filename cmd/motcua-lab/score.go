@@ -84,8 +84,8 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 		}
 	}
 
-	// A finding that matches only an ambiguous label is not wrong. A finding about a control is, because no finding
-	// matches a control.
+	// A finding is not wrong if it matches a label, even an ambiguous one, or if it is about an office and each case
+	// that it cites matches one (isCoincidence). A control excuses no finding, because nothing matches it.
 	for j := range found {
 		if found[j].Indicator == id && !isMatched[j] && !isCoincidence(&found[j], labels) {
 			score.FalsePositives++

@@ -14,8 +14,8 @@ import (
 )
 
 // listenHTTPS opens the address of --https, or returns nil if there is none to serve. Without --https, it opens port
-// 443 for --acme, or else may open 8443 for the office's network. On the way it fills in the defaults of s.HTTPS,
-// s.Certificates and s.PublicURL.
+// 443 for --acme, or else may try 8443 for the office's network, where a failure is only printed. On the way it fills
+// in the defaults of s.HTTPS, s.Certificates and s.PublicURL.
 func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logger) (*server.HTTPSListener, error) {
 	if s.HTTPS == server.Off {
 		return nil, nil
@@ -31,7 +31,7 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 			return nil, nil
 		}
 		s.HTTPS = ":8443"
-	case s.HTTPS == "": // only --acme is given, and the authority must reach this port
+	case s.HTTPS == "": // --acme is given without --https, and the authority must reach this port
 		s.HTTPS = ":443"
 	}
 

@@ -242,7 +242,7 @@ func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *
 	defer s.close()
 
 	// An empty database next to backups may have taken the place of a lost one.
-	if isEmpty, _ := admin.IsEmpty(ctx, s.engine); isEmpty { // the change reports a failure
+	if isEmpty, _ := admin.IsEmpty(ctx, s.engine); isEmpty { // an unreadable database is left for the change to report
 		if err := server.CheckNoBackups(ctx, a.defaultBackups(), a.DB); err != nil {
 			return err
 		}

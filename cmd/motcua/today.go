@@ -42,6 +42,8 @@ Without arguments, the command shows a sample.`),
 	return cmd
 }
 
+// run prints the daily report of the named lists, or of a sample if there are none. With a page or a message on
+// standard output, an explanation of the lists goes to standard error.
 func (t *today) run(cmd *cobra.Command, names []string) error {
 	if t.JSON && cmd.Flags().Changed("format") {
 		return cli.BadInput("--json cannot be used with --format")

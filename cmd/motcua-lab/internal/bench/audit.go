@@ -238,7 +238,7 @@ func measureSeal(ctx context.Context, opts Options, db database, result *AuditRe
 }
 
 // writeFiller lengthens the ward's log to a size with made-up entries, because deciding ten million
-// would take an hour. They are hashed into the tree like any others, but the other readers skip them.
+// would take an hour. They are hashed into the tree like any others, but delivery and summaries skip them.
 func writeFiller(ctx context.Context, db database, size int64) error {
 	st, err := db.open(ctx)
 	if err != nil {

@@ -133,7 +133,7 @@ func Run(ctx context.Context, opts Options) (Report, error) {
 		defer debug.SetGCPercent(previous)
 	}
 
-	// These two open their own databases, with a virtual clock.
+	// These two need PostgreSQL with a virtual clock, so each runs alone, whatever else the options ask for.
 	if opts.Years > 0 {
 		err := measureYears(ctx, opts, &report)
 		return report, err

@@ -154,7 +154,7 @@ func execAll(ctx context.Context, on connection, statements []string) error {
 
 // copySummaries fills a city by copying the summaries and tallies of one district to others. The schema is "" or ends
 // in a dot, and no name contains a quote. The query indexes returns the names and definitions of the summary table's
-// indexes, which are dropped and rebuilt because that is much faster than maintaining them.
+// secondary indexes, which are dropped and rebuilt because that is much faster than maintaining them.
 func copySummaries(ctx context.Context, on connection, indexes, schema, from string, to []string) error {
 	rows, err := on.QueryContext(ctx, indexes)
 	if err != nil {

@@ -195,6 +195,8 @@ const pgMove = `with c as (
 	insert into motcua_ceiling.journal (district_id, case_id, seq, position, command_id, hash, bytes)
 	select district_id, case_id, $4, $11, $12, $13, $14 from c`
 
+// newCeiling copies the cases of the districts into the schema motcua_ceiling, and returns a ceiling that moves the
+// copies, with one connection for each caller.
 func (p *postgresDB) newCeiling(ctx context.Context, districts []string) (*ceiling, error) {
 	if _, err := p.admin.ExecContext(ctx, fmt.Sprintf(pgCopies, strings.Join(districts, ","))); err != nil {
 		return nil, err

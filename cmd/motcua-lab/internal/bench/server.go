@@ -168,7 +168,8 @@ func (s *ServerResult) measureQuery(ctx context.Context, q query, callers int, l
 	return nil
 }
 
-// growToCity adds the remaining districts, and about as many summaries as rows. It returns the number of summaries.
+// growToCity adds the remaining districts, and about as many made-up summaries as rows. It returns their number plus
+// that of the fixture's open cases.
 func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	names, err := c.loadCityDistricts(ctx)
 	if err != nil {

@@ -97,6 +97,8 @@ func (p *sqliteDB) measure(_ context.Context, run func() (sample, error)) (sampl
 	return s, err
 }
 
+// newCeiling copies the cases and journals of the districts, and returns a ceiling whose callers share one writer. The
+// WAL is polled after each write, because its frame number restarts when the log is reset.
 func (p *sqliteDB) newCeiling(ctx context.Context, districts []string) (*ceiling, error) {
 	db, err := p.openRaw("FULL")
 	if err != nil {

@@ -241,7 +241,8 @@ type plannedMove struct {
 	event, officer string
 }
 
-// receive opens the nth case and plans its moves. One case in five needs a supplement, and one in twenty is late.
+// receive opens the nth case and plans its moves. One case in five needs a supplement. One in twenty is granted only
+// after twelve days, which is late unless holidays intervene.
 func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agenda map[int][]plannedMove) error {
 	application := opening("bench")
 	application.Values["name"] = applicantName(n)
