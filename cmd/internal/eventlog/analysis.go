@@ -52,9 +52,9 @@ func traceID(t *Trace) string {
 	return strconv.Itoa(t.Index)
 }
 
-// Add counts one case, unless AnalysisOptions.Only names another, and does not keep the trace. Errors come from
-// AnalysisOptions.Row and AnalysisOptions.Finding, or from building a history for the latter. A start after its
-// completion is an [*Error].
+// Add counts one case, unless AnalysisOptions.Only names another, and does not keep the trace. An activity that starts
+// after its completion gives an [*Error]. Other errors come from AnalysisOptions.Row and AnalysisOptions.Finding, or
+// from building a history for the latter.
 func (a *Analysis) Add(trace *Trace) error {
 	id := traceID(trace)
 	if a.o.Only != nil && *a.o.Only != id {
@@ -73,7 +73,7 @@ func (a *Analysis) Add(trace *Trace) error {
 	a.countTimes(trace)
 	a.repeats.add(a.line.events, a.o.Repeats)
 
-	// Memory must not grow with the events of the log, so they are listed only for a case that was asked for.
+	// Listing the events of every case would hold the whole log in memory, so only a case that was asked for has them.
 	var detail *CaseDetail
 	if a.o.Only != nil {
 		detail = a.line.detail(id)

@@ -205,7 +205,8 @@ func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Forma
 		}
 	}
 
-	// Without times, any order of events would be made up.
+	// A CSV file needs its times, since without them any order of events would be made up, unless the user asked for
+	// the file's order. A column that a flag names has been checked above.
 	needsDefaultTimeColumn := format == CSV && timeColumn == "" && !opts.FileOrder
 	if needsDefaultTimeColumn && !has(opts.Instant) {
 		unknown = append(unknown, opts.Instant)

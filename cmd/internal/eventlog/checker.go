@@ -382,7 +382,8 @@ func standInOrganisation(m *procedure.Machine) (*organisation.Timeline, error) {
 	return empty.With(1, time.Time{}, calendar.Zone{}, f.Facts())
 }
 
-// resumeRoles returns the roles that may end the current suspension.
+// resumeRoles returns the roles that may end the current suspension: those that may make the move which began it.
+// They are spelled as the actors of a command; see standInOrganisation.
 func (k *checker) resumeRoles() []string {
 	mv := k.move(k.c.State, k.c.Suspension.Event)
 	if mv == nil {

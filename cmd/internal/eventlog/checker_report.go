@@ -60,7 +60,7 @@ func deviationKindOf(r *casefile.Refusal) DeviationKind {
 	case casefile.CodeLoopPolicy:
 		return DeviationLoopPolicy
 	}
-	// This includes an automatic move made too early, and any move while suspended.
+	// This includes the refusal of an automatic move, and of a move while the case is suspended.
 	return DeviationNoSuchMove
 }
 
@@ -363,7 +363,7 @@ func (k *checker) Report() checkReport {
 	for _, unit := range slices.Sorted(maps.Keys(tally.units)) {
 		report.Units = append(report.Units, unitTotal{unit, tally.units[unit]})
 	}
-	if len(report.Units) == 1 && report.Units[0].Unit == "" { // the log names no units, so there is nothing to compare
+	if len(report.Units) == 1 && report.Units[0].Unit == "" { // no named unit has any time to compare
 		report.Units = nil
 	}
 	return report

@@ -356,7 +356,8 @@ func (s *csvReader) assemble(index int) error {
 			s.attrs = append(s.attrs, Attribute{Key: key, Text: row[i]})
 			size += len(key) + len(row[i]) + traceItemOverhead
 
-			// A flattened log repeats the attributes of the case in every row. The first row counts.
+			// A flattened log repeats the attributes of the case in every row. The first row counts. csvCase would
+			// become a second concept:name, beside the id.
 			if caseKey, isOfCase := strings.CutPrefix(key, "case:"); isOfCase && event.Seq == 0 && key != csvCase {
 				trace.Attrs = append(trace.Attrs, Attribute{Key: caseKey, Text: row[i]})
 			}
