@@ -305,8 +305,8 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 		return typed, nil
 	}
 
-	// With isActorUnknown, printRefusal omits the refusal that the actor may not do this, because the message below
-	// gives the real reason. The built-in actors are valid although no officer has their names.
+	// With isActorUnknown, printRefusal omits (except with --json) the refusal that the actor may not do this, because
+	// the message below gives the real reason. The built-in actors are valid although no officer has their names.
 	isActor := isOfficer && (typed == f.Actor || typed == f.For)
 	isBuiltinActor := typed == casefile.Parent || typed == casefile.Program
 	if isActor && !isBuiltinActor {

@@ -158,12 +158,13 @@ func AdviseOfDamage(ctx context.Context, folder, db string, err error) error {
 	return &cli.ExitError{Status: cli.StatusFailed, Cause: err, Message: message}
 }
 
-// remedyOfDamage returns the way out that loses least.
+// remedyOfDamage returns the way out of a corrupt database: a rescued file, else removing a foreign -wal, else a
+// restore.
 func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 	if rescued, ok := FindRescued(folder, db); ok {
 		return rescued.Advice(db)
 	}
-	// A backup was copied over the database while the -wal of the old one was still there, and SQLite mixes the two.
+	// A backup was probably copied over the database while the -wal of the old one was still there. SQLite mixes them.
 	if cli.HasForeignWAL(db) {
 		return i18n.T("The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
 	}
@@ -217,7 +218,7 @@ func (b *Backups) run(ctx context.Context) {
 	}
 
 	for ctx.Err() == nil {
-		// UntrustedClock fails only if the store does. The system clock is then used.
+		// If UntrustedClock fails, the system clock is used.
 		now := time.Now()
 		if untrusted, _ := admin.UntrustedClock(ctx, b.Engine); untrusted != nil {
 			now = untrusted.Trusted.Local()
@@ -312,8 +313,8 @@ func removeBackups(files []string) error {
 	return nil
 }
 
-// ownFiles returns the nightly backups of the database, the oldest first, and logs the other files with such a name if
-// b.Log is set. It stores those of other databases in b.others, for the alerts.
+// ownFiles returns the nightly backups of the database, the oldest day first. For the alerts, it stores in b.others the
+// backups of other databases that have data.
 func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 	var others []string
 	defer b.others.Store(&others)

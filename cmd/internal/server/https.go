@@ -252,8 +252,9 @@ func (l *HTTPSListener) guard(s *http.Server) {
 			return
 		}
 
-		// A browser needs the server's own root before it can use HTTPS, so the page that offers the root, the root
-		// itself and the assets are served in plain HTTP. With a public authority, every plain request is redirected.
+		// A browser needs the server's own root before it can use HTTPS, so it may get the page that offers the root,
+		// the root itself and the assets in plain HTTP, and the home page leads there. With a public authority, every
+		// plain request is redirected to HTTPS.
 		hasOwnRoot := l.root != nil
 		path := r.URL.Path
 		isForTrustPage := path == "/trust" || path == "/trust/motcua.crt" || strings.HasPrefix(path, "/assets/")
