@@ -36,7 +36,7 @@ func caseListCmd(app *app) *cobra.Command {
 			if flags.Text != "" && !cmd.Flags().Changed("limit") {
 				flags.Limit = searchLimit
 			}
-			// A list of cases that still need work shows the most urgent first, unless --order is given.
+			// These filters select cases that need work, so the most urgent come first, unless --order is given.
 			if flags.Order == "" && (flags.Open || flags.Overdue || flags.Circulating) {
 				flags.Order = view.ByUrgency
 			}
@@ -111,8 +111,8 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 	return err
 }
 
-// adviseHead names, above a head's work list, the open cases whose findings go to that head. The session asks as that
-// officer from then on.
+// adviseHead names, above a head's work list, the open cases with unanswered findings that go to that head. The session
+// asks as that officer from then on.
 func (f *listFlags) adviseHead(ctx context.Context, s *session) error {
 	if err := s.viewAs(ctx, f.district, f.viewer); err != nil {
 		return err

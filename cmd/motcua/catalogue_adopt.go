@@ -72,8 +72,8 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) err
 		}
 	}
 
-	// Print the error here. After Ctrl-C it names the districts that are left, and
-	// cli.Interruptible would replace it.
+	// Print the error here. It may name the districts that are left, and after Ctrl-C cli.Interruptible would
+	// replace it.
 	if adoptErr != nil {
 		adoptErr = &cli.ExitError{Status: s.app.PrintError(adoptErr)}
 	}

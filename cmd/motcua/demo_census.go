@@ -60,8 +60,8 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 	return nil
 }
 
-// countStoredCases divides all cases of a district by their status. Unlike a report, it includes voided and child
-// cases, so that its figures match the counts by state.
+// countStoredCases divides the given cases of a district by their status. It counts voided and child cases like any
+// other, so that its figures match the counts by state.
 func countStoredCases(district *report.DistrictCount, cases []view.ListedCase) {
 	var working, waiting, suspended int
 	ended := map[procedure.Outcome]int{}

@@ -54,8 +54,8 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 	return folder.DailyReport(cal, framework, at)
 }
 
-// read reads the lists up to a day, or all of them if day is 0, and prints notes about unreadable parts on standard
-// error. Without names it reads the sample. After a successful read it saves any --column settings next to the lists.
+// read reads the named lists up to a day, or all of them if day is 0, and prints notes about them on standard error.
+// After a successful read it tries to save any --column settings next to them. Without names it reads the whole sample.
 func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.Folder, err error) {
 	corrections := listfile.Corrections{}
 	for _, column := range r.columns {

@@ -81,6 +81,7 @@ func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 	if len(report.Procedures) == 0 {
 		return cli.ErrBadInput
 	}
+	// The rest is advice for a person, which is left out with --json.
 	if p.JSON {
 		return nil
 	}

@@ -111,8 +111,8 @@ func (s *session) locateOfficer(ctx context.Context, district, typed string) (ho
 	return home, typed, err
 }
 
-// commandTime parses the --at of a command, which is the zero time for "", and keeps it in s.commandAt. If a district
-// file is planned by then, it moves a virtual clock at once, so that the file's names can be resolved.
+// commandTime parses the --at of a command and keeps it in s.commandAt. For "" it only returns the zero time. If a
+// district file is planned by then, it moves a virtual clock at once, so that the file's names can be resolved.
 func (s *session) commandTime(ctx context.Context, typed string) (time.Time, error) {
 	if typed == "" {
 		return time.Time{}, nil
