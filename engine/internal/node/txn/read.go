@@ -249,7 +249,7 @@ func (cs *Cases) ReplacementOf(
 		}
 
 		followers, err := cs.store.Followers(ctx, district, uuid.MustParse(c.ID))
-		if err != nil && !errors.Is(err, store.ErrNotFound) { // a district that this store lacks has no followers here
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return finding.NotReplaced, err
 		}
 		// The values of Replacement are ordered, so a follower that counts prevails over one that was dropped.
