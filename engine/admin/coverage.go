@@ -317,7 +317,7 @@ func (c *call) scheduledAdoptions(
 		if err != nil {
 			return nil, err
 		}
-		// The plan will be skipped: the district has moved past it, or it would undo a central administrator's decision.
+		// Such a plan is skipped: the district has moved past it, or it would undo a central administrator's decision.
 		if isOvertaken {
 			continue
 		}

@@ -64,7 +64,7 @@ func (s *search) delayingUnit() string {
 
 // workingUnit returns the unit that owed work for the longest working time before the case was
 // settled. Among equals, as when all work was done on a day off, it is the one that owed work for the longest
-// elapsed time, and then the first to have owed work.
+// elapsed time. A further tie goes to the first holder, or else to the first to have owed work.
 func (s *search) workingUnit() string {
 	units := []string{s.Entries[0].Holder.Unit} // the result if no unit is found to have worked
 	worked := map[string]time.Duration{}
