@@ -114,7 +114,7 @@ type layout struct {
 
 // findLayout returns the layout of a header row, which has a heading for the code and
 // two more known ones, or nil for any other row. Empty cells take their heading from the
-// row above, but the row must have at least one heading of its own.
+// row above, but the row must have at least one known heading of its own.
 func findLayout(above, cells []string, corrections Corrections) *layout {
 	if !slices.ContainsFunc(cells, func(c string) bool { return corrections.lookup(c).meaning != "" }) {
 		return nil // the common case

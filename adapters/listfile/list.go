@@ -108,7 +108,7 @@ func parse(book *officefile.Book, corrections Corrections) (*List, error) {
 		return list, nil
 	}
 
-	// A list may be empty, but only if it has a header, no codes in another column, and no numbers in that for codes.
+	// A list may be empty, but only if it has a header, no codes in another column, and no numbers in the code column.
 	header := reader.layout
 	if reader.codeHeading != "" {
 		return nil, &misplacedCodes{found: reader.codeHeading, expected: header.columns[header.at[Code]].Heading}

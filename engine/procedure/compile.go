@@ -236,7 +236,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 
 	state.Moves = c.buildStateMoves(path, def)
 	for _, move := range state.Moves {
-		// The file need give the title of an event at only one of its moves.
+		// It is enough for the file to give the title of an event at one of its moves.
 		if event := findNamed(c.m.Events, move.Event); event != nil {
 			move.Title = event.Title
 		}
