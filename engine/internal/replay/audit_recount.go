@@ -1,0 +1,121 @@
+package replay
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// recount counts one case again without some of its acts.
+type recount struct {
+	*caseAudit
+	entries []casefile.Entry // with those that have fallen due, but are not written yet
+	now     time.Time
+	err     error // the first
+}
+
+func (ca *caseAudit) newRecount() *recount {
+	r := &recount{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.now, ca.c.At)}
+
+	// The result must not depend on whether timers have been processed (law 5). An ended case can only have entries
+	// due from a corrected calendar.
+	if !ca.c.Ended() || len(ca.history.Recounts) > 0 {
+		var due casefile.Decision
+		r.err = casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, r.now, &due)
+		r.entries = slices.Concat(ca.entries, due.Entries)
+	}
+	return r
+}
+
+// decisiveActs returns the acts for which isWorseWithout holds, with at most one of versions, which are the acts that
+// chose the case's version, the latest first. If no act worsens the result when it is undone alone, it returns several
+// that do so together, or nil if it finds none.
+func (r *recount) decisiveActs(versions, others []act) []act {
+	var decisive []act
+	for _, other := range others {
+		if r.isWorseWithout(other) {
+			decisive = append(decisive, other)
+		}
+	}
+
+	// Without one version the case would have the one before, so only the latest that matters is named.
+	for _, versionAct := range versions {
+		if r.isWorseWithout(versionAct) {
+			decisive = append(decisive, versionAct)
+			break
+		}
+	}
+	if len(decisive) > 0 || len(others) == 0 {
+		return decisive
+	}
+
+	// No act matters alone. Try all the others together, and then those with one version at a time.
+	if len(others) > 1 && r.isWorseWithout(others...) {
+		return others
+	}
+	for _, versionAct := range versions {
+		together := append(slices.Clip(others), versionAct)
+		if r.isWorseWithout(together...) {
+			return together
+		}
+	}
+	return nil
+}
+
+// result is how a case counts in the figures, from the best to the worst.
+type result int
+
+const (
+	onTime      result = iota // or uncounted
+	stepOverdue               // it is on the overdue list for its present step alone
+	late
+)
+
+// isWorseWithout reports whether the case would have a worse result without some acts. An act that has no undo always
+// counts. If the recount fails, the error is kept in r.err.
+func (r *recount) isWorseWithout(acts ...act) bool {
+	var premises casefile.Premises
+	for _, undone := range acts {
+		if undone.undo == nil {
+			return true
+		}
+		undone.undo(&premises)
+	}
+
+	runs, err := casefile.Recount(premises, r.state, r.entries, r.now)
+	r.err = cmp.Or(r.err, err)
+
+	// Any late run of a clock makes the case late, and so does a late step if the procedure has no clocks.
+	// Otherwise only the present step of an open case counts, which is the last one.
+	var actual, recounted, actualStep, recountedStep result
+	for _, run := range runs {
+		switch {
+		case run.Timer != procedure.VisitClock || len(r.m.Clocks) == 0:
+			actual = max(actual, resultIf(run.WasLate, late))
+			recounted = max(recounted, resultIf(run.WouldBeLate, late))
+		case !r.c.Ended():
+			actualStep = resultIf(run.WasLate, stepOverdue)
+			recountedStep = resultIf(run.WouldBeLate, stepOverdue)
+		}
+	}
+	actual = max(actual, actualStep)
+	recounted = max(recounted, recountedStep)
+
+	// No shared figure counts a confidential case, so an act that made the case confidential hides its lateness.
+	becameConfidential := r.m.Confidential && premises.Machine != nil && !premises.Machine.Confidential
+	if becameConfidential {
+		actual = onTime
+	}
+	return recounted > actual
+}
+
+func resultIf(isLate bool, then result) result {
+	if isLate {
+		return then
+	}
+	return onTime
+}
