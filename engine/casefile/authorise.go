@@ -215,17 +215,19 @@ func (d *decider) leadsHoldingUnit(officer string) bool {
 	return d.view.Leads(officer, unit)
 }
 
-// MayAnswer reports whether a person may answer a question, in their own right or as a
+// MayAnswer returns a test of whether a person may answer a question about a case, in their own right or as a
 // substitute. whom is as in Command.For.
 func MayAnswer(
-	m *procedure.Machine, org *organisation.Timeline, c *Case, q Question, person, whom string, now time.Time,
-) bool {
-	cmd := &Command{Event: EventAnswer, Actor: person, For: whom, Questions: []Question{q}}
-	d := decider{m: m, org: org, c: c, cmd: cmd}
-	d.setView(now)
+	m *procedure.Machine, org *organisation.Timeline, c *Case, person, whom string, now time.Time,
+) func(Question) bool {
+	return func(q Question) bool {
+		cmd := &Command{Event: EventAnswer, Actor: person, For: whom, Questions: []Question{q}}
+		d := decider{m: m, org: org, c: c, cmd: cmd}
+		d.setView(now)
 
-	_, err := d.authoriseAnswer(now)
-	return err == nil
+		_, err := d.authoriseAnswer(now)
+		return err == nil
+	}
 }
 
 // Access tells why a person may read the personal values, reasons and notes of a case.

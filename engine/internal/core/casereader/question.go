@@ -42,12 +42,10 @@ func answersToRewrite(h *finding.History) (returned []*casefile.Entry) {
 // MayAnswer returns a test of whether person, who acts for whom, may answer a question. The
 // person casefile.Engine means anybody.
 func MayAnswer(c *presenter.Case, person, whom string, now time.Time) func(casefile.Question) bool {
-	return func(question casefile.Question) bool {
-		if person == casefile.Engine {
-			return true
-		}
-		return casefile.MayAnswer(c.Machine, c.Register.Timeline, c.File, question, person, whom, now)
+	if person == casefile.Engine {
+		return func(casefile.Question) bool { return true }
 	}
+	return casefile.MayAnswer(c.Machine, c.Register.Timeline, c.File, person, whom, now)
 }
 
 // QuestionOf addresses a finding to the parties that answer for it. Whoever only routed the
