@@ -222,7 +222,7 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 		row.Class = classes[urgent.Urgency]
 		row.When = urgent.When(b.m).In(b.lang)
 		row.Due = b.date(urgent.Due.Date)
-		// Only a case that is not overdue yet shows the time of day. Clock is 0 if the list gives none.
+		// Clock is 0 if the list gives no time of day.
 		if minutes := urgent.Due.Clock; urgent.Urgency != view.Overdue && minutes > 0 {
 			row.Due = fmt.Sprintf("%02d:%02d %s", minutes/60, minutes%60, row.Due)
 		}

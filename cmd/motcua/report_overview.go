@@ -31,8 +31,7 @@ or --circulating.`),
 				return err
 			}
 
-			// Each option can cost a read of the period's journals. The workbook asks for the rows, and other output
-			// for the findings.
+			// Each option can cost a read of the period's journals, so only one is asked for.
 			query.Rows = format == "xlsx"
 			query.Findings = !query.Rows
 			doc, err := report.For(s.Client).Overview(ctx, query)

@@ -92,7 +92,8 @@ func (a *Access) issue(ctx context.Context, table kv.Table, g grant, life time.D
 	return a.issueWith(ctx, table, g, life, random)
 }
 
-// issueWith is issue with the random part of the secret.
+// issueWith is issue for a caller that chooses the random part of the secret. The first set-up derives that part from
+// its link, instead of drawing it.
 func (a *Access) issueWith(
 	ctx context.Context, table kv.Table, issued grant, life time.Duration, random [32]byte,
 ) (secret string, _ grant, err error) {

@@ -66,7 +66,7 @@ func translate(v reflect.Value) {
 		for f := range encodedFields(v.Type()) {
 			translate(v.FieldByIndex(f.Index))
 		}
-	case !IsBilingual(v.Type()): // it holds no text, so it need not be copied
+	case !IsBilingual(v.Type()): // not copied; IsBilingual does not look into interfaces or arrays
 	case kind == reflect.Pointer:
 		v.Set(translated(v.Elem()).Addr())
 	case kind == reflect.Slice:

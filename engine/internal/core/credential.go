@@ -24,17 +24,18 @@ type Credential struct {
 	Until time.Time
 }
 
-// RecordCredential records a credential in the register of its officer's district, and then calls the Reset hooks if it
-// resets a password. Call it before the credential is issued. It is for a package that signs officers in, and checks no
-// right.
+// RecordCredential records a credential in the register of the district cred.For.District, and then calls the Reset
+// hooks if it resets a password. Call it before the credential is issued. It is for a package that signs officers in,
+// and checks no right.
 func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 	request := e.As(cred.By)
 	if cred.By.Officer == "" {
 		request = e.Operator()
 	}
 
-	// The context of the call caches registers, so it must not be used for the change below.
 	district := cred.For.District
+
+	// readCtx caches registers, so it must not be used for the change below.
 	readCtx, call, err := Begin(ctx, request, Present)
 	if err != nil {
 		return err
