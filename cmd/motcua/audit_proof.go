@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -61,39 +60,12 @@ With --seals, the proof uses the earliest saved seal that covers the whole case.
 	return cmd
 }
 
-// writeProof writes a proof to a file. Case numbers begin again in a new database, so the file may have the proof of
-// another case from an incompatible release, which this program could not make again.
 func writeProof(file string, proof *view.CaseProof) error {
-	if format := proofFormatOf(file); format != "" && format != proof.Format {
-		return cli.BadInput("%q is a proof from another release of motcua, so it was not overwritten; choose another name with --out", file)
-	}
-
 	return cli.WriteFile(file, func(w io.Writer) error {
 		encoder := json.NewEncoder(w)
 		encoder.SetIndent("", "  ")
 		return cli.WriteError(file, encoder.Encode(proof))
 	})
-}
-
-// proofFormatOf returns the format of the proof in a file, or "" if the file has no proof.
-func proofFormatOf(file string) string {
-	info, err := os.Stat(file)
-	if err != nil {
-		return ""
-	}
-	if !info.Mode().IsRegular() || info.Size() > maxProof {
-		return ""
-	}
-
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return ""
-	}
-	var head struct{ Format string }
-	if err := json.Unmarshal(text, &head); err != nil {
-		return ""
-	}
-	return head.Format
 }
 
 // maxProof is the most that is read of a proof, in bytes.

@@ -111,11 +111,19 @@ func TestNothingOfAnIncompatibleReleaseIsOverwritten(t *testing.T) {
 	_, err = db.Exec("pragma user_version = 12")
 	must(t, errors.Join(err, db.Close()))
 
+	status, seal, errs := runEnglish("", "audit", "seal")
+	if status != 0 {
+		t.Fatalf("audit seal: exit %d: %s", status, errs)
+	}
+	must(t, os.WriteFile("old/ward.seal", []byte(seal), 0o600))
+
 	before := digests(t, "old")
 	for line, want := range map[string]string{
 		"audit export --out old/backups/motcua-2026-12-01.db":     "is a database or a backup",
 		"audit prove 0001 --out old/backups/motcua-2026-12-01.db": "is a database or a backup",
 		"audit prove 0001 --out motcua.db":                        "is a database or a backup",
+		"audit export --out old/proof.json":                       "is a proof from another release",
+		"audit export --out old/ward.seal":                        "is a seal",
 		"audit prove 0001 --out old/proof.json":                   "is a proof from another release",
 		"district load phuong-hoan-kiem --db old/new.db":          "put the new database in another folder",
 	} {

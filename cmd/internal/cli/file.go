@@ -8,10 +8,12 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // OpenInput is like [OpenFile], but "-" means standard input.
@@ -143,19 +145,19 @@ func WriteError(name string, err error) error {
 // WriteFile calls write to produce a file atomically: the data goes to a temporary file in the same directory, which is
 // synced and renamed if write succeeds. Only its owner can read it (0600), also if it replaces another file,
 // because it may hold personal values. A symbolic link stays a link if its target exists; a dangling link is replaced.
-// A pipe or device is written directly. A name that ends in .gz is compressed. WriteFile refuses to replace a database
-// or a backup, but recognises one only if it can read the file.
+// A pipe or device is written directly. A name that ends in .gz is compressed. WriteFile refuses to replace a
+// database, a backup, a seal or another release's proof, but recognises one only if it can read the file.
 //
 // The error of write is returned as it is.
 func WriteFile(name string, write func(io.Writer) error) error {
+	if err := checkOverwritable(name); err != nil {
+		return err
+	}
+
 	target := name
 	if resolved, err := filepath.EvalSymlinks(name); err == nil {
 		target = resolved
 	}
-	if isDatabaseFile(target) {
-		return BadInput("%q is a database or a backup, so it was not overwritten; choose another name", name)
-	}
-
 	file, err := openDraft(target)
 	if err != nil {
 		if e, ok := errors.AsType[*os.PathError](err); ok {
@@ -164,6 +166,7 @@ func WriteFile(name string, write func(io.Writer) error) error {
 		message := i18n.T("cannot write file %q", name)
 		return &ExitError{Status: StatusBadInput, Message: withCause(message, err), Cause: err}
 	}
+
 	path := file.Name()
 	if path != target {
 		defer os.Remove(path) // finds nothing after the rename
@@ -182,31 +185,49 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	return WriteError(name, os.Rename(path, target))
 }
 
-// sqliteMagic begins every SQLite file.
-const sqliteMagic = "SQLite format 3\x00"
+// The ways in which the files begin that [checkOverwritable] protects.
+var (
+	databaseStart = regexp.MustCompile(`^SQLite format 3\x00`)
+	sealStart     = regexp.MustCompile(`^motcua/\S+\r?\n\d+\r?\n`)
+	proofStart    = regexp.MustCompile(`^\x{feff}?\{\s*"format":\s*"(motcua-proof-\d+)"`)
+)
 
-// isDatabaseFile reports whether a name is that of a SQLite file, whichever program or release wrote it. It reports
-// false for a file that it cannot read.
-func isDatabaseFile(name string) bool {
+// checkOverwritable refuses a file that this program could not make again: a SQLite database or backup of any release,
+// a seal, or a proof in another release's format. Case numbers begin again in a new database, so even the default name
+// of a new proof may be that of an old one.
+func checkOverwritable(name string) error {
+	start := startOfFile(name)
+	proof := proofStart.FindSubmatch(start)
+
+	switch {
+	case databaseStart.Match(start):
+		return BadInput("%q is a database or a backup, so it was not overwritten; choose another name", name)
+	case sealStart.Match(start):
+		return BadInput("%q is a seal, so it was not overwritten; choose another name", name)
+	case proof != nil && string(proof[1]) != view.ProofFormat:
+		return BadInput("%q is a proof from another release of motcua, so it was not overwritten; choose another name with --out", name)
+	}
+	return nil
+}
+
+// startOfFile returns the first 256 bytes of a regular file, or as many as can be read.
+func startOfFile(name string) []byte {
 	info, err := os.Stat(name)
 	if err != nil {
-		return false
+		return nil
 	}
 	if !info.Mode().IsRegular() {
-		return false // to read a pipe would wait for a writer
+		return nil // to read a pipe would wait for a writer
 	}
 
 	file, err := os.Open(name)
 	if err != nil {
-		return false
+		return nil
 	}
 	defer file.Close()
 
-	start := make([]byte, len(sqliteMagic))
-	if _, err := io.ReadFull(file, start); err != nil {
-		return false
-	}
-	return string(start) == sqliteMagic
+	start, _ := io.ReadAll(io.LimitReader(file, 256))
+	return start
 }
 
 // openDraft creates a private file next to target, or opens target itself if it is not a regular file.
