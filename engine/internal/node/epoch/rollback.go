@@ -277,7 +277,11 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 
 	// A district that is created next may have existed in the lost time. This comes last, because
 	// the item may be on a host that is down, which must not keep this district from going on.
-	return kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true)
+	if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
+		k.log.ErrorContext(ctx, "an epoch has begun, but a new district may not inherit it",
+			"district", known.District, "error", err)
+	}
+	return nil
 }
 
 // answering is a node's store, of which Districts leaves out those that do not answer.
