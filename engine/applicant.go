@@ -94,8 +94,9 @@ func (m applicantMatcher) earlierCases(
 			continue
 		}
 
-		// A namesake's case is only recorded, and not followed. A voided case that has passed the test above is
-		// followed even on the name alone.
+		// Following a case can move the new one's clocks and exclude officers, so a match by name is only recorded, for
+		// the finding refiled. A voided case is followed even on the name alone: its successor takes over its clocks,
+		// or else voiding a case and entering it again would hide a delay.
 		candidate := earlierCase{StoredCase: earlier, isNamesake: isOnlyByName && !earlier.Voided}
 		if candidate.isNamesake {
 			namesakes = append(namesakes, candidate)
@@ -214,6 +215,8 @@ func (m applicantMatcher) searchApplicant(
 		if slices.Contains(who.ids, text) { // it was searched for above
 			continue
 		}
+		// Unlike searchEach, this does not load each case to see whether it is hidden, which is slow for a common name.
+		// earlierCases checks that for the cases that match.
 		found, err := m.Store.Search(ctx, log, text, maxApplicantCases)
 		if err != nil {
 			return nil, err
@@ -477,6 +480,8 @@ func (r *request) applicant(described *presenter.Case) applicant {
 // the applicant's own next case from following it. similar is the result of similarCases.
 func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase, similar []store.Row) (bool, error) {
 	key := record.CaseKey(earlier.District, earlier.ID)
+	// The rows are at hand, so this check costs no read. It also counts a follower that was voided since, which
+	// IsFollowed below does not: such a follower blocks a new link only if it is among the similar cases.
 	if slices.ContainsFunc(similar, func(row store.Row) bool { return row.Follows == key.Case }) {
 		return true, nil
 	}
@@ -497,8 +502,7 @@ func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase
 		}
 	}
 
-	// A follower need not be among the similar cases, because an opening can name the case that it follows. Unlike the
-	// checks above, IsFollowed ignores a follower that was voided.
+	// A follower need not be among the similar cases, because an opening can name the case that it follows.
 	return m.IsFollowed(ctx, key)
 }
 

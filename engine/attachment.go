@@ -121,11 +121,12 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 
 	config := c.engine.core.Config
 	attachments := config.Attachments
-	if call.IsRewound() {
+	if call.IsRewound() { // a client for another time sends no command, so nothing could use the file
 		attachments = nil
 	}
 
-	// No quota applies to the operator, or where nothing is stored. Such an upload is bound to no uploader.
+	// The quota limits what one sender keeps in the store, so it is pointless if nothing is stored. The operator is the
+	// program that runs the engine and may upload for any officer, so it has no quota, and anybody may use its files.
 	if attachments == nil || call.IsOperator {
 		return receive(ctx, r, attachments, config.Random, anyUploader)
 	}
@@ -264,7 +265,7 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 		files = append(files, record.File{
 			Salt:   saltAndDigest[:sha256.Size],
 			Digest: saltAndDigest[sha256.Size:],
-			Name:   cleanFileName(string(name)),
+			Name:   cleanFileName(string(name)), // the caller can write any name into an ID, bypassing Named
 		})
 	}
 	return files, true
@@ -429,7 +430,7 @@ func (c call) documents(ctx context.Context, described *presenter.Case) ([]view.
 			}
 			shown.Files = append(shown.Files, shownFile)
 		}
-		if len(shown.Files) > 0 {
+		if len(shown.Files) > 0 { // there are none if it came on paper or was erased, or in an audit copy
 			shown.Type = shown.Files[0].Type
 			shown.Size = shown.Files[0].Size
 		}

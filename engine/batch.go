@@ -113,6 +113,7 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, e
 	var cases []lookup.Found
 	isNamed := map[[2]string]bool{} // by district and id, because different refs can name one case
 	for _, named := range batch.Cases {
+		// Seeing the case is enough here. Do checks the right to move it, and a denial there fails that case alone.
 		found, err := exec.Find.Case(ctx, named.Ref, auth.OpCaseShow)
 		if err != nil {
 			return nil, err

@@ -161,6 +161,8 @@ func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (na
 	name = described.Applicant()
 	contact = described.Values()[procedure.Phone]
 
+	// A child case, such as a request for an opinion, often has no such values of its own, but its officer may need to
+	// know and reach the applicant. Keeping to one district also means that no other database has to answer.
 	ref := described.File.Parent
 	hasBoth := name != "" && contact != ""
 	hasLocalParent := ref.District == described.File.District // false if there is no parent
@@ -195,12 +197,13 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 	switch {
 	case parent.Case == "":
 		return "", nil
-	case !c.Answers(ctx, parent.District): // its database is unreachable
+	case !c.Answers(ctx, parent.District): // its database is unreachable, which must not make the child unreadable
 		return c.Districts.LastTitle(parent.District).In(described.Lang), nil
-	case parent.District != described.File.District:
+	case parent.District != described.File.District: // described has the titles of its own district's units
 		return c.Districts.DistrictTitle(ctx, parent.District).In(described.Lang), nil
 	}
 
+	// The title is only a label on the child, so damage to the parent's journal must not fail the child's response.
 	journal, err := c.Node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return "", errmap.Wrap(err)
@@ -221,6 +224,8 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 // office has a standing objection to the parent case. It reveals nothing of the parent but the office's own answer, and
 // is "" if the parent's district does not answer, or if the parent or the earlier request is missing or corrupt.
 func (c call) earlierObjection(ctx context.Context, described *presenter.Case) (string, error) {
+	// The notice warns an officer who is about to answer, so an ended request needs none. It is only advice, so a
+	// silent parent district or a damaged relative drops it, and does not keep the officer from reading this request.
 	ref := described.File.Parent
 	if ref.Case == "" || described.File.Ended() || !c.Answers(ctx, ref.District) {
 		return "", nil
@@ -299,11 +304,14 @@ func (c call) completeChild(ctx context.Context, child *view.Child, parent *pres
 		return err
 	}
 
+	// A vacancy explains why the parent is kept waiting, so it is not looked up for a child that has ended.
 	if isOpen := child.Outcome == nil; isOpen {
 		if err := c.addVacancy(ctx, child, key); err != nil {
 			return err
 		}
 	}
+	// The parent's journal has the child's number, unless a restore came between request and opening. A district
+	// without epochs has had no restore, and is spared the read.
 	if wasRestored := len(parent.Register.Epochs()) > 0; wasRestored {
 		return c.addStoredNumber(ctx, child, key)
 	}
@@ -494,7 +502,8 @@ func (c call) rejectedSince(ctx context.Context, key store.Key) (*time.Time, err
 			continue
 		}
 
-		// The age is negative if the query is about a time before the rejection.
+		// The age is negative if the query is about a time before the rejection. An old letter is not shown,
+		// because the receiver may have meant its rejection, and nobody could then end the warning.
 		age := c.At.Sub(letter.Since)
 		if age < 0 || age >= subscription.DeadLetterAge {
 			continue

@@ -49,7 +49,7 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	doc.Cases = make([]view.ListedCase, len(page))
 	for i := range page {
 		doc.Cases[i] = *page[i].View
-		if call.Who.IsApplicant() {
+		if call.Who.IsApplicant() { // applicants are not told which officer has their case, as in Client.Case
 			doc.Cases[i].Case = presenter.WithoutOfficers(doc.Cases[i].Case)
 		}
 	}
@@ -114,6 +114,7 @@ func (c call) completeOwn(ctx context.Context, query *Query, doc *view.ListedCas
 		}
 	}
 
+	// A search shows the applicants without being asked, so that the user can tell which hit is the person they want.
 	if query.Applicants || query.Text != "" {
 		if err := c.Read.AddPrivate(ctx, own); err != nil {
 			return err

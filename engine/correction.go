@@ -42,7 +42,8 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 		return err
 	}
 
-	// Two cases that both name no applicant cannot be compared, and pass as having the same one.
+	// Two cases that both name no applicant cannot be compared. They pass as having the same one, or else a case of a
+	// procedure that asks for no applicant could not be voided as a duplicate.
 	bothUnknown := later.isUnknown() && earlier.isUnknown()
 
 	// The time of settlement counts and not the end, because a case has not ended while its result awaits collection.
@@ -53,7 +54,8 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 	settled := described.History.Settled
 	wasSettledBefore := !settled.IsZero() && settled.Before(duplicate.Opened)
 
-	// Versions of one procedure can differ in confidentiality, and their cases then do not count as duplicates.
+	// Versions of one procedure can differ in confidentiality. Their cases then do not count as duplicates, because the
+	// entry names the original: an ordinary case would reveal a confidential one to all its readers.
 	isSameProcedure := original.Procedure == duplicate.Procedure &&
 		original.Machine.Confidential == duplicate.Machine.Confidential
 
@@ -94,10 +96,11 @@ func (x executor) loadCorrectionInputs(ctx context.Context, req *request, curren
 		return x.findReceiptVersions(ctx, req, current)
 	}
 
-	// The original may have been voided while the correction waited. It is looked up with the operator's rights,
-	// which reveals nothing: the pending correction names it to every reader already.
+	// The original may have been voided while the correction waited, and voiding this one too would leave the applicant
+	// with no case. It is looked up as the operator, because the head who answers may not be allowed to see it.
+	// That does not reveal its number, which the pending correction names already.
 	operator := x.With(x.Operator().ConfinedTo(req.key.District))
-	operator.Rights.ActAs("")
+	operator.Rights.ActAs("") // With carries over the officer for whom the operator acts, and so their limits
 	originalKey, err := operator.Find.OwnCase(ctx, current.Pending.DuplicateOf, auth.OpCaseShow)
 	if err != nil {
 		return err

@@ -164,7 +164,7 @@ func (x executor) otherDesksOptions(
 			continue
 		}
 
-		if option.Refusal != nil {
+		if option.Refusal != nil { // a move that is refused for now stays listed, with a readable reason
 			x.useDisplayNames(ctx, req, option.Refusal)
 		}
 		option.Fields = slices.DeleteFunc(option.Fields, isOfficerField)

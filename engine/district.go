@@ -135,7 +135,7 @@ func (c call) districtResponse(ctx context.Context, name string) (doc view.Distr
 		return doc, err
 	}
 	mayOpen := func(m *procedure.Machine) bool {
-		if c.IsOperator {
+		if c.IsOperator { // it has no role of its own, and names the officer in each command
 			return true
 		}
 		hasRight := openingReach > auth.ReachNothing && c.Rights.CheckOpening(m) == nil
@@ -158,6 +158,7 @@ func (c call) districtResponse(ctx context.Context, name string) (doc view.Distr
 		}
 	}
 
+	// The response refers to merged districts and to bound units by id. Those of other districts need their titles.
 	mergedDistricts := append(slices.Clone(doc.Continues), doc.ContinuedBy)
 	doc.Elsewhere, err = c.TitlesElsewhere(ctx, mergedDistricts, boundUnits)
 	if err != nil {

@@ -374,7 +374,8 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 	isOpening := req.newCase != nil
 
 	// A hidden case does not exist for the caller. An opening is exempt, because it asks for a new case. So is a
-	// migration, which also moves the cases that its sender may not see.
+	// migration, which also moves the cases that its sender may not see. Neither uses the answer, so neither is stopped
+	// by a failure to get it.
 	isHidden, err := x.Rights.IsHidden(ctx, machine, loaded.Case)
 	if !isOpening && req.migration == nil {
 		if err != nil {
@@ -462,7 +463,9 @@ func (x executor) whyUploadIsUnusable(ctx context.Context, name string, file rec
 	}
 	closeErr := upload.Close()
 
-	// The file was opened only for its state, so a failure to close it does not make a waiting upload unusable.
+	// A waiting upload is usable whether or not it closes. For any other, a failure to close is reported as a fault of
+	// the store in place of the reason, so even the retry of an accepted command fails. The exception is
+	// ErrNotFound, which, as from Open above, means that the file is gone and not that the store has failed.
 	isWaiting := !upload.Attached && x.Config.Now().Sub(upload.Stored) < txn.AttachmentLife
 	switch {
 	case isWaiting:

@@ -51,7 +51,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 		return err
 	}
 
-	if form == nil {
+	if form == nil { // this precedes checkIsNext, so that a draft can be deleted after the case has moved on
 		return call.deleteDraft(ctx, key, event)
 	}
 	if err := c.checkIsNext(ctx, key, event); err != nil {
@@ -158,7 +158,8 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 		return nil, err
 	}
 
-	// Drafts are stored by officer id, and in another district the caller's id is somebody else's.
+	// Drafts are stored by officer id, and in another district the caller's id is somebody else's. The operator belongs
+	// to no district, but its drafts have the empty id, which is no officer's.
 	belongs, err := call.Rights.BelongsTo(ctx, key.District)
 	if err != nil {
 		return nil, err
@@ -171,7 +172,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 	if err != nil {
 		return nil, err
 	}
-	if saved == nil || call.At.Sub(saved.At) > draftLife {
+	if saved == nil || call.At.Sub(saved.At) > draftLife { // an expired draft can stay until a SaveDraft clears it
 		return nil, nil
 	}
 

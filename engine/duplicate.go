@@ -42,7 +42,8 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 		return nil, err
 	}
 
-	// The case that this very opening has made is not its duplicate.
+	// On a retry, the case that this very opening has made exists, and is not its duplicate. Its id is derived as in
+	// openCase: from the key if there is one, and otherwise from the command's id.
 	if o.Key != "" {
 		self = lookup.KeyedID(described.File.District, o.Key)
 	}
@@ -83,6 +84,7 @@ func (m applicantMatcher) duplicates(
 		if err != nil {
 			return nil, err
 		}
+		// Applying again after a case has ended, or under another procedure, does not enter the same matter twice.
 		if other.Outcome != "" || other.Procedure != described.Machine.Name {
 			continue
 		}
@@ -100,6 +102,8 @@ func (m applicantMatcher) duplicates(
 			return nil, err
 		}
 
+		// A match would tell the caller who the other case's applicant is, so it needs the right to read that. The scan
+		// finds an application that was entered twice with the name typed in two ways.
 		if mayRead && (who.is(theirs) || hasAnyScan(private, scans)) {
 			numbers = append(numbers, other.Number)
 		}

@@ -76,6 +76,7 @@ func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (
 		return Result{}, errs.New(ErrInvalid, "an external case has only the personal values «applicant» and «phone»")
 	}
 
+	// The reason is kept in the register, and no decision of a journal checks it, so its limits are checked here.
 	reason := req.cmd.Values[Reason]
 	if strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
 		return Result{}, errs.New(ErrInvalid, "an erasure needs a reason of up to 300 characters")
@@ -89,7 +90,7 @@ func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (
 	code := found.External.Code()
 	result := externalResult(req, found.District, code, casefile.Erased)
 	newRecords := func(state *register.State) ([]register.Record, error) {
-		if _, erased := state.Lists(); erased[code] {
+		if _, erased := state.Lists(); erased[code] { // one record covers all lists, so a repeat needs no second
 			result.Replayed = true
 			return nil, nil
 		}

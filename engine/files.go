@@ -56,6 +56,7 @@ func LookupIn(files iter.Seq[File]) source.Lookup {
 				}
 			}
 
+			// The first file keeps the bare name, so the caller chooses among versions by the order of the files.
 			found[versioned] = file
 			if _, exists := found[definition.Name]; !exists {
 				found[definition.Name] = file
@@ -109,6 +110,8 @@ func readOwnFiles(config *Config) (*ownFiles, error) {
 			return err
 		}
 
+		// Folders such as .git and .github belong to tools. Their YAML files would be taken for faulty procedures,
+		// because that is the kind of any file that declares no other. The root is named "." but is not hidden.
 		isHiddenFolder := entry.IsDir() && name != "." && entry.Name()[0] == '.'
 		if isHiddenFolder {
 			return fs.SkipDir
@@ -129,14 +132,14 @@ func readOwnFiles(config *Config) (*ownFiles, error) {
 		return nil, errs.Invalid(err)
 	}
 
-	if found == 0 {
+	if found == 0 { // probably a wrong folder or embed pattern, which would otherwise go unnoticed
 		return nil, errs.New(ErrInvalid, "Config.Files has no .yaml file")
 	}
 	return own, nil
 }
 
-// add keeps a file with the others of its kind. It parses a calendar or a framework at once, and ignores a file of an
-// unknown kind.
+// add keeps a file with the others of its kind. It parses a calendar or a framework at once, because Open hands them
+// to the configuration before anything is loaded. It ignores the mapping of an external list, which Open does not use.
 func (own *ownFiles) add(file File) error {
 	switch source.KindOf(file.Text) {
 	case source.KindProcedure:
@@ -203,7 +206,7 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
 		}
 	}
 
-	// The districts that continue others are loaded last, so that they come after those that no merger has formed.
+	// A district that continues others builds on their registers, so it comes after those that no merger has formed.
 	var (
 		first, merged []ownDistrict
 		ids           []string
@@ -370,6 +373,8 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside
 
 	isNewer := isNew || revision > max(state.Revision, 1)
 	if !isNewer {
+		// Neither case deserves a warning: an old replica starts with an outdated file during an upgrade, and an
+		// ordinary restart finds its own file loaded.
 		isOutdated := revision < state.Revision
 		isLoaded := string(stored) == digest
 		if isOutdated || isLoaded {
@@ -402,7 +407,8 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside
 		return err
 	}
 
-	// A file without officers gets only the warnings about its calendar. SetStaff will return the others.
+	// A file without officers leaves the staff to SetStaff, so warnings of vacant roles are premature. It gets only
+	// the warnings about its calendar, and SetStaff will return the others.
 	warnings := loaded.Warnings
 	if len(own.parsed.People()) == 0 {
 		warnings = source.CalendarWarnings(own.parsed.Calendar+".yaml", calendarText)
@@ -422,7 +428,7 @@ func (e *Engine) ownOptions(ctx context.Context, own ownDistrict, isNew bool) (d
 		follow   map[string]int
 		err      error
 	)
-	if !isNew {
+	if !isNew { // a new district has no staff to keep, and no running versions to replace
 		current, position, err = e.core.Districts.CurrentFile(ctx, own.parsed.District)
 		if err != nil {
 			return districts.LoadOptions{}, err

@@ -68,6 +68,8 @@ func (e *Engine) Health(ctx context.Context) (health Health, err error) {
 		return health, err
 	}
 
+	// A virtual clock stands still, so its user needs these dates to know when to advance it. On a real clock they
+	// come by themselves, and a monitor is spared reading the plans of every district.
 	if health.IsVirtual {
 		health.Planned, err = e.core.Districts.PlannedDates(ctx, "")
 		return health, err
@@ -86,12 +88,12 @@ func (e *Engine) undelivered(ctx context.Context) (failed, rejected []view.Parke
 		return nil, nil, err
 	}
 	subscriptions := e.core.Node.Subscriptions.All()
-	if len(subscriptions) == 0 {
+	if len(subscriptions) == 0 { // no dead letter can be this engine's, so none is read
 		return nil, nil, nil
 	}
 
 	for _, parked := range allParked {
-		if parked.HasFailed() {
+		if parked.HasFailed() { // a case can also be parked without any failure, which is no matter of health
 			failed = append(failed, districts.DescribeParked(parked, e.core.Config.Language))
 		}
 	}
@@ -99,7 +101,7 @@ func (e *Engine) undelivered(ctx context.Context) (failed, rejected []view.Parke
 	letters, err := e.core.Districts.DeadLetters(ctx, "")
 	_, err = directory.Missing(err) // a district that does not answer is no error
 	for _, letter := range letters {
-		if subscriptions[letter.Subscription] != nil {
+		if subscriptions[letter.Subscription] != nil { // other programs that share the store have letters too
 			rejected = append(rejected, districts.DescribeDeadLetter(letter, e.core.Config.Language))
 		}
 	}

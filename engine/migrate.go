@@ -134,7 +134,8 @@ func (x *migrator) prepare(ctx context.Context) error {
 
 // authors returns the result of author for each district.
 func (x *migrator) authors(ctx context.Context, districts []string) ([]string, error) {
-	// Each district may have an officer of that name.
+	// Each district may have an officer of that name. Only the operator chooses an author; for any other caller, author
+	// accepts no name but their own.
 	isUnqualified := x.By != "" && !strings.Contains(x.By, ":")
 	if x.IsOperator && len(districts) > 1 && isUnqualified {
 		return nil, &Error{
@@ -200,7 +201,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	if err != nil {
 		return err
 	}
-	mayList := reach > auth.ReachNothing
+	mayList := reach > auth.ReachNothing // the right to migrate cases does not include the right to learn their numbers
 
 	for _, log := range logs {
 		for row, err := range store.All(ctx, x.Store, store.Query{District: log, Status: store.Open}) {

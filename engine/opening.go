@@ -75,6 +75,8 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 		return Result{}, err
 	}
 
+	// Naming the applicant is optional. The id is personal data, so the journal gets a commitment, and the id itself
+	// is stored as a private value that can be erased.
 	if opening.Applicant != "" {
 		req.newCase.Applicant, err = req.conceal(record.ApplicantName, []byte(opening.Applicant))
 		if err != nil {
@@ -97,6 +99,7 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 		}
 	}
 
+	// An earlier time of receipt is recorded by a second command, which follows the opening.
 	execute := exec.execute
 	if opening.Received != "" {
 		execute = exec.openReceivedEarlier
@@ -164,6 +167,8 @@ func (x executor) link(ctx context.Context, req *request) (err error) {
 		}
 	}
 
+	// A voided case keeps the id that its key stands for, so openByKey would collide with it. Its replacement gets the
+	// same key under another id, and a program that knows the matter by that key can go on using it.
 	key := norm.NFC.String(req.opening.Key)
 	followsVoidedWithKey := earlier.Case != nil && earlier.Voided && earlier.Key != ""
 	switch {
