@@ -142,7 +142,8 @@ var noPartInCases = i18n.T("this post does not handle cases here")
 func (x executor) options(ctx context.Context, req *request, subject *presenter.Case) ([]view.Option, error) {
 	req.key = record.CaseKey(subject.File.District, subject.File.ID)
 
-	// The desk of another district gets only the moves of a desk.
+	// A desk that took the case in for this district gets only the moves of a desk. Its officer is named with their own
+	// district, because their plain id may be somebody else's here.
 	tookIn, err := x.Rights.TookIn(ctx, subject.Machine, subject.File)
 	if err != nil {
 		return nil, err
@@ -170,6 +171,7 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 	}
 
 	for i := range options {
+		// Forms answers an event that it does not know with a refused option that has no title.
 		option := &options[i]
 		isUnknownEvent := option.Title.IsZero() && option.Refusal != nil
 		if isUnknownEvent {
@@ -186,8 +188,8 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 		return subject.Options(options), nil
 	}
 
-	// An applicant sees only their own options. If they have named an officer's event, they get its refusal
-	// and not an empty list.
+	// An applicant sees only their own options. If they have named an officer's event, they get its refusal and not an
+	// empty list. Before the case is opened there is no event to choose, so the opening's option is not tested here.
 	if event != "" && subject.File.Started() {
 		named := &options[0]
 		if named.Refusal != nil && !slices.Contains(named.By, Applicant) {
@@ -252,6 +254,7 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 		return nil, errmap.Wrap(err)
 	}
 
+	// The form of an answer needs the case's findings, which the call above did not have, so it is built separately.
 	wantsAnswerOption := event == "" || event == AnswerFinding
 	if mayLookUp && wantsAnswerOption && !slices.Contains(req.disabled, AnswerFinding) {
 		options, err = req.addAnswerOption(subject, options)
@@ -279,6 +282,8 @@ func (r *request) forms(subject *presenter.Case) ([]casefile.Option, error) {
 // the request names one. It then leaves the request with the event AnswerFinding.
 func (r *request) addAnswerOption(subject *presenter.Case, options []casefile.Option) ([]casefile.Option, error) {
 	r.questions = r.questionsIn(subject)
+	// The option is offered unasked only to somebody who has a finding to answer. A request that names a finding gets
+	// it in any case, so that the caller sees the form or the refusal.
 	if r.cmd.Finding == "" {
 		mayAnswer := casereader.MayAnswer(subject, r.cmd.Actor, r.cmd.For, r.now)
 		if !slices.ContainsFunc(r.questions, mayAnswer) {
@@ -320,6 +325,7 @@ func (r *request) questionsIn(subject *presenter.Case) []casefile.Question {
 		first = open[i]
 	}
 
+	// The leading question may be among the open ones, and must not be listed twice.
 	others := slices.DeleteFunc(open, func(q casefile.Question) bool {
 		return q.Indicator == first.Indicator && slices.Equal(q.Cites, first.Cites) && slices.Equal(q.Parties, first.Parties)
 	})

@@ -82,7 +82,8 @@ func (x executor) follow(ctx context.Context, req *request, earlier txn.StoredCa
 		return nil
 	}
 
-	// The new case may take over the receipt and the lateness of a voided one, so it must not be somebody else's.
+	// The new case may take over the receipt and the lateness of a voided one, so it must not be somebody else's. If
+	// either names no applicant, there is nothing to compare, and the caller's word is taken.
 	theirs, err := x.applicants().applicantOf(ctx, earlier, earlier.Seq)
 	if err != nil {
 		return err
@@ -193,7 +194,9 @@ func (x executor) inferPredecessor(
 		return false, err
 	}
 
-	// The earlier case must have been withdrawn, refused or voided shortly before this opening.
+	// The earlier case must have been withdrawn, refused or voided shortly before this opening. A withdrawal or refusal
+	// counts for resubmissionWindow, and a voided case for as long as it hands on its receipt. A case that ended after
+	// the time of this opening cannot be what the opening resubmits.
 	endedAgo := req.now.Sub(predecessor.Ended)
 	isResubmission := mayResubmit(predecessor.Outcome) && endedAgo <= resubmissionWindow
 	isRecent := isResubmission || predecessor.TakesOver(state.LatestCalendar(), req.now)
@@ -201,6 +204,7 @@ func (x executor) inferPredecessor(
 		return false, nil
 	}
 
+	// A case that has been handed in again already is continued by that later case, and not by this one.
 	hasSuccessor, err := x.applicants().isResubmitted(ctx, earlier, similar)
 	if err != nil {
 		return false, err

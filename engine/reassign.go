@@ -64,6 +64,7 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 func (c *Client) beginReassignment(
 	ctx context.Context, asked *Reassignment,
 ) (leader *Client, doc view.Reassignment, err error) {
+	// A dry run writes nothing, so it need not be rejected, as a change is, while the clock is not trusted.
 	mode := core.Change
 	if asked.DryRun {
 		mode = core.RegisterQuery
@@ -146,6 +147,7 @@ func (c *Client) assignEach(
 
 	refusals := make([]*view.RefusalDetail, len(cases))
 	for i, result := range results {
+		// A refusal concerns one case, and is listed. Any other error fails the call, which can be repeated.
 		if refused, ok := errors.AsType[*RefusedError](result.Err); ok {
 			refusals[i] = &refused.Detail
 		} else if result.Err != nil {

@@ -193,7 +193,8 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 		return err
 	}
 
-	// The earliest receipt counts.
+	// The earliest receipt counts. A stated time that cannot be read is passed over, and reported when the receipt is
+	// tried.
 	cal := state.LatestCalendar()
 	receipt := req.now
 	if predecessor.TakesOver(cal, req.now) {
@@ -214,8 +215,8 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 		return nil
 	}
 
-	// If only the version in force is confidential, the case gets that one. inForce is 0 if the district has dropped
-	// the procedure since the receipt.
+	// If only the version in force is confidential, the case gets that one, or an earlier receipt would show the case to
+	// officers who may not see it. inForce is 0 if the district has dropped the procedure since the receipt.
 	inForce := state.Timeline.At(req.now).Version(atReceipt.Name)
 	if inForce > 0 && !atReceipt.Confidential {
 		current, err := x.Districts.Procedure(ctx, atReceipt.Name, inForce)
@@ -239,6 +240,7 @@ func (x executor) findReceiptVersions(ctx context.Context, req *request, file *c
 		return nil
 	}
 
+	// The head's answer to a pending receipt does not repeat the time, so that is taken from the case.
 	var stated time.Time
 	switch {
 	case file.Pending != nil && file.Pending.Event == ReceivedEarlier:

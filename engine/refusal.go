@@ -24,6 +24,7 @@ func (x executor) requestError(ctx context.Context, req *request, err error) err
 		return errs.New(ErrConflict, "too many people are changing the case at once").
 			WithHint("try again").WithCause(err)
 	}
+	// A request without newCase is for an existing case, so what was not found is that case.
 	if req.newCase == nil {
 		return errmap.NotFound(err, errmap.NoCase(req.key.Case.String()))
 	}

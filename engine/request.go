@@ -125,6 +125,7 @@ func (x executor) draftRequest(cmd Command) (*request, error) {
 	who := x.Who
 	base, isValidBase := record.ParseBase(cmd.Base)
 	namesOtherActor := cmd.Actor != "" && cmd.Actor != who.Actor()
+	// The channel is recorded with the command, so a caller must not claim that of a service or of a receipt.
 	isOrdinaryChannel := slices.Contains([]Channel{"", auth.SignedIn, auth.WithToken, auth.CommandLine}, who.Channel)
 	// Engine.Supply acts in this way for an applicant who has given the code on their receipt.
 	isByReceipt := x.IsOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant
@@ -250,6 +251,7 @@ func (c *Command) separateAmounts(machine *procedure.Machine) error {
 				WithHint("attach its file").About(errs.NounDocument)
 		}
 
+		// VisitClock stands for the limit of the current visit, which is not among the procedure's clocks.
 		if name == procedure.VisitClock || machine.Clock(name) != nil {
 			// Both maps belong to the caller, so only copies are changed.
 			amounts := map[string]string{name: c.Values[name]}
@@ -364,7 +366,7 @@ func (r *request) addValues(cmd *casefile.Command, machine *procedure.Machine, c
 		value := r.cmd.Values[name]
 		switch {
 		case strings.TrimSpace(value) == "":
-			// A blank value counts as absent.
+			// A form sends its unfilled fields too, so a blank value counts as absent.
 		case name == DuplicateOf && r.duplicateOf != "":
 			// The original case has been looked up, and cmd.DuplicateOf has its number.
 		case name == Stated && takesStated(machine, cmd.Event):
@@ -446,6 +448,8 @@ func (r *request) input(machine *procedure.Machine, cal *calendar.Calendar, name
 		}
 	}
 
+	// The journal cannot be erased, so it gets only a commitment to a personal value. A reason is free text, which may
+	// name anybody, and so counts as personal.
 	isPersonal := name == Reason || (field != nil && field.Personal)
 	if !isPersonal {
 		return input, nil
@@ -481,6 +485,7 @@ func (r *request) files() iter.Seq2[string, record.File] {
 
 // document converts one of Command.Documents, and adds the list of its files to r.private.
 func (r *request) document(name string) (document casefile.Document, err error) {
+	// A document without files was handed in on paper, which an applicant cannot attest for themselves.
 	files, ok := parseAttachment(r.cmd.Documents[name])
 	isOnPaper := len(files) == 0
 	switch {

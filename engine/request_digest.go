@@ -42,6 +42,7 @@ func (r *request) contentHash() [32]byte {
 	opening := r.opening
 	out := journal.NewWriter(nil)
 
+	// An opening has no case yet that the caller could have named. It is identified by its own fields below.
 	if opening == nil {
 		out.Text(1, r.key.Case.String())
 	}
@@ -54,6 +55,7 @@ func (r *request) contentHash() [32]byte {
 	writePairs(out, 8, cmd.Amounts)
 	writePairs(out, 9, cmd.Values)
 
+	// Lacks is a set, so a retry may list it in another order.
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(cmd.Lacks))) {
 		out.Item(10, name)
 	}

@@ -46,6 +46,7 @@ func (c *Client) Resolve(ctx context.Context, noun errs.Noun, in Scope, typed st
 	call.Rights.ActAs(in.Actor)
 	typed = strings.TrimSpace(typed)
 
+	// The caller's right is checked here for a district. For the other nouns, the lookup that is called checks it.
 	switch noun {
 	case errs.NounDistrict:
 		if err := call.Rights.Check(ctx, auth.OpDistrictList, "", ""); err != nil {

@@ -41,6 +41,7 @@ func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, 
 	}
 
 	doc = view.Answer{Case: described.Summary(), Command: result.Command, Replayed: result.Replayed}
+	// An applicant must learn no officer's name and nothing of other cases, which the notices below may tell.
 	if call.Who.IsApplicant() {
 		doc.Entry = described.ApplicantEntry(&result.Entry)
 		call.addChangesSince(ctx, described, &doc)
@@ -55,6 +56,7 @@ func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, 
 	}
 	doc.Warning = described.WithCalendarNotice(doc.Warning)
 	call.addChangesSince(ctx, described, &doc)
+	// An overdue case says where it became late, so that its present holder is not blamed for an earlier one's delay.
 	if doc.Overdue {
 		doc.Inherited, _ = call.Read.Inherited(ctx, described) // optional, like the names
 	}
@@ -118,6 +120,7 @@ func (x executor) foldAfter(ctx context.Context, result *Result) (txn.StoredCase
 		if err != nil {
 			return txn.StoredCase{}, err
 		}
+		// The engine appends the consequences of a command at the command's own time, and under no command id.
 		isConsequence := entry.Actor == casefile.Engine && entry.Command == "" && entry.At.Equal(result.Entry.At)
 		if !isConsequence {
 			break

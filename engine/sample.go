@@ -89,11 +89,12 @@ func (c call) draw(ctx context.Context, district string, query *Query) ([]listin
 		return nil, nil, err
 	}
 
-	// Every matching case within the bounds takes part, except external ones.
+	// Every matching case within the bounds takes part, whatever the query's limit. External cases do not, because they
+	// have no journal in the logs from which the draw could be repeated.
 	query.Own = true
 	query.Limit = 0
 	var lots []lot
-	if len(query.Sample.UpTo) == 0 { // the caller has given neither a seal nor bounds
+	if len(query.Sample.UpTo) == 0 { // without a seal or bounds, there is no earlier state to which the draw must keep
 		lots, err = c.listedLots(ctx, district, query, bounds)
 	} else {
 		lots, err = c.sealedLots(ctx, *query, bounds)
@@ -187,6 +188,7 @@ func (c call) sealedCases(
 
 	agrees := tree.N == size
 	for _, sealed := range seals {
+		// A seal of another log, or of another size, has a hash that cannot be compared with this tree.
 		if sealed.District != log || sealed.Log.N != size {
 			continue
 		}

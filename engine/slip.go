@@ -97,6 +97,8 @@ func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) 
 			return slip, false, err
 		}
 	}
+	// The slip of a child case shows the applicant and the values of its root. The right to those is not required:
+	// without it, the slip keeps the child's own applicant.
 	if subject.Root != nil {
 		if err := c.Read.AddPrivate(ctx, subject.Root); err != nil {
 			return slip, false, err
@@ -181,7 +183,8 @@ func (c *Client) registerSlip(ctx context.Context, query *SlipQuery) (slip view.
 		return slip, err
 	}
 
-	// Child cases and confidential cases are left out, so a page may have fewer rows than its limit.
+	// The register lists the applications that were received, and a child case is none. A confidential case is left out
+	// even for its readers, because others may see the printed page. So a page may have fewer rows than its limit.
 	slip = district.RegisterSlip(query.From)
 	for _, item := range page {
 		if item.View.Parent != nil || item.Own.Machine.Confidential {

@@ -125,6 +125,7 @@ func (e *Engine) Retry(ctx context.Context, name string) error {
 		}
 	}
 
+	// The subscription may run on other engines, which the announcement makes look for the retries.
 	if err := e.core.AnnounceSubscriptions(ctx); err != nil {
 		return err
 	}

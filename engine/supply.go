@@ -80,6 +80,7 @@ func (e *Engine) Supply(
 		return doc, err
 	}
 
+	// The files have been handed in, so they must not count against a later request for documents.
 	e.uploads.reset(sender)
 	return e.Receipt(ctx, number, code, lang)
 }
@@ -152,9 +153,9 @@ func (e *Engine) findSupplied(
 
 	// No waiting case has the base. The files must not go to a descendant that the applicant did not mean.
 	switch {
-	case root.HasUnreadParts:
+	case root.HasUnreadParts: // the base may belong to a descendant in a district that does not answer
 		return nil, nil, errs.New(ErrUnavailable, "an office that works on this case cannot be reached now")
-	case len(root.Parts) > 0:
+	case len(root.Parts) > 0: // descendants wait, but not for the request that the applicant saw
 		return nil, nil, changedRequestError()
 	}
 
@@ -194,7 +195,7 @@ func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (A
 
 	var head fileHead
 	first, err := buffered.Peek(len(head.b))
-	if err != nil && !errors.Is(err, io.EOF) {
+	if err != nil && !errors.Is(err, io.EOF) { // EOF only says that the file is shorter than the head
 		return Attachment{}, err
 	}
 	if len(first) == 0 {

@@ -43,7 +43,7 @@ func (r *request) readTyped(fieldType procedure.Type, typed string, local calend
 		return whole, ok && isWhole
 	case procedure.Decimal:
 		return i18n.ParseNumber(plain, r.lang)
-	case procedure.PersonalNumber:
+	case procedure.PersonalNumber: // people group its digits in various ways
 		return strings.NewReplacer(" ", "", ".", "", "-", "").Replace(plain), true
 	case procedure.Date:
 		date, ok := local.ParseDate(plain)
@@ -52,6 +52,7 @@ func (r *request) readTyped(fieldType procedure.Type, typed string, local calend
 		at, ok := calendar.ParseTypedInstant(plain, local)
 		return at.Format(time.RFC3339Nano), ok && isCertain(local.Local(at).Year())
 	}
+	// The other types have no notation to rewrite, so their text stays exactly as it was typed.
 	return typed, true
 }
 

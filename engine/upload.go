@@ -120,6 +120,7 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 		if u.name == "" {
 			return false // it is still arriving
 		}
+		// The check costs one read of the store for each file, which a sender who is far from the quota is spared.
 		if own.used > quota/4 {
 			toCheck = append(toCheck, u.name)
 		}
@@ -139,6 +140,8 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 		}
 
 		gone[name] = file.Attached
+		// A failure to close is a failure of the store, and rejects the new upload. As with Open, ErrNotFound is not
+		// counted as one: it would only say that the file is gone.
 		if err := file.Close(); err != nil && !errors.Is(err, store.ErrNotFound) {
 			return attachment.Wrap(err)
 		}

@@ -139,6 +139,8 @@ func (e *Engine) runTask(
 		case current.Task != task:
 			return nil
 		case current.Seq == refusedAt || run == maxTaskRuns:
+			// Either the case is unchanged, so the move itself was at fault, or the case keeps changing. The error
+			// parks it for a later retry.
 			return refusal
 		}
 
@@ -151,6 +153,8 @@ func (e *Engine) runTask(
 		cmd.ID = fmt.Sprint("task ", current.ID, " ", current.Seq)
 		cmd.Base = current.Base
 		cmd.Actor = Program
+
+		// A refusal or a conflict may come from a change to the case while the worker ran. The next round finds out.
 		_, err = client.Do(ctx, current.ID, cmd)
 		if !errors.Is(err, ErrRefused) && !errors.Is(err, ErrConflict) {
 			return err

@@ -51,6 +51,8 @@ func (x *act) findSubjects(ctx context.Context) (err error) {
 	if x.now, err = x.Districts.Now(ctx); err != nil {
 		return err
 	}
+	// A plan that is due changes what a district runs, and the act must be checked against that. A plan that fails is
+	// only logged, so that it does not block the act.
 	if !x.req.DryRun {
 		x.Districts.TryApplyPlans(ctx, x.now)
 	}
@@ -103,7 +105,7 @@ func resolveDecision(published []catalogue.Listed, typed string) (string, error)
 	asked := i18n.Fold(typed)
 	matches := map[string]string{} // the whole texts, by their folded form
 	for _, listed := range published {
-		if listed.Decision == "" {
+		if listed.Decision == "" { // it names no decision, and must not match a text that folds to nothing
 			continue
 		}
 		number, _, _ := strings.Cut(listed.Decision, " ")
@@ -133,6 +135,8 @@ func resolveDecision(published []catalogue.Listed, typed string) (string, error)
 // compileFiles adds the versions of the files, and prepares their publication if they are to be put in force.
 func (x *act) compileFiles(ctx context.Context) (err error) {
 	files := x.req.Files
+	// To cancel or withdraw, the files only say which versions are meant. Like a dry run, that stores none of them, and
+	// so needs no right to publish.
 	publishes := !x.req.DryRun && !x.req.isUndo()
 	var faults source.Faults
 	if publishes {
@@ -184,7 +188,7 @@ func (x *act) check(ctx context.Context) error {
 	})
 
 	for _, r := range x.rollouts {
-		if x.req.Calendar == nil {
+		if x.req.Calendar == nil { // a calendar has no versions in the catalogue
 			r.noteRelatedVersions(published)
 			// The subject may not be published yet, but the later procedures must be compared with it too.
 			published = append(slices.Clip(published), r.listing())
@@ -226,7 +230,7 @@ func (x *act) errNoTarget() error {
 		err.Hint = i18n.T("a version that is in force already must be withdrawn")
 	case x.req.Withdraw:
 		err.Message = i18n.T("%v is neither in force nor scheduled", what)
-	default:
+	default: // the districts default to those that use the subject, so the caller can correct this by naming some
 		err.Message = i18n.T("no district uses %v", what)
 		err.Kind = errs.ErrInvalid
 		err.Hint = i18n.T("name the districts")
@@ -257,6 +261,7 @@ func (x *act) refusal(ctx context.Context) error {
 	}
 
 	err := &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n")}
+	// The files are published only once all districts are ready, but a district can bind only a role that is published.
 	if x.publish != nil && slices.ContainsFunc(x.concerned, (*lineage).mayLackNewRole) {
 		err.Hint = i18n.T("if a role is new, publish the files first, so that districts can bind it")
 	}
@@ -368,6 +373,7 @@ func (x *act) writeLineages(ctx context.Context) error {
 
 	for _, l := range x.concerned {
 		group.Go(func() error {
+			// Once ctx has ended, a district is not tried, but still gets the error and so is reported as left.
 			l.err = ctx.Err()
 			if l.err == nil {
 				l.err = x.writeLineage(ctx, l)
@@ -469,6 +475,8 @@ func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (
 		x.addOutcome(&doc, t)
 		x.addObstacles(&doc, t)
 
+		// Open cases keep their version, so the response says how many stay on the replaced one. After a refusal or a
+		// failure, the version may not have been replaced at all.
 		replacesVersion := t.From != 0 && t.From != t.To // From is 0 if the district ran no version
 		if succeeded && replacesVersion {
 			open, err := x.Districts.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})

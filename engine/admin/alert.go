@@ -138,6 +138,7 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 // registerAlerts returns the alerts that follow from one register. A district that has moved away or was merged into
 // another can only lack an approval.
 func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
+	// An approval and a loss are due from the start, so their Left is at most AtOnce, and falls as they age.
 	if !meta.UnapprovedSince.IsZero() {
 		all = append(all, view.Alert{
 			What:     "approval",
@@ -152,7 +153,8 @@ func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
 	}
 
 	if !meta.DecidedUntil.IsZero() {
-		year := meta.DecidedUntil.Add(24 * time.Hour).Year() // it is a local midnight
+		// DecidedUntil is a local midnight, but is kept in UTC, where it may still be in the old year.
+		year := meta.DecidedUntil.Add(24 * time.Hour).Year()
 		all = append(all, view.Alert{
 			What: "calendar", District: meta.District, Left: meta.DecidedUntil.Sub(now) - calendarNotice,
 			Cause:  i18n.T("The days off of %d are missing, so due dates in that year are provisional.", year),
@@ -160,6 +162,7 @@ func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
 		})
 	}
 
+	// Nothing tells the engine that the lost work has been repeated, so this alert ends by itself.
 	if age := now.Sub(meta.LastLoss); age < lossNotice {
 		all = append(all, view.Alert{
 			What: "loss", District: meta.District, Left: min(-age, view.AtOnce),

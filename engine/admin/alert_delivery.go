@@ -80,6 +80,8 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]vi
 		if now.Sub(letter.Since) >= subscription.DeadLetterAge {
 			continue
 		}
+		// A rejected notification must be made good by a person, whichever engine sent it, and one to an officer
+		// belongs to no subscription. A rejected event is left to the engines that have its subscription.
 		switch isNotification := letter.Officer != "" || subscription.IsBuiltIn(letter.Subscription); {
 		case isNotification:
 			i := alerts.add(ctx, rejectedNotifications, letter.District, "notifications", letter.Since, letter.Reason)
@@ -94,6 +96,7 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]vi
 		alerts.all[i].Cause = i18n.T("Notifications were rejected, most likely for a wrong address: %s.", strings.Join(names, ", "))
 	}
 
+	// Districts that do not answer are left out, and are not an error.
 	_, err := directory.Missing(cmp.Or(parkedErr, lettersErr))
 	return alerts.all, errmap.Wrap(err)
 }

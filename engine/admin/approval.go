@@ -99,6 +99,7 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 		}
 	}
 
+	// The response was made before the approval, and must show the epochs as they are after it.
 	for i := range doc.Epochs {
 		doc.Epochs[i].AwaitsApproval = false
 	}
@@ -143,7 +144,8 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 
 	base := sha256.New()
 	for _, meta := range append(metadata, predecessors...) {
-		if meta.UnapprovedSince.IsZero() { // the registers of a whole country would take long to read
+		// Only the register of a district that waits is read, because those of a whole country would take long.
+		if meta.UnapprovedSince.IsZero() {
 			continue
 		}
 		state, err := c.Districts.Register(ctx, meta.District)

@@ -120,7 +120,7 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 
 	var logs [][]string // those of each covered district and its predecessors
 	for _, d := range all {
-		if d.OnlyOversees {
+		if d.OnlyOversees { // it would be listed as lacking the procedures that the others run
 			continue
 		}
 		logs = append(logs, append([]string{d.District}, d.Continues...))
@@ -136,6 +136,8 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 		return nil, err
 	}
 
+	// Cases are counted in every district, because the best one is chosen among all. Rights decide what is shown.
+	// Whoever adopts versions sees the open cases even without the right to reports, since those keep their old version.
 	withPost := districts.NamesOf(scope)
 	for i := range covered {
 		d := &covered[i]
@@ -208,8 +210,8 @@ func (c *call) coverageOf(
 			row.Allowances = presenter.Allowances(machine, run.Tightened, c.Lang)
 		}
 
-		// The on-time rate of a few cases is not compared. The best district is named even if the caller may not see
-		// its figures.
+		// The on-time rate of a few cases says too little to be compared. The best district is named even if the caller
+		// may not see its figures, as the name alone gives no figure away.
 		if row.Settled >= minSettled && *row.OnTime > bestShare {
 			doc.Best = new(district.District)
 			bestShare = *row.OnTime
@@ -222,6 +224,7 @@ func (c *call) coverageOf(
 		runBy[run.Version]++
 	}
 
+	// A version that some district still runs is in use, and is not shown as withdrawn even if others have left it.
 	for _, v := range versions {
 		doc.Versions = append(doc.Versions, VersionCoverage{
 			Version:     v.Version,
@@ -261,9 +264,9 @@ func (c *call) addOpenCases(
 		return nil
 	}
 
-	// Cases that were opened after the adoption are not read, and count under the version in force, although an earlier
+	// To save reads, cases that were opened after the adoption count under the version in force, although an earlier
 	// receipt may have given them another. All open cases are read if no version is in force, or if the district has
-	// predecessors.
+	// predecessors, which may have run other versions after that time.
 	run := d.Run(name)
 	var openedBefore time.Time
 	if run.Version != 0 && len(d.Continues) == 0 {
@@ -279,7 +282,7 @@ func (c *call) addOpenCases(
 		open[version] += n
 		rest -= n
 	}
-	open[run.Version] += max(rest, 0)
+	open[run.Version] += max(rest, 0) // total comes from another read, so it may be less than the cases found here
 	return nil
 }
 
@@ -308,7 +311,8 @@ func (c *call) scheduledAdoptions(
 
 	for _, plan := range plans {
 		district := districtOf[plan.District]
-		// Skip a planned district file, and the plan of a district that the report does not cover.
+		// A plan without an adoption is a district file, which is not this report's subject. district is nil for one
+		// that the report does not cover.
 		if plan.Adoption == nil || district == nil {
 			continue
 		}
@@ -404,7 +408,7 @@ func (c *call) describeScheduled(
 	at, isPublished := slices.BinarySearchFunc(published, cmp.Or(a.To, a.From), func(p catalogue.Listed, version int) int {
 		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, version))
 	})
-	doc.Title = a.Procedure
+	doc.Title = a.Procedure // so that the plan still has a label if the catalogue lacks its version
 	if isPublished {
 		doc.Title = published[at].Title.In(c.Lang)
 	}

@@ -307,6 +307,7 @@ func (doc *LoadedDistrict) addAdjustment(d *presenter.District, adj *scheduler.A
 		moved := ReorganisedCase{Case: adj.Case, Number: adj.Number, From: d.Holder(adj.From), To: d.Holder(adj.To)}
 		doc.Reorganised = append(doc.Reorganised, moved)
 	}
+	// A case can keep its holder and still have nobody to work on it: the officer is on leave, or the post is vacant.
 	if adj.Leave != nil || adj.IsVacant {
 		doc.Unattended = append(doc.Unattended, describeUnattended(d, adj))
 	}
@@ -317,7 +318,7 @@ func (doc *LoadedDistrict) addAdjustment(d *presenter.District, adj *scheduler.A
 	for _, due := range adj.Dues {
 		doc.MovedDues = append(doc.MovedDues, describe(due))
 	}
-	if !adj.IsConfidential { // those are only counted, in ConfidentialNoLongerLate
+	if !adj.IsConfidential { // confidential cases are only counted, in ConfidentialNoLongerLate
 		for _, due := range adj.Lifted {
 			doc.NoLongerLate = append(doc.NoLongerLate, describe(due))
 		}

@@ -183,7 +183,7 @@ func (c *call) eachOpened(
 
 	var visitErr error
 	listErr := c.List.Each(ctx, district, query, func(found *presenter.Case, _ *presenter.ExternalCase) bool {
-		if found.File.Voided {
+		if found.File.Voided { // it was opened by mistake, and a replacement would count the same application again
 			return true
 		}
 		visitErr = c.Read.AddEntries(ctx, found)
