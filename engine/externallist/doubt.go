@@ -75,7 +75,7 @@ func (m *DailyReport) findDoubts(lists []List) {
 		for _, doubt := range slices.Concat(list.Doubts, list.checkDay(), list.checkDues()) {
 			// DoubtsAbout finds a code by binary search.
 			doubt.Codes = slices.Compact(slices.Sorted(slices.Values(doubt.Codes)))
-			if len(today) > 1 {
+			if len(today) > 1 { // the reader must know which of the day's files to check
 				doubt.Message = i18n.T("%s: %s", path.Base(list.File), doubt.Message)
 			}
 			m.Doubts = append(m.Doubts, doubt)
@@ -212,6 +212,7 @@ func (l *List) checkDues() []Doubt {
 	fixedBySwap := 0
 	for i := range l.Cases {
 		row := &l.Cases[i]
+		// Only a case in progress has a due date that runs. One that is doubted already needs no second message.
 		if row.Condition != InProgress || row.Due.IsZero() || alreadyDoubted[row.Code] {
 			continue
 		}
@@ -229,6 +230,8 @@ func (l *List) checkDues() []Doubt {
 		}
 	}
 
+	// One date that a swap would fix may be a typing error. Several point to a spreadsheet, which would have swapped
+	// the other dates of the file too.
 	switch {
 	case fixedBySwap > 1:
 		return []Doubt{SwappedDates(append(tooEarly, ambiguous...))}
@@ -319,6 +322,8 @@ func (m *DailyReport) checkChanges() {
 		wasListed := len(snapshots) > 1
 		wasSettled := wasListed && snapshots[len(snapshots)-2].Condition == Settled
 		seemsEnded := !now.Ended.IsZero() || wasSettled
+		// If a case seems to have ended, its status may merely be stale. That matters once its due date is past, because it
+		// would then be reported as overdue.
 		switch {
 		case seemsEnded && m.isPast(now.Due):
 			reopened = append(reopened, now.Code)

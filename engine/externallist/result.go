@@ -53,10 +53,13 @@ func ResultOf(seen []Snapshot) (result Result, hasEnded bool) {
 		result.At = Moment{Date: lastOpen.Day}
 		result.IsLate = lastOpen.Condition == InProgress && lastOpen.isListedAfter(result.Due)
 	}
+	// Without both dates the case can be called neither late nor on time, so it counts for no unit.
 	if result.At.IsZero() || result.Due.IsZero() {
 		return Result{At: result.At, Due: result.Due}, true
 	}
 
+	// A case that ended in time without a decision is not a timely result. A late one counts however it ended, so that a
+	// withdrawal cannot hide a delay.
 	result.IsCounted = result.IsLate || !slices.Contains(unansweredWords, statusWord(seen[firstEnded].Status))
 	if result.IsLate {
 		result.Unit = unitWhenDue(beforeEnd, result.Due)

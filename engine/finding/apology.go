@@ -106,7 +106,8 @@ func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*c
 		}
 	}
 
-	// A survey also knows of closures that were entered after its period.
+	// The entries of a survey end with its period, so the closures that were entered later are only in Recounts. A
+	// recount always postpones, so its direction needs no test.
 	for _, recount := range s.Recounts {
 		if recount.Entry.At.After(s.Until) && recount.Timer == clock && recount.OldDue.Equal(due) {
 			cal = s.Register.Calendar(recount.Entry.Calendar)
@@ -145,7 +146,8 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 		return Party{}, false
 	}
 
-	// Walk back from e, to a gap that contains the deadline or else to the first entry at or after the deadline.
+	// Walk back from e, to a gap that contains the deadline or else to the first entry at or after the deadline. The
+	// opening is left out, because the deadline is known to be after it.
 	afterDeadline := e
 	for i := e.Seq - 2; i > 0; i-- {
 		earlier := &s.Entries[i]

@@ -92,6 +92,7 @@ func (waivedStep) find(s *search) {
 			f.Parties = []Party{{Part: Held, Officer: e.Migration.By}}
 		}
 
+		// The waived steps may be missing from the new version, so their titles come from the one before the migration.
 		var titles []i18n.Text
 		for _, name := range e.Migration.Waived {
 			if step := e.Machine.State(name); step != nil {

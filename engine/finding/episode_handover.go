@@ -109,6 +109,7 @@ func (s *search) absorb(f, other Finding) Finding {
 	f.From = calendar.Sooner(f.From, other.From)
 	f.To = calendar.Later(f.To, other.To)
 	f.Lost = s.Calendar.Between(f.From, f.To)
+	// Since says when f's own indicator first applied, so the finding of another indicator does not move it.
 	if f.Indicator == other.Indicator {
 		f.Since = calendar.Sooner(f.Since, other.Since)
 	}

@@ -169,7 +169,8 @@ func (s *search) run(register Register, onlyLatest bool) []Finding {
 		}
 	}
 
-	// The findings of a log or list that arise together are ordered by indicator id.
+	// The second sort is stable, so findings that arise together keep the order that they have before it. For a journal
+	// that is the Rank of their detectors. A log or list presents them by indicator id instead.
 	if !s.showsProgress() {
 		slices.SortStableFunc(s.found, func(a, b Finding) int { return strings.Compare(a.Indicator, b.Indicator) })
 	}

@@ -147,6 +147,8 @@ type crowdedSeries struct {
 func (d *crowdedSeries) observe(scan *officeScan) {
 	d.series.dropReopened(scan)
 
+	// Only an officer can time a result to meet a limit. A result at another district's desk counts here, unlike in
+	// closingBatch, because the finding names no unit or officer.
 	clock := lastClock(scan.entry.Before)
 	if !scan.entry.Settles || !scan.entry.ByOfficer() || clock == nil {
 		return
@@ -171,7 +173,7 @@ func (d *crowdedSeries) observe(scan *officeScan) {
 	if isCrowded {
 		f.Condition = crowdedAtDeadline
 		scan.report(f)
-		d.series = nil
+		d.series = nil // so that the next case does not report the same cases again
 	}
 }
 
@@ -363,6 +365,7 @@ func (d *afterCutOff) observe(s *officeScan) {
 		return
 	}
 
+	// A desk's cut-offs are learned from the cases that it opens. minute is 0 for a case without one.
 	unit := s.actorUnit(s.entry.Holder.Unit)
 	minute := cutOffOf(s.entry)
 	isKnown := slices.ContainsFunc(d.desks[unit], func(c *cutOff) bool { return c.minute == minute })

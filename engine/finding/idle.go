@@ -67,11 +67,11 @@ func (d idle) stalls(s *search) []stall {
 
 		// Once the applicant has supplied everything, the case must be taken up whatever time its step has left.
 		if period.followsSupply() {
-			check(idleSupplied, period, cmp.Or(d.urgent, d.after), time.Time{})
+			check(idleSupplied, period, cmp.Or(d.urgent, d.after), time.Time{}) // a framework may leave urgent out
 		} else {
 			check(idleOverdueStep, period, d.after, s.allowedUntil(&period))
 		}
-		if reminder := s.firstReminder(&period); reminder != nil {
+		if reminder := s.firstReminder(&period); reminder != nil { // d.urgent then applies too, from the reminder
 			period.from = reminder
 			check(idleReminded, period, d.urgent, s.allowedUntil(&period))
 		}

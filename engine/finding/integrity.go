@@ -89,10 +89,12 @@ func (d dueMoved) findPostponement(
 		return
 	}
 
+	// The previous postponement is cited as evidence that this one is not the first.
 	if len(earlier) > 0 {
 		found.Cites = []int64{earlier[len(earlier)-1]}
 	}
-	if found.From.IsZero() || found.To.IsZero() { // the clock is paused
+	// A paused clock has no due date to show, so the time of the act stands in for both.
+	if found.From.IsZero() || found.To.IsZero() {
 		found.From = entry.EffectiveAt()
 		found.To = entry.EffectiveAt()
 	}
@@ -138,6 +140,7 @@ func lacksGround(e *history.Entry) bool {
 // on the next open day. It cannot know why an application was entered late: a system may have been down
 // for days. The backlog that a district enters when it begins to use a procedure is not reported.
 func (d dueMoved) findLateEntry(s *search) {
+	// The two differ only if a correction has recorded an earlier receipt.
 	received, entered := s.Case.Arrived, s.Case.Opened
 	if !received.Before(entered) || s.isBacklog() {
 		return
@@ -145,13 +148,14 @@ func (d dueMoved) findLateEntry(s *search) {
 
 	// The limit is counted in whole days, from the end of the day of receipt.
 	due, _, err := s.Calendar.Due(d.apart, s.endOf(s.Calendar.DateOf(received)), nil)
-	if err != nil {
+	if err != nil { // the calendar does not cover those days, so it cannot prove a delay
 		return
 	}
 	if s.Calendar.DateOf(entered) <= s.Calendar.DueDate(due) {
 		return
 	}
 
+	// If the receipt was corrected more than once, the last correction set the date, and so is the proof.
 	for _, e := range slices.Backward(s.Entries) {
 		if e.Kind == casefile.ReceivedEarlier {
 			s.report(&e, Finding{
@@ -219,7 +223,8 @@ func (d refiled) find(s *search) {
 // findReopening finds an ending that was undone, unless that ending only handed a finished result to the applicant. It
 // names the officer who made the ending or, if none did, whoever asked for the reopening.
 func (refiled) findReopening(s *search, e *history.Entry) {
-	// The mistake of a parent or child is reported in that case.
+	// The mistake of a parent or child is reported in that case. A mistaken hand-over cut no work short, because the
+	// case was settled before it.
 	isCausedByRelative := e.Child.ID != ""
 	if e.Kind != casefile.Reopened || isCausedByRelative || s.UndoesHandOver(e) {
 		return

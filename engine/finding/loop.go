@@ -156,6 +156,7 @@ func (s *search) blockedReturns() []evidence {
 			From:      e.EffectiveAt(),
 			Parties:   []Party{{Part: Returned, Unit: e.Handover.From}, {Part: Sent, Unit: e.Handover.To}},
 		}
+		// The loop began with the first of the earlier returns. An entry that cites none proves only the refusal itself.
 		if len(f.Cites) > 0 {
 			f.From = s.Entries[f.Cites[0]-1].EffectiveAt()
 		}
@@ -239,6 +240,7 @@ func (c chain) citesOfRally(r rally) []int64 {
 
 // rallyAt returns the rally that the last handover of a chain proves.
 func (d pingPong) rallyAt(level history.Level, periods chain, withDesigned bool) rally {
+	// A return takes at least three periods, A-B-A. The sum is 0 if the indicator gives neither condition.
 	if len(periods) < 3 || d.returns+d.worked == 0 {
 		return rally{}
 	}
@@ -254,6 +256,7 @@ func (d pingPong) rallyAt(level history.Level, periods chain, withDesigned bool)
 	if level == history.Units {
 		count = periods[len(periods)-1].Return
 	}
+	// first is 0 if the last handover is not a return.
 	if first == 0 || d.worked == 0 || count < d.worked {
 		return rally{}
 	}

@@ -106,6 +106,7 @@ func (d overdue) report(search *search, proof *history.Entry, timer string, due 
 		Timer:     timer,
 		Parties:   []Party{cause.party()},
 	}
+	// A party that went over its limit is charged only with the excess, because the time before that was its to use.
 	if cause.isOver() {
 		found.From = calendar.Sooner(due, cause.overAt)
 		found.Lost = cause.excess()

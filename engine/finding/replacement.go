@@ -43,7 +43,8 @@ func (s *search) inheritedStints() []stint {
 // inheritedStint converts a stint that the opening records. The result is zero for the time after a void that no
 // officer of the district asked for.
 func (s *search) inheritedStint(recorded *casefile.Stint) stint {
-	// The limits are counted again, because a day may have been closed since the void.
+	// The limits are counted again, because a day may have been closed since the void. The latest of the dates applies,
+	// so that counting again cannot take away time that the holder had.
 	stepDue := s.dueAfter(recorded.Limit, recorded.Started, recorded.Pauses)
 	publishedDue := s.dueAfter(recorded.Published, recorded.Started, recorded.Pauses)
 	due := calendar.Later(calendar.Later(stepDue, publishedDue), recorded.Due)
@@ -193,6 +194,8 @@ func (s *search) owedApologyBeforeVoid(clock *casefile.Timer, deadline time.Time
 		return Party{}, false
 	}
 
+	// The voided case's journal is not at hand, so its stints must show who could have apologised on the last day. A
+	// state that this case's version lacks cannot show that.
 	able := slices.DeleteFunc(s.inheritedStints(), func(x stint) bool {
 		state := s.Machine.State(x.state)
 		return x.debt != owedByHolder || state == nil || !offers(state, procedure.Apology)

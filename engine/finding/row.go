@@ -88,6 +88,7 @@ func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 		IsChild:   hist.Case.Parent.Case != "",
 		IsOverdue: hist.Case.IsOverdue(hist.Machine),
 	}
+	// Sum.Results lists the results of applications only; see Row.IsChild.
 	if row.IsSettled && !row.IsChild {
 		row.Result = settlementOf(hist, row.IsLate)
 	}

@@ -38,12 +38,13 @@ func (d clockStopped) find(s *search) {
 		switch {
 		case e.Kind == casefile.Voided:
 			d.findVoid(s, e)
-		case !e.ByOfficer(): // only an officer's pause counts
+		case !e.ByOfficer(): // a pause by the engine, a program or the applicant is no officer's choice of timing
 		case e.Kind == casefile.Suspended:
 			suspensions = append(suspensions, e.Seq)
 			d.findPause(s, e, suspensions)
 		case e.Wait != "" && e.Wait != procedure.WaitsForApplicant && e.Wait != procedure.WaitsForProgram:
-			// A wait for the applicant is left to improperSupplement, and one for a program to findUnanswered.
+			// A wait for the applicant is left to improperSupplement, and one for a program to findUnanswered. Other waits
+			// are steps of the procedure, so they are judged by their timing, and do not add up as suspensions do.
 			d.findPause(s, e, []int64{e.Seq})
 		}
 	}
@@ -90,6 +91,7 @@ func (d clockStopped) findPause(search *search, entry *history.Entry, pauses []i
 // The finding is renewed each time the pause has doubled, so that it is not forgotten, and once more when it ends. Time
 // in which the desk was vacant does not count.
 func (d clockStopped) longPause(s *search, began *history.Entry, f Finding) (long Finding, isLong bool) {
+	// A suspension with a due date has a limit from the procedure, and d.longest is only for those without one.
 	pause := s.spanUntil(began, func(e *history.Entry) bool { return e.Kind == casefile.Resumed || e.IsArrival() })
 	if !pause.state.Suspended() || !pause.state.Suspension.Due.IsZero() {
 		return Finding{}, false
@@ -169,6 +171,7 @@ func (d clockStopped) findUnanswered(search *search) {
 
 	for i := range search.Entries {
 		entry := &search.Entries[i]
+		// A late step is not enough: the retries matter once they have made the case itself late.
 		if entry.IsOverdue() && entry.Deadline.Timer != procedure.VisitClock {
 			isLate = true
 		}
@@ -178,7 +181,7 @@ func (d clockStopped) findUnanswered(search *search) {
 		goesOnWithout := isOfficersMove && !sendsToProgram && sent == nil
 
 		// The next change of state ends an attempt. If the program made it, that is an answer, and the count starts
-		// afresh. Otherwise the attempt counts as unanswered, unless the change ends the case too.
+		// afresh. Otherwise the attempt counts as unanswered, unless the change ends the case, which then needs no answer.
 		if sent != nil && entry.Kind.ChangesState() {
 			if entry.Actor == casefile.Program {
 				unanswered = Finding{}
@@ -241,7 +244,7 @@ func (d clockStopped) findWithdrawal(s *search) {
 // however long the head took. The finding stands until another case replaces the voided one, which then counts from its
 // receipt.
 func (d clockStopped) findVoid(s *search, e *history.Entry) {
-	if e.Correction.DuplicateOf != "" {
+	if e.Correction.DuplicateOf != "" { // the matter goes on in the other case, so no deadline is evaded
 		return
 	}
 
@@ -259,7 +262,7 @@ func (d clockStopped) findVoid(s *search, e *history.Entry) {
 				Parties:       []Party{s.actor(e)},
 				UntilReplaced: true,
 			})
-			return
+			return // an act gives one finding, however many clocks it stops
 		}
 	}
 }

@@ -271,7 +271,7 @@ func (s *Sum) countStep(count *caseCount, entry *history.Entry) {
 	at := entry.EffectiveAt()
 	s.endSpan(count, before, at)
 	count.since = at
-	if at.Before(s.From) {
+	if at.Before(s.From) { // a step that ended before the period is not counted in it
 		return
 	}
 
@@ -282,6 +282,7 @@ func (s *Sum) countStep(count *caseCount, entry *history.Entry) {
 		s.unit(count.lateUnit).Late++
 	}
 
+	// A suspension or a change of unit ends a span but not its step, and a wait for somebody else is no step of the unit.
 	if !entry.Kind.ChangesState() || !isWorkState(before) {
 		return
 	}
@@ -290,6 +291,8 @@ func (s *Sum) countStep(count *caseCount, entry *history.Entry) {
 		return
 	}
 
+	// Late steps were counted above, for the unit that had the case when the limit ran out. A step without a limit is
+	// neither early nor in time.
 	holding := unitKey{count.district, before.Holder.Unit}
 	switch judgeTimer(&before.Visit, count.DueOf(&before.Visit), entry.DayCalendar, at) {
 	case endedEarly:
@@ -480,11 +483,14 @@ func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 	for i := range c.Children {
 		child := &c.Children[i]
 		asking := m.State(child.State)
+		// A request that was answered, dropped or replaced is no longer awaited. If this version of the procedure lacks the
+		// state that made the request, the role cannot be looked up.
 		if asking == nil || !child.Open() || !c.IsCurrent(child) {
 			continue
 		}
 
-		// A child does not record the role that was asked. The state that opened it declares that.
+		// A child does not record the role that was asked. The state that opened it declares that, unless it leaves the
+		// unit to the child's own procedure, and there is then no title to show.
 		for _, declared := range asking.Opens {
 			if role := m.Role(declared.At); role != nil && declared.Name == child.Name {
 				titles = append(titles, role.Title)

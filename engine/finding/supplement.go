@@ -140,13 +140,13 @@ func (d improperSupplement) findRepeated(s *search, requests []*history.Entry) {
 // and entering it again: if most of the time passed before the opening, whoever had the application then is answerable.
 // It ignores a request that is made with the opening, and cannot know of a special law with another limit.
 func (d improperSupplement) findLate(search *search, request *history.Entry) {
-	if request.Opening != nil {
+	if request.Opening != nil { // no request can be recorded sooner than with the opening
 		return
 	}
 
 	received, proof, holderBeforeOpening := search.receipt()
 	due, _, err := search.Calendar.Due(d.within, received, nil)
-	if err != nil {
+	if err != nil { // the calendar does not cover those days, so it cannot prove a delay
 		return
 	}
 	asked := request.EffectiveAt()

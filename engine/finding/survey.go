@@ -291,7 +291,7 @@ func (s *Survey) Finish() error {
 			return err
 		}
 	}
-	if s.present != nil {
+	if s.present != nil { // see readsTwice; it counts the rows, so it must finish before countVoided
 		if err := s.present.Finish(); err != nil {
 			return err
 		}
@@ -353,6 +353,8 @@ func (s *Survey) finishCase(hist *history.History) error {
 	}
 	s.addFindings(hist)
 
+	// Each and Traffic get the case whether or not Unit held it. Traffic counts all handovers of a case, so it takes the
+	// case only in the period of its opening.
 	if s.Each != nil {
 		s.Each(hist, s.From)
 	}
@@ -366,6 +368,7 @@ func (s *Survey) finishCase(hist *history.History) error {
 	if !s.selects(hist) {
 		return nil
 	}
+	// The history is not kept, so a later correction needs the last holder, if any unit held the case at all.
 	if periods := hist.HoldingPeriods[history.Units]; len(periods) > 0 {
 		s.finished[hist.Case.ID] = unitKey{hist.Case.District, periods[len(periods)-1].Holder}
 	}
@@ -414,6 +417,7 @@ func (s *Survey) scanOffices(h *history.History, e *casefile.Entry) {
 		}
 	}
 
+	// An annotation, such as an answer to a finding, says nothing about how an office handles its cases.
 	if framework == nil || e.Kind.IsAnnotation() {
 		return
 	}

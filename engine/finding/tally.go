@@ -142,6 +142,9 @@ const (
 
 // judge returns endedLate if any clock of the case had run out by a given time. Otherwise it ignores the clocks without
 // a limit, and returns the worst verdict among those of the rest that ran until last, or unlimited if there are none.
+//
+// One missed limit makes the case late. Whether it was early is decided at its end, so a clock that stopped sooner has
+// no say in that.
 func judge(h *History, by dueKind, now time.Time) verdict {
 	result := unlimited
 	var lastEnd time.Time // of the clocks that have a limit

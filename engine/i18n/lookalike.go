@@ -54,6 +54,7 @@ func Plain(s string) string {
 			return latin
 		}
 	}, s)
+	// A replaced letter, or a dropped character, may have left an accent that still has to be composed.
 	return norm.NFC.String(replaced)
 }
 

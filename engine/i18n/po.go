@@ -91,13 +91,13 @@ func (r *poReader) readLine(line string) error {
 	case line[0] == '#':
 		r.readComment(line)
 		return nil
-	case line[0] == '"' && r.value != nil:
+	case line[0] == '"' && r.value != nil: // it continues a value; without a keyword before it, it is refused below
 		return r.readString(line)
 	}
 
 	// Any other line is a keyword followed by a string.
 	end := strings.IndexAny(line, " \t\"")
-	if end < 0 {
+	if end < 0 { // the string is missing, which readString reports if the keyword is valid
 		end = len(line)
 	}
 

@@ -195,6 +195,7 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 	}
 	name := hex.EncodeToString(id)
 
+	// Marked.Put would first look for the recorded marks, which are missing if the files have moved to a new place.
 	err := m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
 		//i18n:keep stored
 		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",

@@ -254,7 +254,7 @@ func (b *batcher[Q, A]) leaveSharedLane() {
 // finish releases the keys and the lanes of a batch, once, and starts the work that waited for
 // them. The caller holds b.mu.
 func (b *batcher[Q, A]) finish(batch *batch[Q, A], wentWell bool) {
-	if batch.finished {
+	if batch.finished { // abandon finishes a batch whose callers have all left, and work does when its call returns
 		return
 	}
 	batch.finished = true
@@ -265,6 +265,7 @@ func (b *batcher[Q, A]) finish(batch *batch[Q, A], wentWell bool) {
 	}
 	for _, lane := range batch.lanes {
 		lane.running--
+		// Trouble keeps a district in its own lane. The shared lane belongs to no district, so it is not marked.
 		lane.isTroubled = !wentWell && lane != &b.shared
 	}
 
@@ -299,6 +300,7 @@ func (b *batcher[Q, A]) resumeOwnLane(district string) {
 func (b *batcher[Q, A]) nextBatch(from *lane[Q, A]) (ctx context.Context, next *batch[Q, A]) {
 	next = &batch[Q, A]{lanes: []*lane[Q, A]{from}}
 	from.queue = slices.DeleteFunc(from.queue, func(j *job[Q, A]) (leavesQueue bool) {
+		// A healthy lane still sends such a job. Either is allowed, because its caller was told that the outcome is unknown.
 		if j.abandoned && from.isTroubled {
 			return true
 		}
@@ -315,6 +317,7 @@ func (b *batcher[Q, A]) nextBatch(from *lane[Q, A]) (ctx context.Context, next *
 		return nil, nil
 	}
 
+	// The call serves several callers, so it cannot use the context of any one of them.
 	ctx, next.cancel = context.WithTimeout(context.Background(), callTimeout)
 	return ctx, next
 }

@@ -93,6 +93,7 @@ func (c *Committer) commitBatch(ctx context.Context, jobs []*job[store.Change, s
 
 	outcomes, err := c.commitWithRetry(ctx, changes, delays)
 	if err != nil {
+		// An unavailable store is not the fault of one change, and would fail each of them again.
 		canSplit := !isMixed && len(jobs) > 1
 		if !canSplit || errors.Is(err, store.ErrUnavailable) {
 			return err
@@ -128,6 +129,7 @@ func (c *Committer) commitWithRetry(
 			continue
 		}
 
+		// A faulty store's answers cannot be matched to the changes, so the outcome of each is unknown.
 		if len(outcomes) != len(changes) {
 			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outcomes), len(changes))
 		}

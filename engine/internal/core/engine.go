@@ -39,6 +39,7 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+	// Attachments are optional. Wrapping nil would make the engine believe that it has a place for files.
 	if config.Attachments != nil {
 		config.Attachments = &attachment.Marked{Attachments: config.Attachments, Items: config.Store}
 	}

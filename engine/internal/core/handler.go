@@ -45,6 +45,7 @@ func (e *Engine) CallHandler(
 	}
 
 	stopWatching := context.AfterFunc(ctx, func() {
+		// A short timeout shortens the grace too, so that a stuck handler is abandoned within twice the timeout.
 		grace := min(handlerGrace, e.Config.HandlerTimeout)
 		time.AfterFunc(grace, func() {
 			abandon(fmt.Errorf("the handler did not return: %w", ctx.Err()))
@@ -88,7 +89,7 @@ func (e *Engine) reportDelivery(
 	if err == nil {
 		return
 	}
-	if isInterrupted {
+	if isInterrupted { // the engine ended the call, as when it stops, so the handler deserves no warning
 		return
 	}
 
@@ -108,7 +109,7 @@ func (e *Engine) reportDelivery(
 }
 
 // EventOf describes a delivered entry with its case as it was then, so that a repeat shows no later move of the case.
-// Without names, officers appear by their ids.
+// Without names, officers appear by their ids. Webhooks ask for that, because their events carry no personal data.
 func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, withNames bool) (view.Event, error) {
 	ctx, call, err := Begin(ctx, e.Operator(), Present)
 	if err != nil {
