@@ -148,6 +148,7 @@ func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
 		return err
 	}
 
+	// Tasks is nil for a sender that is not limited to particular tasks.
 	isLimitedProgram := d.cmd.Actor == Program && d.cmd.Tasks != nil
 	if isLimitedProgram && !slices.Contains(d.cmd.Tasks, d.c.Task(d.m)) {
 		return withArg(d.refuse(CodeNotYours, textOtherTask), "by", strings.Join(move.By, ","))

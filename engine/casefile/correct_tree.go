@@ -37,7 +37,8 @@ func PassOn(m *procedure.Machine, c *Case, e *Entry) []PassedCorrection {
 		}
 	}
 
-	// A correction from before the ending reaches the parent as part of the child's answer.
+	// A correction from before the ending reaches the parent as part of the child's answer. An answer has values but no
+	// documents, so a corrected document does not concern the parent.
 	followsEnding := c.Ended() && e.Seq > c.fold.visitSeq
 	if c.Parent.Case != "" && followsEnding && len(e.Data) > 0 {
 		deliveries = append(deliveries, PassedCorrection{To: c.Parent, From: c.ID, Seq: e.Seq, Data: e.Data})

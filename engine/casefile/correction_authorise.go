@@ -37,6 +37,7 @@ func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
 	if pending.isBy(d.cmd.Actor) {
 		// The requester may withdraw the request, but confirm it only if confirmers finds no head above them. They
 		// never answer as a head's substitute, because then no second person would see the correction.
+		// authoriseCorrection has checked, at the request, that they did not ask for this case as an opinion.
 		actsInOwnRight := d.cmd.For == "" && d.view.IsServing(d.cmd.Actor)
 		if actsInOwnRight && (isTop || declines) {
 			return "", nil
@@ -45,7 +46,7 @@ func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
 		return whom, d.checkNotAsker(whom)
 	}
 
-	// The refusal names those who could confirm.
+	// The refusal names those who could confirm. With no head above, that is the requester.
 	if isTop {
 		heads = []string{pending.By}
 	}
@@ -108,6 +109,7 @@ func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, 
 	}
 
 	start := cmp.Or(d.c.Holder.Unit, d.c.fold.finalUnit)
+	// A pending request of the engine stays with its unit. Any other correction goes by where the case is.
 	if pending := d.c.Pending; pending != nil && pending.Request == asked.Request {
 		start = cmp.Or(pending.unit, start)
 	}
@@ -123,7 +125,8 @@ func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, 
 		}
 	}
 
-	// The list ends with the first head who is present or has a substitute, unless the requester is that substitute.
+	// The list ends with the first head who is present or has a substitute. A substitute who is the requester does not
+	// count, because they may not confirm their own request.
 	for i, head := range heads {
 		if d.view.IsCovered(head, now) && !d.view.IsSubstitute(asked.By, head, now) {
 			return heads[:i+1], false

@@ -201,6 +201,7 @@ func (c *codec) gap(tag uint64, gap *Gap) {
 }
 
 func (c *codec) migration(field **Migration) {
+	// The pointer is nil in an entry that is being decoded. When writing, the caller has checked that it is set.
 	if c.isReading {
 		*field = new(Migration)
 	}
@@ -253,6 +254,7 @@ func (c *codec) pending(field **PendingCorrection) {
 }
 
 func (c *codec) opening(field **Opening) {
+	// The pointer is nil in an entry that is being decoded. When writing, the caller has checked that it is set.
 	if c.isReading {
 		*field = new(Opening)
 	}
@@ -416,7 +418,7 @@ func (c *codec) limit(tag uint64, l *procedure.Limit) {
 }
 
 func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
-	if !c.begin(tag) {
+	if !c.begin(tag) { // the bytes have no such group, which stands for the zero limit
 		return
 	}
 
@@ -452,7 +454,7 @@ func (c *codec) tightened(tag uint64, list *[]TightenedLimit) {
 }
 
 func (c *codec) predecessor(tag uint64, pred *Predecessor) {
-	if !c.begin(tag) {
+	if !c.begin(tag) { // the bytes have no such group, because the case has no predecessor
 		return
 	}
 

@@ -84,6 +84,7 @@ func (d *decider) recordDeadline(a *alarm) error {
 			e.Deadline.Class = Reminder
 		}
 	case a.timer.Name == procedure.VisitClock && d.c.Wait != "":
+		// The case was waiting for somebody else or for a date, so its holder is not late.
 		e.Deadline.Class = WaitOver
 	default:
 		e.Deadline.Class = Overdue

@@ -137,7 +137,7 @@ func (f *formBuilder) options(cmd *Command) []Option {
 
 	// The event is not on offer. It still gets an option, so that a refusal can say why.
 	impossible := builtinOption(cmd.Event)
-	impossible.By = nil
+	impossible.By = nil // nobody can choose it now
 	if event := f.m.Event(cmd.Event); event != nil {
 		impossible.Title = event.Title
 	}
@@ -154,7 +154,7 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 
 	err = d.buildForm(option, f.now)
 	if errors.As(err, &option.Refusal) {
-		d.listAllowed(option.Refusal, f.now)
+		d.listAllowed(option.Refusal, f.now) // as DecideIn does for the refusal of the trial below
 		return nil
 	}
 	if err != nil {
@@ -261,7 +261,8 @@ func trimToForm(option *Option, cmd *Command) *Command {
 	if !isFilled(unitName, UnitField) {
 		out.Unit = ""
 	}
-	// A correction checks the stated time against its own fields; see checkOwnFields.
+	// An option without a move may be a correction, which checks the stated time against its own fields and refuses one
+	// that it has no use for; see checkOwnFields.
 	if option.Move != nil && !isFilled(StatedName, ValueField) {
 		out.Stated = time.Time{}
 	}

@@ -342,6 +342,8 @@ func (d *decider) checkAmounts(mv *procedure.Move) error {
 			continue // amountUntil checks a date
 		}
 
+		// An extension adds its N to that of the limit, so it must count in the same kind of unit. The limit keeps
+		// its own cut-off.
 		allowed := extension.Limit
 		isWellFormed := amount.Limit.Check() == nil && amount.Limit.CutOff == 0
 		isAllowed := isWellFormed && amount.Limit.Unit.Kind() == allowed.Unit.Kind() && amount.Limit.N <= allowed.N
@@ -408,6 +410,8 @@ func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 		}
 		value.Int = n
 		isCanonical := strconv.FormatInt(n, 10) == text // not "+1" or "01"
+		// Other amounts may be negative, but FeePaid is the standard field for what was paid at the handover.
+		// A procedure that declares the name with another type means something else by it.
 		isNegativeFee := n < 0 && field.Name == procedure.FeePaid && field.Type == procedure.Money
 		ok = isCanonical && !isNegativeFee
 	case procedure.Decimal:

@@ -112,6 +112,7 @@ func (c *Case) addOpenAnswer(e *Entry) {
 	people := []string{author, e.Actor} // the author must come first; see openAnswer
 	for i := range e.Questions {
 		for _, party := range e.Questions[i].Parties {
+			// A party may be a whole unit, which bars nobody more. The author fills its place, and is kept only once.
 			people = append(people, cmp.Or(party.Officer, author))
 		}
 	}
@@ -240,6 +241,7 @@ func (d *decider) askable(whom string) []string {
 
 	leader := cmp.Or(whom, d.cmd.Actor)
 	return slices.DeleteFunc(people, func(person string) bool {
+		// The makers of moves include the applicant and programs, who owe no explanation. Nobody asks themselves.
 		isOtherOfficer := isOfficer(person) && person != d.cmd.Actor && person != whom
 		mayBeAsked := isOtherOfficer && d.isOpenTo(person) && d.worksUnder(person, leader)
 		return !mayBeAsked

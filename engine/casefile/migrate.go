@@ -175,6 +175,7 @@ func (d *decider) migrateTimers(e *Entry, from *procedure.Machine, by string) er
 		}
 		e.TimerChanges = append(e.TimerChanges, change)
 
+		// A timer that has stopped gives no more warnings, so it has none to give afresh.
 		if timer.Active && !slices.Equal(was.warnings(timer.Name), d.warnings(timer.Name)) {
 			e.Migration.NewWarnings = append(e.Migration.NewWarnings, timer.Name)
 		}
@@ -221,7 +222,7 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 	change.LimitIndex = index
 	change.BaseLimit = newBase
 	oldBase := kept.BaseLimit
-	if newBase == oldBase {
+	if newBase == oldBase { // the allowance differs only in what does not apply to this case, so the due date stays
 		return change, nil
 	}
 

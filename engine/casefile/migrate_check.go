@@ -12,6 +12,8 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	// The first readers of a confidential case depend on the roles that may open it, so those roles must not change.
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
 	isAwaited := func(child Child) bool { return child.Open() && !child.IsDropped }
+	// A suspension, an awaited child and a pending correction were each begun under the old version's rules, and would
+	// have to be finished under the new ones. The case can migrate once they are over.
 	switch {
 	case to.Confidential != d.m.Confidential || hasOtherOpeners:
 		return "other_readers", textOtherReaders
@@ -226,6 +228,7 @@ func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *p
 	}
 
 	sharesDestination := func(old procedure.Branch) bool {
+		// A move that stays in its state has no destination by which to recognise it under a new name.
 		return old.To != "" && slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.To == old.To })
 	}
 	var former []*procedure.Move
@@ -239,6 +242,8 @@ func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *p
 	}
 
 	is := to.State(was.Name)
+	// A move that led to a waived step has to lead elsewhere, so neither its name nor its destination need match. This
+	// applies within a step that both versions have; the moves of a removed step are matched by relocatedMoves.
 	for _, old := range was.Moves {
 		isGone := is != nil && is.Move(old.Event) == nil
 		if isGone && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
@@ -351,6 +356,7 @@ func (d *decider) dataObstacle(to *procedure.Machine) i18n.Text {
 			return differs(name)
 		}
 	}
+	// The loop is over the declared documents, because the case may also have extra ones, which no version declares.
 	for i := range d.m.Documents {
 		name := d.m.Documents[i].Name
 		isInUse := findDocument(d.c.Documents, name) != nil || slices.Contains(d.c.Lacks, name)

@@ -119,7 +119,8 @@ func (c *Case) renameStates(m StateMap) {
 		c.Children[i].State = m.Rename(c.Children[i].State)
 	}
 
-	// The counts are sorted by name, so the list is built anew.
+	// The counts are sorted by name, so the list is built anew. A new name may have a count already, from a state
+	// that an earlier migration removed, and the two are then added up.
 	var counts []Tally
 	for _, old := range c.StateCounts {
 		name := m.Rename(old.Name)
