@@ -51,6 +51,7 @@ func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 	if !e.hasSubscriptions() {
 		return false, nil
 	}
+	// Without the background work there is no next poll to catch up, so no scan may be skipped.
 	if !e.Node.Health.IsRunning() {
 		return false, e.scanSubscriptions(ctx)
 	}
@@ -66,7 +67,8 @@ func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 		return false, nil
 	}
 
-	// A scan that only missed some districts counts as done. After any other failure the next poll scans again.
+	// A scan that only missed some districts counts as done, or one district's outage would make every poll scan all
+	// the others. After any other failure the next poll scans again.
 	err = e.scanSubscriptions(ctx)
 	if _, failure := directory.Missing(err); failure == nil {
 		e.scans.last.Store(&mark)

@@ -60,7 +60,7 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 	}
 
 	right := findRight(op)
-	if right == nil {
+	if right == nil { // an operation that the table of rights lacks is refused, not left open
 		return errmap.Denied(i18n.Verbatim(string(op)))
 	}
 	if c.Who.Service != nil && !auth.IsOpenToServices(op) {
@@ -149,10 +149,11 @@ func (c *Checker) districtsConcerned(
 		if err != nil {
 			return nil, err
 		}
-		return append(all, home), nil
+		return append(all, home), nil // home keeps the result from being empty
 	}
 
-	// An officer's sign-in is also good in the districts where they are a delegated auditor or administrator.
+	// Resetting a password or erasing a login can be a step in taking over an account. That account is also good in
+	// the districts where the officer is a delegated auditor or administrator, so the caller needs the right there too.
 	affectsSignIn := right.Operation == auth.OpPasswordReset || right.Operation == auth.OpDistrictErase
 	if affectsSignIn && officer != "" {
 		delegating, err := c.Today.Districts.DelegatingDistricts(ctx, district, officer)
@@ -235,7 +236,7 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return districts, err
 	}
-	if c.Within == "" {
+	if c.Within == "" { // DistrictsFor has listed the districts as they were at that date
 		return districts, nil
 	}
 
@@ -243,6 +244,7 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return districts, err
 	}
+	// Logs puts the district itself first. For a date before it existed, Logs returns its predecessors instead.
 	if existedThen := logs[0] == c.Within; existedThen {
 		return districts, nil
 	}
@@ -277,7 +279,7 @@ func (c *Checker) severalDistrictsError(ctx context.Context, all []string) error
 	var titles []i18n.Text
 	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
 		title := c.Districts.DistrictTitle(ctx, name)
-		if title.VI != name {
+		if title.VI != name { // a title that is only the id would show the id twice
 			title = i18n.T("%s: %v", name, title)
 		}
 		titles = append(titles, title)

@@ -56,6 +56,7 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 	if !file.Started() { // it has no entry yet, so there is nothing to hide
 		return false, nil
 	}
+	// The rules for desks and confidential cases below are for people. isServed is false for a confidential case.
 	if c.Who.Service != nil {
 		isServed, err := c.isServed(ctx, machine, file)
 		return !isServed, err
@@ -93,6 +94,7 @@ func (c *Checker) seesAll(ctx context.Context, district string) (bool, error) {
 	}
 
 	// The operator acts for an officer, and so sees all only if that officer is an auditor.
+	// An officer of another district is named as "district:id", and may be a delegated auditor here.
 	home, officer, isDelegate := strings.Cut(c.actor, ":")
 	if !isDelegate {
 		home = district
@@ -100,7 +102,7 @@ func (c *Checker) seesAll(ctx context.Context, district string) (bool, error) {
 	}
 
 	post, err := c.Today.Districts.PostOf(ctx, home, officer, district)
-	if errors.Is(err, errs.ErrNotFound) {
+	if errors.Is(err, errs.ErrNotFound) { // one of the two districts is unknown, so the officer is no auditor there
 		return false, nil
 	}
 	if err != nil {
@@ -115,7 +117,7 @@ func (c *Checker) Hides(ctx context.Context, key store.Key) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if seesAll {
+	if seesAll { // the case need not be read
 		return false, nil
 	}
 

@@ -45,7 +45,7 @@ func (c *Checker) LineageInProvince(ctx context.Context, district string) (*regi
 	if err != nil {
 		return nil, err
 	}
-	if reg.HasLeft() {
+	if reg.HasLeft() { // it is closed here, so it can neither take a case in nor be given one
 		return nil, nil
 	}
 	return reg, nil
@@ -69,6 +69,7 @@ func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*regi
 		return nil, nil
 	}
 
+	// Within one lineage an officer's ordinary post decides, so the exception for desks does not apply.
 	isSameLineage := ours.District == theirs.District
 	isSameProvince := ours.Timeline.Latest().Province() == theirs.Timeline.Latest().Province()
 	if isSameLineage || !isSameProvince {
@@ -84,9 +85,9 @@ func (c *Checker) IsAtDeskOf(
 ) (bool, error) {
 	takenInBy, _ := file.TakenInBy()
 	switch {
-	case machine.Confidential:
+	case machine.Confidential: // such a case can be received only in its own district
 		return false, nil
-	case !file.Started() && !machine.IsReceivedAnywhere():
+	case !file.Started() && !machine.IsReceivedAnywhere(): // the procedure is no application that a desk receives
 		return false, nil
 	case file.Started() && takenInBy == "": // its own district received it
 		return false, nil
@@ -171,7 +172,7 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 	if err != nil {
 		return nil, err
 	}
-	if ours == nil {
+	if ours == nil { // home is in no province, so its desk receives for nobody
 		return nil, nil
 	}
 

@@ -43,7 +43,7 @@ func (c *Checker) Access(
 	switch {
 	case reach == auth.ReachNothing:
 		return casefile.NoAccess, nil
-	case c.Who.IsOutsider():
+	case c.Who.IsOutsider(): // a service without an officer, so there is no membership of a unit to go by
 		return c.outsidersAccess(ctx, machine, file)
 	case c.actor != "" && machine.Confidential: // the operator acts for an officer; see ActAs
 		return c.accessOf(ctx, machine, file, c.actorIn(ctx, file.District))

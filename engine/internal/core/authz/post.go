@@ -19,10 +19,12 @@ type post struct {
 
 // reach returns the widest reach that a right gives to this post.
 func (p *post) reach(right *auth.Right) auth.Reach {
+	// A service has the post of an officer, but may use only some of an officer's rights.
 	if p.isOpen != nil && !p.isOpen(right.Operation) {
 		return auth.ReachNothing
 	}
-	if p.KeepsLists && right.Operation == auth.OpCaseExternal { // the table has no column for this role
+	// The table of rights has no column for the keeper of the official lists, so the right of that role is given here.
+	if p.KeepsLists && right.Operation == auth.OpCaseExternal {
 		return auth.ReachDistrict
 	}
 
@@ -59,7 +61,7 @@ func (p *post) allows(right *auth.Right, officer string) bool {
 
 // leads reports whether the post's holder heads a unit of officer, or a unit above one.
 func (p *post) leads(officer string) bool {
-	if p.Organisation == nil {
+	if p.Organisation == nil { // the holder is of another lineage, and heads no unit here
 		return false
 	}
 

@@ -59,6 +59,8 @@ func (c *Checker) checkServedOfficer(ctx context.Context) error {
 		return nil
 	}
 
+	// Only the service's word says who acts, with no second factor. So acting with a head's powers, which a substitute
+	// has too, takes a grant that only the operator gives.
 	now, err := c.Now(ctx)
 	if err != nil {
 		return err
@@ -167,7 +169,7 @@ func (c *Checker) hasBeenAtOwnTask(ctx context.Context, m *procedure.Machine, fi
 	}
 
 	return slices.ContainsFunc(visited, func(name string) bool {
-		state := m.State(name)
+		state := m.State(name) // nil if the present version has no such state
 		return state != nil && c.Who.HasTask(state.Task)
 	}), nil
 }

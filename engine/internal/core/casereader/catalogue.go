@@ -23,6 +23,7 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 		return view.Catalogue{}, errmap.Wrap(err)
 	}
 
+	// A confined request learns nothing from other districts. It sees the withdrawals in its own register, below.
 	var withdrawals districts.Withdrawals
 	if !r.IsConfined {
 		// Districts that do not answer are tolerated, because the registers of the others record these withdrawals too.
@@ -55,6 +56,7 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 		if err := r.addAdoptions(ctx, version, titled); err != nil {
 			return doc, err
 		}
+		// A version that some district still runs is shown as in use, even if another has withdrawn it.
 		if isUnused := len(version.Districts) == 0; isUnused {
 			version.IsWithdrawn = withdrawals.Has(listed.Name, listed.Version) ||
 				isWithdrawnInAny(titled, listed.Name, listed.Version, highest[listed.Name])

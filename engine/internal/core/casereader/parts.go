@@ -32,6 +32,7 @@ func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 func (r *Reader) addPartsFrom(
 	ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string,
 ) error {
+	// A request that has ended, or was dropped or replaced by a later one, asks nothing more of the applicant.
 	if !child.Open() || !parent.IsCurrent(child) {
 		return nil
 	}
@@ -49,6 +50,7 @@ func (r *Reader) addPartsFrom(
 	if err != nil {
 		return err
 	}
+	// Whoever may see an ordinary case must not learn from its parts what a confidential one needs.
 	isHiddenFromRoot := stored.Machine.Confidential && !root.Machine.Confidential
 	if stored.Case.Ended() || isHiddenFromRoot {
 		return nil

@@ -32,7 +32,7 @@ func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	for _, former := range slices.Backward(c.Former) {
+	for _, former := range slices.Backward(c.Former) { // latest first, because Or keeps a label that it has already
 		c.Labels = c.Labels.Or(r.LabelsOf(former))
 	}
 
@@ -89,7 +89,7 @@ func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former 
 	}
 
 	entries := c.Entries
-	if entries == nil {
+	if entries == nil { // the case was described from its row alone, as by DescribeFully
 		journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 		if err != nil {
 			return nil, err

@@ -195,6 +195,7 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		}
 
 		doc.Positions[log.Name] = log.Log
+		// A response shows its times in one zone, so one about several districts uses that of the first.
 		if isFirst := len(doc.Positions) == 1; isFirst {
 			doc.Zone, _ = r.Zone(ctx, log.Name) // a district that does not answer must not hide the others
 		}

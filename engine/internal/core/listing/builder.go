@@ -56,7 +56,8 @@ func (b *builder) page(ctx context.Context, district string) (page []Item, next 
 		return page, next, err
 	}
 
-	// Each page of follow-ups begins with its loops. The cursor was taken before this changes the order.
+	// A head is shown the cases in a loop before those with other findings. Only the page can be sorted so, because
+	// the findings are known only once a case is loaded. The cursor was taken before this changes the order.
 	if b.query.FollowUp {
 		slices.SortStableFunc(page, func(x, y Item) int {
 			return compareFollowUps(x.View.FollowUp[0], y.View.FollowUp[0])
@@ -107,6 +108,7 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	}
 	b.logCount = len(logs)
 
+	// The filter covers the whole lineage, because a desk inherits what the districts that it continues took in.
 	if b.query.TakenInBy != "" {
 		b.receivers, err = b.ForLookup().Districts.Logs(ctx, b.query.TakenInBy)
 		if err != nil {
@@ -250,7 +252,8 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 		return err
 	}
 
-	// By due date, ended cases come last, from a stream of their own.
+	// The store's index by due date has only the open cases, so a query for all could not use it. The ended cases have
+	// no due date, and get a stream of their own.
 	stream := b.addStream(district, setOf(slices.Concat(changed, keyed)))
 	if b.order == store.ByDue && stream.Status == store.AnyStatus {
 		ended := *stream

@@ -42,6 +42,7 @@ func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string
 			return nil, errmap.Wrap(err)
 		}
 
+		// The search gives the desk's cases of all time. Narrowing them by their summaries saves loading each one.
 		if len(found) > 0 && isFiltered {
 			filter.Search.Prefixes[0] = text
 			found, err = b.keepMatching(ctx, filter, found)
@@ -107,6 +108,7 @@ func (b *builder) collectElsewhere(ctx context.Context, district string, listed 
 		return nil
 	}
 
+	// Only an officer who opens cases can have work in another district, so for the others none is read.
 	if b.query.Mine != "" {
 		isAtDesk, err := b.hasDeskInProvince(ctx, home, b.query.Mine)
 		if err != nil {
@@ -204,6 +206,7 @@ func (b *builder) keepDesksWork(ctx context.Context, home string, from int) erro
 			return err
 		}
 
+		// The desk's only work in such a case is to serve the applicant. A suspended case must be resumed first.
 		waitsForApplicant := deref(item.View.WaitsFor) == string(procedure.WaitsForApplicant)
 		if isAtDesk && waitsForApplicant && !item.View.Suspended {
 			item.View.Why = new(view.WhyWaiting)

@@ -20,13 +20,16 @@ func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 		return err
 	}
 
-	// Findings go only to heads and their substitutes.
+	// Findings go only to heads and their substitutes, so for anybody else no case needs to be read. This only saves
+	// work: addFollowUps makes the exact test, which includes the caller's district.
 	officer := b.Who.Officer
 	org := described.Organisation()
 	if !org.HeadsAnyUnit(officer) && !slices.ContainsFunc(org.StandsInFor(officer, b.At), org.HeadsAnyUnit) {
 		return nil
 	}
 
+	// addStream has given the new streams matchesSummary. Narrow that, because each case that passes costs a read of
+	// its journal.
 	firstNew := len(b.streams)
 	if err := b.collectFromSummaries(ctx, district); err != nil {
 		return err

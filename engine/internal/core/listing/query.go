@@ -59,6 +59,7 @@ func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (distric
 	if _, err := l.rights.DistrictsFor(ctx, auth.OpCaseList); err != nil {
 		return "", err
 	}
+	// The request's own district takes precedence. Without one, only a filter by officer narrows the list to one.
 	if query.Officer == "" || l.Within != "" {
 		return l.Within, nil
 	}
@@ -79,6 +80,7 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 		return errmap.Wrap(err)
 	}
 
+	// The latest published come first, because they are the likeliest to declare the field, and one is enough.
 	for _, rulesHash := range slices.Backward(candidates) {
 		m, err := l.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
@@ -110,8 +112,8 @@ func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error
 	if who.Service == nil {
 		return nil
 	}
-	query.Own = true // a service sees no external case
-	if !who.IsOutsider() {
+	query.Own = true       // a service sees no external case
+	if !who.IsOutsider() { // it acts for an officer, and may ask what that officer may
 		return nil
 	}
 
@@ -198,6 +200,8 @@ func (b *builder) parseQuery() error {
 // parseOrder fills in the default of Query.Order, and translates the order for the store.
 func (b *builder) parseOrder() error {
 	query := b.query
+	// A worklist begins with what must be done first, and a search with the newest cases, which are usually the ones
+	// that are looked for.
 	if query.Order == "" {
 		switch {
 		case query.Mine != "":
@@ -240,6 +244,7 @@ func checkFilters(q *view.Query) error {
 			WithHint("choose applicant, agency, child, date or program")
 	}
 
+	// External cases have two outcomes of their own, which no procedure knows.
 	isExternalOutcome := q.Outcome == view.OutcomeEnded || q.Outcome == view.OutcomeUnlisted
 	if !isExternalOutcome && !procedure.Outcome(q.Outcome).Valid() {
 		return errs.New(errs.ErrInvalid, "no outcome «%s»", q.Outcome).

@@ -77,7 +77,7 @@ func (b *builder) withKeyed(ctx context.Context, district string, ids []uuid.UUI
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		if isMissing := rows[0].Seq == 0; isMissing {
+		if isMissing := rows[0].Seq == 0; isMissing { // no case of this log has had the key first
 			continue
 		}
 
@@ -85,6 +85,7 @@ func (b *builder) withKeyed(ctx context.Context, district string, ids []uuid.UUI
 		if err != nil {
 			return nil, err
 		}
+		// A holder in another log is left to the call for that log.
 		for _, holder := range holders {
 			if holder.District == district && !slices.Contains(ids, holder.Case) {
 				ids = append(ids, holder.Case)

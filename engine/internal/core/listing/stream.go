@@ -84,6 +84,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		Limit:      b.batchSize()/b.logCount + 1, // this log's share of a batch
 	}
 
+	// Only open cases are followed up, circulate or wait for a task, so these filters need not read the ended ones.
 	matchesOnlyOpen := query.Open || query.FollowUp || AsksForLoops(query) || query.Task != ""
 	if matchesOnlyOpen {
 		filter.Status = store.Open
@@ -112,7 +113,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 // collectPastDeadline takes the cases that have passed a deadline out of a stream, and loads them, because a summary
 // does not say which deadline that was. For the cases that remain, the orders by urgency and by due date are the same.
 func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream) error {
-	if stream.Status == store.Ended {
+	if stream.Status == store.Ended { // the summary of an ended case has no deadline
 		return nil
 	}
 

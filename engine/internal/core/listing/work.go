@@ -54,6 +54,7 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 	}
 	b.keepLoadedWork(work, district)
 
+	// The streams skip the cases that were loaded up front, which would otherwise be listed twice.
 	for _, unit := range work.units {
 		stream := b.addStream(district, upFront)
 		stream.Unit = unit
@@ -175,6 +176,8 @@ func (w *workload) includes(item *Item) bool {
 	listed := item.View
 	listed.Asked = w.asked[uuid.MustParse(listed.ID)]
 
+	// A case is listed under the first reason that fits. Admitting a reader comes first, because it is needed whoever
+	// holds the case. Waiting comes before the ways of owning it, because there is then nothing to do yet.
 	owner := w.ownerOf(item)
 	var why view.Why
 	switch {
@@ -238,6 +241,8 @@ func (w *workload) whyWithoutOwner(item *Item) view.Why {
 	// take over, so it then counts only if the colleague is away without a substitute.
 	mayNeedTakeOver := holder.Returned && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
 
+	// Whoever leads the unit sees the cases that would otherwise lie unattended: nobody has the role, the officer is
+	// away without a substitute, or nobody has claimed the case although it is ready to be worked on.
 	switch {
 	case holder.Vacant && w.leads(holder.Unit):
 		return view.WhyVacant

@@ -99,6 +99,7 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]Found, error) {
 	}
 	firstPartial := len(finders) // from here on, a finder takes ref as only a part of a number or id
 	finders = append(finders, f.casesByAbbreviation)
+	// casesByPartialID reads every row, which is too costly to offer to officers or programs.
 	if f.IsOperator && f.isTyped() {
 		finders = append(finders, f.casesByPartialID)
 	}
@@ -110,7 +111,8 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]Found, error) {
 				return nil, err
 			}
 
-			// A partial ref may also fit a case of a district that does not answer.
+			// A partial ref may also fit a case of a district that does not answer. A single match could then be the
+			// wrong case, so the look-up fails instead.
 			if i >= firstPartial && scope == allDistricts {
 				if err := f.UnlessMissing(); err != nil {
 					return nil, err
@@ -381,7 +383,7 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 	if err != nil {
 		return nil, err
 	}
-	if len(logs) == 0 {
+	if len(logs) == 0 { // the caller's desk receives for no other district
 		return nil, nil
 	}
 	// A confined request must not find a case outside the lineage that it names.
@@ -419,7 +421,7 @@ func (f *Finder) allowedAsDesk(ctx context.Context, candidates []Found, op auth.
 		}
 
 		err = f.rights.CheckCase(ctx, op, candidate.Key)
-		if errors.Is(err, errs.ErrDenied) {
+		if errors.Is(err, errs.ErrDenied) { // treated as no match, so that a desk cannot learn which cases exist
 			continue
 		}
 		if err != nil {

@@ -77,7 +77,7 @@ func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]
 	if err != nil {
 		return nil, err
 	}
-	if len(found) == 0 {
+	if len(found) == 0 { // ref may be no key at all, so a missing district must not stop the other finders here
 		return nil, nil
 	}
 
@@ -147,6 +147,7 @@ func (f *Finder) CheckKey(ctx context.Context, district, key, commandID string) 
 		return errs.New(errs.ErrInvalid, "the key of the case is not valid").
 			WithHint("use at most 128 bytes of printable text with a letter or digit, and no space at either end")
 	}
+	// The key already determines the case's id and makes a retry safe, which is all that a command id would be for.
 	if commandID != "" {
 		return errs.New(errs.ErrInvalid, "the opening has both a key and a command id").
 			WithHint("leave out the id; the key alone makes a retry safe")
@@ -156,7 +157,7 @@ func (f *Finder) CheckKey(ctx context.Context, district, key, commandID string) 
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}
-	officeCode := cmp.Or(reg.Timeline.Latest().Code(), district)
+	officeCode := cmp.Or(reg.Timeline.Latest().Code(), district) // without a code, numbers begin with the district's id
 
 	// The form of a confidential number is refused under any office code. Otherwise the answer
 	// would tell whether that case exists.

@@ -39,8 +39,8 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		return "", err
 	}
 
-	// First try what the registers have. Procedures and states are looked up there only for a named district. For all
-	// districts, the published versions below are used.
+	// First try what the registers have, so that a name means what is in force there. Without a named district that
+	// would compile the procedures of every district, so procedures and states are then left to addPublished below.
 	var candidates match.Candidates
 	isStaff := noun == errs.NounUnit || noun == errs.NounOfficer
 	for _, log := range logs {
@@ -57,7 +57,8 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		return id, err
 	}
 
-	// Only if nothing fits, add the staff that official lists name, or every published version.
+	// The wider sources cost more to read, and could make a name ambiguous that the registers settle. So the staff that
+	// official lists name, or every published version, is added only if nothing has fitted.
 	if isStaff {
 		err = f.addListed(ctx, &candidates, noun, logs)
 	} else {
@@ -76,6 +77,7 @@ func (f *Finder) Officer(ctx context.Context, district, typed string) (string, e
 
 // isID reports whether a text must be taken as an id. That is the usual case, and cheap to see.
 func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed string) (bool, error) {
+	// Procedures are published for the whole store, so their ids can be checked without a district.
 	if noun == errs.NounProcedure {
 		published, _ := procedure.SplitOpinion(typed) // an opinion is stored within the procedure that asks for it
 		versions, err := f.Node.Machines.Versions(ctx, published)
@@ -86,7 +88,7 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 			return true, nil
 		}
 	}
-	if district == "" {
+	if district == "" { // there is no one register to ask, so Resolve must search
 		return false, nil
 	}
 
@@ -106,7 +108,7 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 		return org.Unit(typed) != nil, nil
 	case errs.NounOfficer:
 		return org.IsServing(typed), nil
-	default:
+	default: // a state, or a procedure that is not published, is left to the search in Resolve
 		return false, nil
 	}
 }
@@ -152,7 +154,8 @@ func (f *Finder) districtCandidates(ctx context.Context) (match.Candidates, erro
 		candidates.Add(meta.District, isFormer, titleOf(meta.District))
 	}
 
-	// The command that names a planned district may be the one that creates it.
+	// The command that names a planned district may be the one that creates it. A district that does not answer is
+	// tolerated, as above, so that the others can still be named.
 	plans, err := source.Districts.Items(ctx, kv.Plan, "")
 	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)
@@ -301,7 +304,7 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 		return err
 	}
 	for _, change := range changes {
-		if change.Kind != string(organisation.UnitFact) || change.Before == "" {
+		if change.Kind != string(organisation.UnitFact) || change.Before == "" { // Before is empty for a new unit
 			continue
 		}
 
@@ -357,7 +360,7 @@ func (f *Finder) addPublished(
 
 		// The list is sorted by procedure and version.
 		isSuperseded := i+1 < len(published) && published[i+1].Name == version.Name
-		if noun == errs.NounProcedure {
+		if noun == errs.NounProcedure { // the list has the title, so only a search for states must compile the version
 			candidates.Add(version.Name, isSuperseded, version.Title)
 			continue
 		}
@@ -380,7 +383,7 @@ func (f *Finder) addListed(ctx context.Context, candidates *match.Candidates, no
 
 	for i := range externalCases {
 		holder := externalCases[i].Summary().Holder
-		if holder == nil {
+		if holder == nil { // the case has ended, or its list names neither a unit nor an officer
 			continue
 		}
 		switch {

@@ -29,6 +29,8 @@ func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) 
 	// The logs are listed at most once, and only if a spelling is a number.
 	logsOfOffice := sync.OnceValues(f.ForLookup().Districts.LogsWithCode(ctx, logs, beginsRef))
 
+	// A number has the office's code, usually in upper case, or else the district's id, in lower case. People type both
+	// in either case, and the store compares exactly.
 	spellings := slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)})
 	for _, spelling := range spellings {
 		number, ok := store.ParseNumber(spelling)
@@ -225,7 +227,7 @@ func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logListe
 	}
 
 	end, ok := ParseNumberEnd(ref)
-	if !ok || len(ref) < MinIDLength {
+	if !ok || len(ref) < MinIDLength { // a shorter text, such as "1", would too easily name a case by accident
 		return nil, nil
 	}
 	names, err := f.visibleLogs(ctx, logs)

@@ -64,7 +64,7 @@ func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, err
 // before it, or without the office's code.
 func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found, error) {
 	office, end := SplitReceiptNumber(typed)
-	if len(end) < dayAndCountLength {
+	if len(end) < dayAndCountLength { // the count alone recurs every day, so it cannot identify a receipt
 		return nil, nil
 	}
 	folded := office + end
@@ -80,6 +80,7 @@ func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found,
 	if err != nil {
 		return nil, err
 	}
+	// Without an office's code there is nothing more to compare, so a case counts only if no other has that ending.
 	if lacksOfficeCode && len(candidates) == 1 {
 		return candidates, nil
 	}

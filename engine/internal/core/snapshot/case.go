@@ -130,7 +130,7 @@ func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
 			if err != nil {
 				return false, err
 			}
-			if !follower.Voided {
+			if !follower.Voided { // a voided opening was a mistake, and must not keep this case from being reopened
 				return true, nil
 			}
 		}

@@ -72,6 +72,7 @@ func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*pr
 		return district, nil
 	}
 
+	// The result is cached under a key of its own, because the district's other cases must not get this receiver.
 	pair := file.District + ":" + takenInBy // no district has such a name
 	if known := s.described[pair]; known != nil {
 		return known, nil

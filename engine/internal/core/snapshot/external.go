@@ -63,7 +63,7 @@ func (s *Snapshot) ExternalCasesAt(
 	bySystem := map[string][]externallist.List{}
 	for _, list := range stored {
 		// A list is assumed to be made at a fixed hour. In a query about the present, a stored list counts even before
-		// that hour.
+		// that hour, or whoever has just loaded it would not see its cases.
 		if made := externallist.ListTime(cal, list.Day); isNow && made.After(at) {
 			at = made
 		}
@@ -105,7 +105,7 @@ func casesInLists(
 		}
 	}
 
-	// If two systems name the same case, the later list wins.
+	// A code identifies one case. If two systems name it, the later list wins, because it has the newer status.
 	slices.SortStableFunc(cases, func(a, b presenter.ExternalCase) int {
 		return cmp.Or(cmp.Compare(a.Code(), b.Code()), cmp.Compare(b.Last().Day, a.Last().Day))
 	})

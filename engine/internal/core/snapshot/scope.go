@@ -43,7 +43,7 @@ func (s *Snapshot) Scope(ctx context.Context) ([]store.District, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !s.IsOperator {
+	if !s.IsOperator { // the caller may be a delegate, and only the other districts' registers say where
 		logs, err = s.logsWithPost(ctx, logs)
 		if err != nil {
 			return nil, err
@@ -82,6 +82,8 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 		return meta.District == home || post.IsAuditor || post.IsAdministrator
 	}
 
+	// The response names the missing districts, and a delegate need not be told of those that are not theirs. One whose
+	// register this node has not read stays, because it may be theirs.
 	maps.DeleteFunc(s.missing, func(name string, isMissing bool) bool {
 		if !isMissing {
 			return false
@@ -117,7 +119,7 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 	}
 	s.addMissing(missing...)
 
-	// A lineage that lacks one of its logs is omitted as a whole.
+	// A lineage that lacks one of its logs is omitted as a whole, because the rest would pass for all of its cases.
 	metadata, err := s.Today.Districts.ListMetadata(ctx, answering)
 	if err != nil {
 		return nil, err
@@ -176,6 +178,8 @@ func (s *Snapshot) addMissing(districts ...string) {
 
 // MissingDistricts returns the districts that the response omits because they did not answer.
 func (s *Snapshot) MissingDistricts() view.Missing {
+	// Bringing cases up to the query's time may also have met districts that do not answer. Only Project sets a
+	// projector.
 	if s.projector != nil {
 		s.addMissing(s.projector.Missing()...)
 	}

@@ -65,8 +65,10 @@ func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
 	s.Source = s.over(projection.NewOverlay(below, s.At, isPast), isPast)
 	s.projector = node.NewProjector(s.Node, s.At, isPast)
 
+	// Reading where the district's log ends tells the cache of registers whether its copy is current, so that the query
+	// need not read the register again. The operator may have no district to ask about.
 	if district := cmp.Or(s.Within, s.Who.District); district != "" {
-		_, err = s.Node.Districts.Logs(ctx, district) // so that its register is not read unless it has grown
+		_, err = s.Node.Districts.Logs(ctx, district)
 	}
 	return errmap.Wrap(err)
 }
