@@ -3,7 +3,6 @@ package casereader
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -104,16 +103,10 @@ func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
 		return nil
 	}
 
-	c.Entries = slices.Clone(c.Entries)
 	for i := range c.Entries {
-		entry := &c.Entries[i]
-		if entry.Correction == nil || entry.Correction.DuplicateOf == "" {
-			continue
+		if correction := c.Entries[i].Correction; correction != nil && correction.DuplicateOf != "" {
+			correction.DuplicateOf = "…"
 		}
-
-		redacted := *entry.Correction
-		redacted.DuplicateOf = "…"
-		entry.Correction = &redacted
 	}
 	return nil
 }
