@@ -127,7 +127,8 @@ func (svc *Service) RecordAdoptions(
 				return svc.recordsForVersions(ctx, state, list, by, now)
 			}
 
-			// cal has the hours and closures that were read above, and would undo a change made since.
+			// cal has the hours and closures that were read above, and would undo a change made since. They came from
+			// the register of district, so the other registers have nothing to be compared with.
 			if log == district && state.LatestCalendar().Version() != initial.LatestCalendar().Version() {
 				return nil, errs.New(errs.ErrConflict, "the district's calendar has just been changed")
 			}
@@ -213,6 +214,7 @@ func (a *Adoption) facts(state *register.State) (facts []organisation.Fact) {
 		adopted.IsCommon = adopted.IsCommon || last.IsCommon
 		adopted.IsEverywhere = adopted.IsEverywhere || isStillEverywhere
 	}
+	// A register takes no fact that is already in force, so an adoption that is repeated adds nothing.
 	if last == nil || jsonOf(last) != jsonOf(adopted) {
 		facts = append(facts, organisation.Fact{Kind: organisation.AdoptionFact, Key: a.Procedure, Body: jsonOf(adopted)})
 	}
@@ -274,7 +276,7 @@ func (svc *Service) applyAdoptions(ctx context.Context, plans []Plan) (applied b
 	waiting := map[string]bool{}
 	var firstObstacle error
 	for _, plan := range plans {
-		if plan.Adoption.IsOvertaken(state) {
+		if plan.Adoption.IsOvertaken(state) { // it will not be recorded, so it must not hold up the others of its act
 			continue
 		}
 		if err := svc.checkStillFits(ctx, state, plan.Adoption); err != nil {

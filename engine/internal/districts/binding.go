@@ -91,6 +91,8 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 
 	for _, other := range lineages {
 		isBound := func(continued string) bool { return slices.Contains(other.Bound, continued) }
+		// The bindings of the file's own district come from the file. For the others, the metadata shows whether
+		// their register has to be read at all.
 		if other.District == file.District || !slices.ContainsFunc(file.Continues, isBound) {
 			continue
 		}
@@ -100,7 +102,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 			if err != nil {
 				return nil, err
 			}
-			if len(changes) == 0 {
+			if len(changes) == 0 { // the register is fresher than the metadata, and may have been rebound since
 				return nil, nil
 			}
 			return state.RecordsForFacts(changes, by, now)

@@ -76,7 +76,7 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Fa
 func (svc *Service) loadCalendar(
 	file *organisation.File, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Calendar, keptOverrides, error) {
-	if adopted != nil {
+	if adopted != nil { // a file cannot undo an adoption; adoptedCalendar warns if it tries to
 		return withOverrides(adopted, file.Overrides())
 	}
 
@@ -169,6 +169,8 @@ func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calen
 		beside, _ = source.Calendar(file.Calendar, text) // it is not going to be used, so its faults do not matter
 	}
 
+	// The author is warned if they may expect their calendar to apply. An earlier edition beside the file is merely
+	// what the adoption has replaced.
 	namesAnother := file.Calendar != base.Name
 	bringsUpdate := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
 	if namesAnother || bringsUpdate {

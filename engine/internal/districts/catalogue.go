@@ -137,6 +137,8 @@ func (svc *Service) FindProcedureFile(wanted organisation.Procedure, local sourc
 			continue
 		}
 		text, err := place.lookup(place.name)
+		// A lookup may answer with an error when it has no such file, so an error does not end the search. A
+		// duplicate does, because two files claim the version and the author has to choose between them.
 		if _, isDuplicate := errors.AsType[*source.DuplicateError](err); isDuplicate {
 			return source.File{}, err
 		}
@@ -225,7 +227,7 @@ func (svc *Service) compileProcedures(
 	found = map[string]catalogue.Published{}
 	var toCompile []source.File
 	for _, wanted := range district.Procedures {
-		if _, seen := found[wanted.Name]; seen {
+		if _, seen := found[wanted.Name]; seen { // the file has not been checked yet, and may list a procedure twice
 			continue
 		}
 

@@ -70,7 +70,7 @@ func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOp
 
 	adopted, overruled := adoptedCalendar(checked.DistrictFile, file.Beside)
 	checked.warnings = append(checked.warnings, overruled...)
-	if file.Beside != nil {
+	if file.Beside != nil { // nil if the file came without other files
 		own, _ := file.Beside(checked.Calendar) // the calendar need not be beside the file; loadRules looks further
 		checked.warnings = append(checked.warnings, source.CalendarWarnings(checked.Calendar+".yaml", own)...)
 	}
@@ -127,7 +127,7 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 
 	latest := o.service.newLatestVersions(o.ctx)
 	found.running = func(name string, version int) (*procedure.Machine, *procedure.Definition) {
-		if version == 0 {
+		if version == 0 { // Check asks for the latest, as for a procedure whose result comes from another district
 			return latest.find(name), nil
 		}
 		return file.machines[name].Machine, file.machines[name].Definition
@@ -181,7 +181,7 @@ func (o *organisations) resolveOfficer(district, typed string) (id string, found
 // not valid yet and the district runs another, the district stays on that one, so the file must suit it too.
 func (o *organisations) checkDates(file *checkedFile, procedures fileProcedures) error {
 	on := file.opts.On
-	if on == 0 {
+	if on == 0 { // the file is not scheduled, so it takes effect today
 		now, err := o.service.Now(o.ctx)
 		if err != nil {
 			return err
@@ -193,6 +193,7 @@ func (o *organisations) checkDates(file *checkedFile, procedures fileProcedures)
 	}
 
 	file.warnings = append(file.warnings, file.CheckValidOn(procedures.running, on)...)
+	// A failed find looks like a new district to holdBackEarly, so o.err is reported first on each path below.
 	early, err := o.service.holdBackEarly(o.ctx, file.File, o.find(file.District), file.machines, on)
 	if err != nil {
 		return errmap.WrapFileError(cmp.Or(o.err, err))
@@ -315,6 +316,7 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 		return errmap.Wrap(o.err) // the author has no right to lose
 	}
 
+	// A valid file describes the whole district, so previewing it on an empty timeline shows who holds the roles.
 	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
 		return errs.Invalid(err)
@@ -346,6 +348,7 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 func (o *organisations) strandedCaseWarnings(
 	fileName string, file *organisation.File, older []*procedure.Machine,
 ) (source.Faults, error) {
+	// A valid file describes the whole district, so previewing it on an empty timeline shows who holds the roles.
 	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
 		return nil, errs.Invalid(err)
@@ -389,11 +392,13 @@ func (o *organisations) openCasesText(log string, machine *procedure.Machine) (i
 
 	// Confidential cases must not be counted, so the warning rests on the register alone.
 	if machine.Confidential {
-		if vacantRole(org, machine) != "" { // the role was lost before this file
+		// Nothing here shows when such cases have ended. If the role was lost before this file, warning again would
+		// repeat the warning on every load.
+		if vacantRole(org, machine) != "" {
 			return i18n.Text{}, nil
 		}
 		everRun := o.service.Node.Registers.Cached(log).Timeline.Versions(machine.Name)
-		if !slices.Contains(everRun, machine.Version) {
+		if !slices.Contains(everRun, machine.Version) { // the version is published, but this district has not used it
 			return i18n.Text{}, nil
 		}
 		return i18n.T("there may be some (confidential)"), nil

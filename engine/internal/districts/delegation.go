@@ -47,13 +47,13 @@ func MayBeDelegate(org *organisation.View, officer string) bool {
 // unknown district gives an empty result.
 func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
 	lineage, org, err := svc.LineageOf(ctx, district)
-	if errors.Is(err, errs.ErrNotFound) {
+	if errors.Is(err, errs.ErrNotFound) { // an unknown district has no officers who could be delegates
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	if !MayBeDelegate(org, officer) {
+	if !MayBeDelegate(org, officer) { // for most officers this saves reading the metadata of all districts
 		return nil, nil
 	}
 
@@ -142,7 +142,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 			Hint:    i18n.T("leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
 		}
 	}
-	if o.err != nil {
+	if o.err != nil { // after a failed read, author may have returned the wrong home for the next check
 		return errmap.Wrap(o.err)
 	}
 
@@ -152,6 +152,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 // checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator from an existing
 // unit of another lineage that its author does not administer.
 func (o *organisations) checkKeepsOverseers(file *organisation.File, home, officer string) error {
+	// A valid file describes the whole district, so previewing it on an empty timeline shows its bindings.
 	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
 		return errs.Invalid(err)

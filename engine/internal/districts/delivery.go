@@ -162,7 +162,7 @@ func (svc *Service) pause(
 	ctx context.Context, name string, dest *destination, retryAfter time.Duration, failure error,
 ) error {
 	now, err := svc.Now(ctx)
-	if err != nil {
+	if err != nil { // without the time no pause can be set, and the failed delivery is what the caller must report
 		return failure
 	}
 
@@ -170,7 +170,7 @@ func (svc *Service) pause(
 	defer dest.mu.Unlock()
 
 	pause := dest.pause
-	if !pause.IsCurrent(now) {
+	if !pause.IsCurrent(now) { // a first failure, or one long after the last, begins with the shortest pause
 		pause = Pause{Since: now}
 	}
 	// Messages that were under way together count as one failure.
@@ -178,6 +178,7 @@ func (svc *Service) pause(
 		pause.Failures++
 		pause.Until = now.Add(backoff.Delay(firstPause, lastPause, pause.Failures))
 	}
+	// The destination may ask for a longer pause. The limit keeps a wrong value from stopping deliveries for days.
 	pause.Until = calendar.Later(pause.Until, now.Add(min(retryAfter, maxRetryAfter)))
 	pause.Reason = subscription.ReasonOf(failure)
 

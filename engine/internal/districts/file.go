@@ -78,6 +78,7 @@ func (svc *Service) checkNamesAreRecorded(
 			continue
 		}
 
+		// The whole register is read only for a name that differs from its latest commitment, which is rare.
 		records, err := svc.Node.Registers.Records(ctx, state.District, 0)
 		if err != nil {
 			return errmap.Wrap(err)
@@ -121,6 +122,8 @@ func (svc *Service) fileOf(
 		}
 	}
 
+	// Only the register of a continued district knows which unit took over from those of its units that are gone. The
+	// file must say that too, because it is recorded in those registers as well.
 	orgs := &organisations{service: svc, ctx: ctx}
 	for _, continued := range file.Continues {
 		if org := orgs.find(continued); org != nil {

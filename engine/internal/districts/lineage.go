@@ -113,14 +113,14 @@ func (svc *Service) LineageLogs(ctx context.Context, district string) ([]string,
 // has the case, it returns district.
 func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID) (string, error) {
 	state, err := svc.Node.Registers.Get(ctx, district)
-	if errors.Is(err, directory.ErrNoDistrict) {
+	if errors.Is(err, directory.ErrNoDistrict) { // left for the caller to report when it reads the district or the case
 		return district, nil
 	}
 	if err != nil {
 		return "", errmap.Wrap(err)
 	}
 	continued := state.Timeline.Latest().Continues()
-	if len(continued) == 0 {
+	if len(continued) == 0 { // there is one log to choose from, so the case need not be read
 		return district, nil
 	}
 

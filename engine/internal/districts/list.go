@@ -52,6 +52,7 @@ func (l List) Encode(erased map[string]bool) (stored register.StoredList, err er
 	for i := range cases {
 		c := &cases[i]
 		hasApplicant := c.Applicant != "" || c.Phone != ""
+		// A list that arrives after an erasure may name the applicant again, and must not bring them back.
 		if hasApplicant && !erased[c.Code] {
 			applicants[i] = [2]string{c.Applicant, c.Phone}
 		}
@@ -112,6 +113,7 @@ func (svc *Service) PruneApplicants(ctx context.Context, district string) error 
 
 		var kept register.StoredList // a list that was replaced keeps no applicant
 		isInForce := digests[list.ID().Key()] == item.Name
+		// A list in force is encoded again without the erased applicants, unless it has no applicants to lose.
 		if isInForce && len(stored.Personal) > 0 {
 			kept, err = list.Encode(erased)
 			if err != nil {
@@ -137,7 +139,7 @@ func (svc *Service) Lists(ctx context.Context, district string) ([]List, error) 
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	if len(items) == 0 {
+	if len(items) == 0 { // a district without stored lists is spared the refresh of its register
 		return nil, nil
 	}
 
@@ -239,12 +241,13 @@ func decodeList(item *store.Item, erased map[string]bool) (list List, stored reg
 	}
 
 	var applicants listedApplicants
-	if len(stored.Personal) > 0 {
+	if len(stored.Personal) > 0 { // empty if the list named no applicant, or all were pruned
 		if err := json.Unmarshal(stored.Personal, &applicants); err != nil {
 			return list, stored, errmap.Wrap(item.Unreadable(err))
 		}
 	}
 
+	// An erasure applies as soon as the register records it, so the item may still hold an erased applicant.
 	for i := range list.Cases {
 		if c := &list.Cases[i]; !erased[c.Code] {
 			c.Applicant = applicants[i][0]

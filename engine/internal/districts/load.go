@@ -91,6 +91,8 @@ func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions
 		loaded, err = svc.loadNow(ctx, file, opts, now)
 	}
 
+	// Districts that are loaded together may bind each other's units, and one of them has to come first. It is not
+	// warned that the others are missing.
 	isExpected := func(w source.Fault) bool { return slices.Contains(opts.Alongside, w.MissingDistrict()) }
 	loaded.Warnings = slices.DeleteFunc(append(rebaseWarnings, loaded.Warnings...), isExpected)
 	return loaded, err
@@ -140,7 +142,8 @@ func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loade
 		return loaded, err
 	}
 
-	// Each register has a transaction of its own. If this is interrupted, the next load writes the rest.
+	// Each register has a transaction of its own. If this is interrupted, the next load writes the rest. The position
+	// in the options belongs to the register of the file's district, so these registers are not checked against it.
 	orgs := &organisations{service: svc, ctx: ctx}
 	for _, continued := range file.Continues {
 		before := orgs.find(continued)
@@ -197,7 +200,8 @@ func (svc *Service) recordFile(
 		if err != nil {
 			return nil, err
 		}
-		// Only the first records of a new district carry the plans and the epoch below.
+		// A new district may have been given plans before it had a register to commit to them, and may have to begin
+		// in the epoch of a restored database. Both go into its first records.
 		if exists := state.Position > 0; exists {
 			return records, nil
 		}

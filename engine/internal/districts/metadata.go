@@ -31,6 +31,8 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 		return nil, errmap.Wrap(err)
 	}
 
+	// Today's metadata also describes the past, unless the register has changed since. For those districts, the node
+	// of this service reads the register as it was then.
 	past := today[:0]
 	for _, meta := range today {
 		if existed := meta.Began.Before(then); !existed {
@@ -82,7 +84,7 @@ func (svc *Service) LogsWithCode(
 		if err != nil {
 			return names, err
 		}
-		if len(names) <= directory.FewDistricts {
+		if len(names) <= directory.FewDistricts { // so few can be searched one by one, without reading their metadata
 			return names, nil
 		}
 

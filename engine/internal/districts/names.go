@@ -144,6 +144,7 @@ func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by str
 		}
 	}
 
+	// This is reported last, so that a register which still commits to a name that is gone gets the erasure anyway.
 	if !erased {
 		return svc.errNoName(ctx, district, officer)
 	}
@@ -197,7 +198,7 @@ func (svc *Service) nameChanges(
 		var item store.Item
 		switch {
 		case person == organisation.Person{}: // an erasure
-			if recorded != "" {
+			if recorded != "" { // otherwise the register has no name to erase, and gets no record
 				commitments[id] = ""
 			}
 			item = kv.Name.Deletion(id)
@@ -212,7 +213,7 @@ func (svc *Service) nameChanges(
 			item = kv.Name.JSON(id, name)
 		}
 
-		if !bytes.Equal(item.Value, stored[id]) {
+		if !bytes.Equal(item.Value, stored[id]) { // deleting a name that is not stored needs no write
 			items = append(items, item)
 		}
 	}

@@ -77,6 +77,8 @@ func (o *organisations) allContinued(file *organisation.File) []string {
 	for len(queue) > 0 {
 		name := queue[0]
 		queue = queue[1:]
+		// A district is often reached twice, as when the file names one that was recorded before. The file's own
+		// district is no part of the result, even if the file or another register names it.
 		if slices.Contains(all, name) || name == file.District {
 			continue
 		}

@@ -61,7 +61,7 @@ func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool
 		batch := leadingBatch(rest)
 		rest = rest[len(batch):]
 		first := &batch[0]
-		if first.At.After(now) {
+		if first.At.After(now) { // the plans are sorted by time, so none of the rest is due either
 			nextCheck = min(nextCheck, first.At.UnixMicro())
 			break
 		}
@@ -191,7 +191,8 @@ func (svc *Service) applyFile(ctx context.Context, plan *Plan) error {
 		return err
 	}
 
-	// With the zero time, only the files of the continued districts are dropped.
+	// With the zero time, only the files of the continued districts are dropped. The district's own files must stay,
+	// because another one may be due and waiting for its turn in ApplyPlans.
 	_, err = svc.dropSuperseded(ctx, &loaded, time.Time{})
 	return err
 }

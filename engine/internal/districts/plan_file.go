@@ -35,6 +35,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 		return loaded, err
 	}
 
+	// The date begins in the district's time zone, which a new district has only in the preview.
 	plan.At = loaded.Previewed.Calendar().Midnight(opts.On)
 	if !plan.At.After(now) {
 		return loaded, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
@@ -218,12 +219,14 @@ func (svc *Service) discard(ctx context.Context, p *Plan) error {
 // recordOmission records that a scheduled file has yielded in conflicts or, without any, that it was discarded. It
 // records nothing for a district that does not exist yet, or if an earlier attempt or another node has done so.
 func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []i18n.Text) error {
+	// A file that was discarded before its date can be scheduled again under the same id. So a record from before the
+	// date does not count, as it may be about that earlier plan.
 	isThisOmission := func(rec register.Record) bool {
 		return rec.Kind == register.OmissionKind && rec.Key == plan.ID && !rec.At.Before(plan.At)
 	}
 
 	return svc.AppendEvidence(ctx, plan.District, plan.By, func(state *register.State) ([]register.Record, error) {
-		if state.Position == 0 {
+		if state.Position == 0 { // a record would create the district
 			return nil, nil
 		}
 		records, err := svc.Node.Registers.Records(ctx, plan.District, 0)
@@ -256,6 +259,7 @@ func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until ti
 
 		isContinued := update.District != loaded.District
 		for _, plan := range plans {
+			// The plans are sorted by time, so the rest of the district's own plans are still to come.
 			if !isContinued && plan.At.After(until) {
 				break
 			}
@@ -349,6 +353,7 @@ func (svc *Service) previewPlans(
 	})
 	if added != nil && len(plans) > 0 { // alone, it has just been checked
 		plans = append(plans, *added)
+		// An id begins with the date, so this puts added in its place among the others.
 		slices.SortFunc(plans, func(a, b Plan) int { return cmp.Compare(a.ID, b.ID) })
 	}
 
@@ -366,6 +371,8 @@ func (svc *Service) previewPlans(
 		}
 
 		next, conflicts, err := svc.previewPlan(ctx, plan, file)
+		// A scheduled file that no longer fits does not stop this load. It would not be recorded on its date either,
+		// so the later plans are previewed without it.
 		if isRefusedFile(err) {
 			warning := i18n.T(
 				"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v",

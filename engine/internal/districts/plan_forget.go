@@ -18,7 +18,6 @@ import (
 
 // forgetInPlans erases an officer's personal values from the plans of a lineage, whose districts are logs, and from
 // any other plan that continues district and keeps the officer. It reports whether a plan had any such values.
-// It skips districts outside the lineage that do not answer.
 func (svc *Service) forgetInPlans(
 	ctx context.Context, district string, logs []string, officer, by string,
 ) (found bool, err error) {
@@ -28,6 +27,9 @@ func (svc *Service) forgetInPlans(
 		return false, err
 	}
 
+	// A plan that continues the district is stored under its own district, so the plans of all districts are read.
+	// Those outside the lineage need not answer, or an outage anywhere would block the erasure. The price is that the
+	// plan of a future successor keeps the name if that district does not answer.
 	plans, readErr := svc.UncheckedPlans(ctx, "")
 	missing, err := directory.Missing(readErr)
 	if err != nil {
@@ -39,6 +41,7 @@ func (svc *Service) forgetInPlans(
 	}
 
 	for _, plan := range plans {
+		// In any other lineage, the same id belongs to somebody else.
 		concernsOfficer := isInLineage(plan.District) || plan.takesOver(district, officer, names.Officers[officer])
 		if !concernsOfficer {
 			continue
@@ -131,7 +134,7 @@ func nameEraser(officer string, known []map[string]organisation.Person) *strings
 			replacements[person.Name] = replacement
 		}
 	}
-	delete(replacements, "")
+	delete(replacements, "") // people without a name add the empty string, which would match at every position
 
 	// A replacer tries its pairs in order. In descending order, a name comes before its prefixes.
 	var pairs []string

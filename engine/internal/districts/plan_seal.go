@@ -35,7 +35,7 @@ func (svc *Service) planRegister(ctx context.Context, plan *Plan) (*register.Sta
 	if err != nil {
 		return nil, err
 	}
-	if own.Position > 0 {
+	if own.Position > 0 { // the register of a district that does not exist is empty
 		return own, nil
 	}
 
@@ -120,6 +120,7 @@ func (svc *Service) planRegisters(ctx context.Context, plans []Plan) ([]*registe
 			return nil, err
 		}
 		states[i] = state
+		// An empty register is not shared, because each plan of a district that does not exist may name another one.
 		if state.Position > 0 {
 			existing[state.District] = state
 		}
@@ -139,7 +140,7 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 		commitment := states[i].Schedule()[plan.key()]
 		switch {
 		case commitment.Digest == plan.digest:
-			plan.By = commitment.By
+			plan.By = commitment.By // the register is what proves the author
 		case states[i].Position == 0: // no register could have recorded the plan
 			plan.By = register.CommandLine
 		default: // the item was altered, or its register has no commitment to it

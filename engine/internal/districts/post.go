@@ -47,8 +47,8 @@ func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (
 	return homePost(org, officer), nil
 }
 
-// homePost returns the post that an officer has in the organisation of their own lineage. Any role but auditor and
-// administrator sets IsOfficer.
+// homePost returns the post that an officer has in the organisation of their own lineage. Auditors and administrators
+// oversee the district and do not work on its cases, so those two roles alone do not set IsOfficer.
 func homePost(org *organisation.View, officer string) Post {
 	post := Post{Officer: officer, Organisation: org}
 	for _, unit := range org.Units() {

@@ -25,7 +25,8 @@ func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, err
 			return loaded, err
 		}
 
-		// The description covers the file's own district, and the cases cover the whole lineage.
+		// The author is shown the changes of the file's own district, to whose register opts.Position also refers. The
+		// continued districts matter here for their cases, and for the errors of their trials.
 		if log == file.District {
 			if err := checkIsCurrent(file.File, file.opts.Position, trial.before); err != nil {
 				return loaded, err
@@ -37,7 +38,8 @@ func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, err
 			}
 		}
 
-		// A new district has no cases, and a file that adds no record changes none.
+		// Finding the cases means reading them, so it is left to a dry run: preview also checks scheduled files, by
+		// whose date the cases will be others. A new district has no cases, and a file that adds no record changes none.
 		mayTouchCases := trial.before.Position != 0 && len(trial.records) > 0
 		if !file.opts.DryRun || !mayTouchCases {
 			continue
@@ -105,7 +107,7 @@ func (svc *Service) describeChanges(ctx context.Context, loaded *Loaded, file *c
 	}
 	newNames := &presenter.Names{District: file.Title, Officers: maps.Clone(oldNames.Officers)}
 	maps.Copy(newNames.Officers, file.People())
-	if file.Title.IsZero() {
+	if file.Title.IsZero() { // DisplayNames uses the id too, so a missing title does not look like a change
 		newNames.District = i18n.Verbatim(file.District)
 	}
 	loaded.Previewed = &presenter.District{Register: trial.after, Names: newNames}
@@ -163,6 +165,7 @@ func (svc *Service) describeRecords(
 		}
 	}
 
+	// The two histories describe the same changes, so their lines pair up. min merely keeps the index in range.
 	var lines []i18n.Text
 	for i := range min(len(linesIn[i18n.VI]), len(linesIn[i18n.EN])) {
 		lines = append(lines, i18n.Text{VI: linesIn[i18n.VI][i], EN: linesIn[i18n.EN][i]})

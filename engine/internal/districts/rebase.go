@@ -33,12 +33,13 @@ func titleDigest(title i18n.Text) string {
 // It returns ErrConflict if the register does not have the base, or if the file conflicts with a later change.
 func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOptions) (source.Faults, error) {
 	edited := source.District(file.Name, file.Text)
+	// The faults of a file are left to checkFile, which can point at the author's own lines only if the text is intact.
 	if edited.Base == "" || edited.Faults().Err() != nil {
 		return nil, nil
 	}
 
 	current, position, err := svc.CurrentFile(ctx, edited.District)
-	if errors.Is(err, errs.ErrNotFound) {
+	if errors.Is(err, errs.ErrNotFound) { // the file creates the district here, so there are no later changes to keep
 		return nil, nil
 	}
 	if err != nil {
@@ -176,10 +177,12 @@ func (svc *Service) peopleAtBase(
 	people := map[string]organisation.Person{}
 	inFile := edited.People()
 	for id, commitment := range then.Names() {
-		if wasErased := commitment == ""; wasErased {
+		if wasErased := commitment == ""; wasErased { // before the export, which therefore had no name for this id
 			continue
 		}
 
+		// The register has commitments and no names, so the name at the time of the export cannot be read from it. An
+		// unchanged commitment shows that it is the stored one, which is also all there is for an unlisted officer.
 		hasChanged := commitment != latest.Names()[id]
 		if person, isListed := inFile[id]; isListed && hasChanged {
 			people[id] = person

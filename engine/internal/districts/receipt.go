@@ -20,6 +20,7 @@ func (svc *Service) VersionAt(
 ) (*procedure.Machine, error) {
 	withdrawn := foldWithdrawals(state.Withdrawals())
 	history := state.Timeline.Versions(name) // 0 stands for a time in which the district ran none
+	// A version that was withdrawn or rolled back is taken to be faulty, so no further case is to get it.
 	isUnusable := func(version int) bool {
 		return version == 0 || wasRolledBack(history, version) || withdrawn.Has(name, version)
 	}
@@ -79,10 +80,12 @@ func (svc *Service) VersionToMigrateTo(
 	if target == nil || target.Version == c.Version {
 		return nil, nil
 	}
+	// The case was migrated away from that version for a reason, which the date of its receipt must not undo.
 	if hasLeftIt := slices.Contains(c.Former, target.RulesHash); hasLeftIt {
 		return nil, nil
 	}
 
+	// A version that is not confidential would show the case to more people, and a migration to it is refused.
 	own, err := svc.Procedure(ctx, c.Procedure, c.Version)
 	if err != nil {
 		return nil, err

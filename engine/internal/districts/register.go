@@ -71,6 +71,7 @@ func (svc *Service) AppendAt(
 		}
 
 		next, err := svc.Node.Registers.Append(ctx, state, records)
+		// The store takes no record that is dated too far back, and says which time it would accept.
 		if past, isTooEarly := errors.AsType[*store.PastError](err); isTooEarly {
 			now = past.NotBefore
 			continue

@@ -21,7 +21,7 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	arrivals := file.People()
 	for _, district := range append(o.allContinued(file), file.District) {
 		org := o.find(district)
-		if org == nil {
+		if org == nil { // the file creates the district, or the read has failed and o.err is returned below
 			continue
 		}
 		lineage = append(lineage, o.service.Node.Registers.Cached(district))

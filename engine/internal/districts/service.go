@@ -133,6 +133,8 @@ func (svc *Service) Items(ctx context.Context, table kv.Table, district string) 
 		return all, nil
 	}
 
+	// A single district has no others to fall back on. A virtual service waits for the store too: Ask gives up after
+	// a second of real time, and on a virtual clock ApplyPlans does not poll for a plan that it has missed.
 	if district != "" || svc.IsVirtual {
 		return read(ctx, []string{district})
 	}

@@ -30,7 +30,8 @@ func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 
 	metadata, err := svc.present().ReachableMetadata(ctx)
 	if err != nil {
-		// A partial result is used, because one damaged register must not keep everybody out.
+		// A partial result is used, because one damaged register must not keep everybody out. If ctx has ended, the
+		// result may lack healthy districts too, and must not get into the cache.
 		if len(metadata) == 0 || ctx.Err() != nil {
 			return nil, err
 		}

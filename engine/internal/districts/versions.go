@@ -85,6 +85,8 @@ func (o *organisations) inForce(
 	adoptions = map[string]organisation.Adoption{}
 	timelines := o.timelines(file)
 
+	// There are several timelines only if the file creates a district by a merger. Adoptions come first, because a
+	// file cannot overrule them. Where the districts differ, the newer rules are preferred to the older.
 	for _, timeline := range timelines {
 		for key, adoption := range timeline.Adoptions() {
 			version := timeline.Latest().Version(key)
@@ -131,7 +133,9 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lo
 	// withdraws a procedure, has no version to keep.
 	isNotRun := func(name string) bool { return running[name] == 0 }
 	unlisted := slices.DeleteFunc(slices.Sorted(maps.Keys(adoptions)), isNotRun)
-	if len(unlisted) > 0 && len(file.Procedures) > 0 { // only a partial list gets a warning, not an absent one
+	// A file that lists some procedures seems to drop the others, so its author is told that they stay. A file that
+	// lists none is taken to leave the choice to the adoptions.
+	if len(unlisted) > 0 && len(file.Procedures) > 0 {
 		chooser.warnOfUnlisted(unlisted)
 	}
 	for _, name := range unlisted {
@@ -157,6 +161,8 @@ type versionChooser struct {
 func (c *versionChooser) choose(listed organisation.Procedure, isAdopted bool) (version int, isGone bool) {
 	name := listed.Name
 	named := listed.Version
+	// A version that the file may not name is ignored, and mayName warns of it. An adoption overrules the file anyway,
+	// and has its own warning below.
 	if !isAdopted && !c.mayName(name, named) {
 		named = 0
 	}
@@ -294,6 +300,8 @@ func (o *organisations) countUsers(name string) map[int]int {
 		ranLast[run.Last]++
 	}
 
+	// Without this, all versions would tie once the last district has stopped, and the highest would win although
+	// it may only have been published.
 	if noneRunsIt := running[0] == len(o.lineages); noneRunsIt {
 		return ranLast
 	}
@@ -309,6 +317,7 @@ func (o *organisations) awaitedProcedures(
 	for _, machine := range known {
 		unexplained = withoutRolesOf(machine, unexplained)
 	}
+	// Built-in roles and ranks have a meaning without any procedure, so no procedure is awaited for them.
 	unexplained = slices.DeleteFunc(unexplained, organisation.IsBuiltInRole)
 	unexplained = slices.DeleteFunc(unexplained, procedure.IsRank)
 	if len(unexplained) == 0 {
@@ -327,7 +336,7 @@ func (o *organisations) awaitedProcedures(
 
 		before := len(unexplained)
 		unexplained = withoutRolesOf(machine, unexplained)
-		if len(unexplained) < before {
+		if len(unexplained) < before { // a version is awaited only if it explains a role that none before it did
 			awaited = append(awaited, machine)
 		}
 		if len(unexplained) == 0 {
@@ -365,18 +374,20 @@ func withoutRolesOf(machine *procedure.Machine, roles []string) []string {
 func (svc *Service) withdrawalWarnings(
 	ctx context.Context, file source.DistrictFile, before *organisation.View,
 ) (warnings source.Faults, err error) {
-	if before == nil {
+	if before == nil { // a new district has no version to go back from
 		return nil, nil
 	}
 
 	for _, listed := range file.Procedures {
 		previous := before.Version(listed.Name)
+		// Open cases keep their version after an upgrade too, but that is normal. Going back suggests that their
+		// version is faulty.
 		if previous <= listed.Version {
 			continue
 		}
 
 		open, readErr := svc.OpenByVersion(ctx, file.District, listed.Name, time.Time{}, time.Time{})
-		err = errors.Join(err, readErr)
+		err = errors.Join(err, readErr) // the file is recorded already, so the other procedures still get their warnings
 		if open[previous] > 0 {
 			warning := i18n.T(
 				"open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d",
@@ -399,8 +410,10 @@ func (o *organisations) olderVersions(file *organisation.File) (older []*procedu
 			}
 		}
 	}
+	// This spares a new lineage, which has no cases, the reading of the catalogue. It also applies to one that has
+	// dropped all its procedures, although that may still have open cases.
 	if len(versionInFile) == 0 {
-		return nil, o.err // the lineage is new, or runs no procedure
+		return nil, o.err
 	}
 	for _, listed := range file.Procedures {
 		versionInFile[listed.Name] = listed.Version

@@ -43,7 +43,8 @@ func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
 
 	metadata, err := present.ListMetadata(ctx, logs)
 	if err != nil {
-		// A partial result is used, because one damaged register must not stop the others.
+		// A partial result is used, because one damaged register must not stop the others. If ctx has ended, the read
+		// may have stopped anywhere, and the caller has given up.
 		if len(metadata) == 0 || ctx.Err() != nil {
 			return nil, err
 		}
@@ -53,6 +54,7 @@ func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
 	for _, meta := range metadata {
 		recorded = append(recorded, meta.Withdrawals...)
 	}
+	// A withdrawal can be lifted and made again, so the latest record of any register must decide.
 	slices.SortStableFunc(recorded, func(a, b register.Withdrawal) int { return a.At.Compare(b.At) })
 	return foldWithdrawals(recorded), nil
 }

@@ -32,6 +32,8 @@ func Wrap(err error) error {
 	untrusted, isUntrusted := errors.AsType[*clock.UntrustedClockError](err)
 	_, isBroken := errors.AsType[*casefile.FoldError](err)
 
+	// Each case gives the caller the kind on which to act, and the user a hint. An error of package errs has both
+	// already. A cancelled command may have been stored, so it is sent again with the same id, which prevents a double.
 	switch {
 	case isError || isRefusal:
 		return err
@@ -66,6 +68,7 @@ func Wrap(err error) error {
 			WithCause(err)
 	}
 
+	// If only some districts have failed, the user is told which, and not that the whole database is down.
 	if missing, _ := directory.Missing(err); missing != nil {
 		return MissingError(missing).WithCause(err)
 	}

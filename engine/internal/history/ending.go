@@ -12,6 +12,7 @@ import (
 // Decided returns when the result or the refusal of the case was issued, or zero if it has none. Where a procedure
 // issues it only at the hand-over, or not at all, the case is decided when it is ready for collection or ends so.
 func (h *History) Decided() (at time.Time) {
+	// A case that was withdrawn or has lapsed has no decision, whatever was issued on the way.
 	if h.Case.Ended() && !isDecision(h.Case.Outcome) {
 		return time.Time{}
 	}
@@ -26,7 +27,7 @@ func (h *History) Decided() (at time.Time) {
 		case e.Settles && at.IsZero():
 			at = e.EffectiveAt()
 		}
-		if e.Settles {
+		if e.Settles { // a result issued later, at the hand-over, would date the decision by the applicant's visit
 			break
 		}
 	}

@@ -113,7 +113,7 @@ func (h *History) classify(entry *Entry) {
 	entry.HasFacts = len(entry.Documents) > 0
 
 	switch entry.Kind {
-	case casefile.Opened, casefile.ChildEnded:
+	case casefile.Opened, casefile.ChildEnded: // the case starts, or gets an answer for which it has waited
 		entry.IsProgress = true
 	case casefile.Forwarded:
 		entry.Route = h.routeOfForward(entry.At)
@@ -133,7 +133,7 @@ func (h *History) classify(entry *Entry) {
 		// Values that accompany a move which can send the case back are no facts, and such a move is no progress by
 		// reaching a new state.
 		canReturn := false
-		if entry.Move != nil {
+		if entry.Move != nil { // nil if the history's version does not define the move, which then counts as designed
 			entry.Route, canReturn = routeOf(h.Machine.State(h.Case.State), entry.Move, entry.Branch)
 		}
 		bringsValues := !canReturn && len(entry.Data) > 0
@@ -282,13 +282,16 @@ func (h *History) beginTakeOver(e *Entry) {
 
 // beginHoldingPeriods begins a holding period at each level at which the entry names a new holder.
 func (h *History) beginHoldingPeriods(entry *Entry) {
-	// A move or a forward that names an officer skips the unit's pool.
+	// An officer who takes a case from the unit's pool gets the route by which it reached the unit, so that a return
+	// does not look like an ordinary claim. A move or a forward that names an officer skips the pool.
 	isDirect := entry.Kind == casefile.Moved || entry.Kind == casefile.Forwarded
 	isFromPool := h.pool.seq > 0 && !isDirect
 
 	for level, holder := range [NumLevels]string{entry.Holder.Officer, entry.Holder.Unit, entry.Holder.Division} {
 		periods := h.HoldingPeriods[level]
 		isUnchanged := len(periods) > 0 && periods[len(periods)-1].Holder == holder
+		// A level has no holder while, for example, the case lies in a pool. The last period then goes on, so an officer
+		// who gets the case back from the pool does not begin another.
 		if holder == "" || isUnchanged {
 			continue
 		}

@@ -106,7 +106,7 @@ func New(r Register, m *procedure.Machine) *History {
 // Append adds the next entry and keeps the pointer. After an error, which comes from casefile.Apply or from a
 // migration between versions that the history lacks, the history is unusable.
 func (h *History) Append(entry *casefile.Entry) error {
-	if entry.Kind == casefile.TakenBack {
+	if entry.Kind == casefile.TakenBack { // it is no step of the case, but rewrites the entries before it
 		return h.takeBack(entry)
 	}
 
@@ -128,6 +128,7 @@ func (h *History) Append(entry *casefile.Entry) error {
 	h.classify(added)
 	h.trackHolders(added)
 
+	// Only the first such entry counts: the hand-over of a result that awaits collection does not settle the case again.
 	if h.Settled.IsZero() && h.leavesNoWork(entry) {
 		h.Settled = entry.EffectiveAt()
 		added.Settles = true
@@ -180,6 +181,8 @@ func (h *History) takeBack(entry *casefile.Entry) error {
 		DayCalendar: h.Register.Calendar(entry.Calendar),
 	})
 
+	// Apply has checked that TakesBack is the last move. Only warnings, expiries and missed targets can have followed
+	// it, so Recounts and the marks on earlier entries stay right. undone includes the entry that was just added.
 	moveIndex := entry.TakesBack - 1
 	before := h.Entries[moveIndex].Before
 	undone := h.Entries[moveIndex:]
@@ -246,6 +249,8 @@ func (h *History) cancel(entries []Entry) {
 			e.Issued = nil
 			e.IssuedFiles = nil
 		case e.Kind == casefile.Expired, e.Kind == casefile.Warned, e.Kind == casefile.TargetMissed:
+			// The case's clocks are counted again, and would record the same expiry twice. The limit of a visit belongs
+			// to a step that did take that long, so its record stands.
 			if e.Deadline.Timer != procedure.VisitClock {
 				e.Refuted = true
 			}
@@ -360,7 +365,7 @@ func (h *History) FinalEntry() *Entry {
 // office. seen holds the states on the path so far.
 func settles(m *procedure.Machine, name string, seen []string) bool {
 	state := m.State(name)
-	if state == nil {
+	if state == nil { // a state that the version lacks gives no ground to say that the work is done
 		return false
 	}
 	if state.Final() || slices.Contains(seen, name) { // a cycle adds no work; the state's first visit checks its moves
@@ -373,6 +378,7 @@ func settles(m *procedure.Machine, name string, seen []string) bool {
 	seen = append(seen, name)
 	for _, move := range state.Moves {
 		for i := range move.Branches {
+			// A branch without a target leaves the case in this state, where it goes on waiting for the applicant.
 			if to := move.Branches[i].To; to != "" && !settles(m, to, seen) {
 				return false
 			}
@@ -400,7 +406,7 @@ func (h *History) Observe(observed Observation) error {
 		Seq:    h.Case.Seq + 1,
 		At:     observed.At,
 		Kind:   casefile.Observed,
-		To:     cmp.Or(observed.State, "?"),
+		To:     cmp.Or(observed.State, "?"), // Apply rejects a change of state that names no state
 		Holder: observed.Holder,
 	}
 	if observed.WaitsForApplicant {
@@ -408,7 +414,7 @@ func (h *History) Observe(observed Observation) error {
 	}
 
 	switch {
-	case entry.Seq == 1:
+	case entry.Seq == 1: // Apply needs a case to begin with an opening, of which nothing was observed
 		entry.Kind = casefile.Opened
 		entry.Opening = &casefile.Opening{}
 	case h.Case.Wait != "" && !observed.WaitsForApplicant: // the wait has ended, so the applicant is taken to have acted

@@ -86,6 +86,7 @@ func (h *History) Expiry(e *Entry) *Entry {
 	recounted := *e
 	recounted.Entry = new(*e.Entry) // the journal's own entry must not change
 	recounted.Deadline.Due = due
+	// A limit expires one tick after its due date. The old effective time is cleared, or EffectiveAt would prefer it.
 	recounted.At = calendar.Later(e.At, due.Add(calendar.Tick))
 	recounted.Effective = time.Time{}
 
