@@ -102,7 +102,7 @@ func appendBuiltins(list []Option, m *procedure.Machine, org *organisation.View,
 	}
 	add(EventAssign)
 
-	if c.Supplied {
+	if c.Supplied { // the requested documents have ended a wait, and the holder may reject one as the wrong document
 		add(EventHandBack)
 	}
 	if len(forwardTargets(m, org, m.State(c.State), c)) > 0 {
@@ -148,6 +148,8 @@ func isUsedUp(c *Case, mv *procedure.Move) bool {
 // exhaustedOptions lists what Options omits but a person may look for: moves made as
 // often as allowed, and taking back their own recent move if it was final at once.
 func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time) (list []Option) {
+	// Options offers the moves of a state only in an open case that is not suspended. In any other, a missing move
+	// needs no explanation of its own.
 	if !c.Started() || c.Ended() || c.Suspended() {
 		return nil
 	}
@@ -160,6 +162,7 @@ func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time
 		}
 	}
 
+	// Somebody who has just moved the case expects to be able to undo that, so the form must tell them why they cannot.
 	last := &c.fold.lastMove
 	isOwnRecentMove := last.seq > 0 && last.actor == actor && !now.After(last.at.Add(TakeBackWithin))
 	if isOwnRecentMove && last.isFinal {

@@ -106,7 +106,7 @@ func (r *recounter) readJournal(entries []Entry) error {
 
 // stateEntered returns the name that the tried version has for the state which an entry enters.
 func (r *recounter) stateEntered(e *Entry) string {
-	if r.m == nil || len(r.migrations) == 0 {
+	if r.m == nil || len(r.migrations) == 0 { // only a migration records how two versions name a state
 		return e.To
 	}
 	split := r.migrationsBeforeTried()
@@ -262,7 +262,7 @@ func (r *recounter) noteChange(e *Entry, change *TimerChange) {
 	case TimerRecount:
 		r.noteRecount(e, change)
 	default:
-		if run != nil {
+		if run != nil { // an inherited clock that had stopped in the voided case has no run here; see inherit
 			r.noteNewLimit(e, change, run)
 		}
 	}
@@ -362,7 +362,7 @@ func (r *recounter) choose(run *recordedRun, e *Entry, recorded procedure.Limit)
 		return
 	}
 
-	// The run keeps the date of its recorded limit only, and not that of another field.
+	// The record has the date of the recorded limit only, so a limit that lasts until another field cannot be counted.
 	run.IsUnknown = tried.Until != "" && tried != recorded
 }
 
@@ -391,7 +391,7 @@ func (r *recounter) drop(isUndone func(seq int64) bool) {
 // that the case has visited.
 func (r *recounter) runOverVisits(index int) {
 	clock := r.Clocks[index]
-	recorded := r.runs
+	recorded := r.runs // without the runs that this loop adds
 
 	var run *recordedRun // nil while the clock does not run
 	for _, visit := range recorded {
@@ -404,6 +404,7 @@ func (r *recounter) runOverVisits(index int) {
 		}
 
 		if run == nil {
+			// A clock that names no starting state starts with the opening, which is entry 1.
 			startsAtOpening := len(clock.Starts) == 0 && visit.seq == 1
 			if !startsAtOpening && !slices.Contains(clock.Starts, visit.State) {
 				continue

@@ -101,6 +101,8 @@ func (r *recounter) resolveShare(step *recordedRun) error {
 	began := step.timer.Started
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
 
+	// Find the last run of the total that had started by then. A pause that ended later was not known when the step
+	// got its time. If there is no such run, total stays inactive and allowedOf gives the published time.
 	var total Timer
 	for _, run := range r.runs {
 		if run.Timer == r.m.Clocks[0].Name && run.seq <= step.seq && !run.IsUnknown {
@@ -167,10 +169,11 @@ func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool 
 	gained := run.timer.FirstDue
 	if clock := r.EarlierClock; clock != nil && run.rechosen.N > 0 {
 		longer, err := r.limitDue(run.rechosen, clock.Started, clock.Pauses)
-		if err == nil {
+		if err == nil { // a limit that cannot be counted proves no further gain
 			gained = calendar.Later(gained, longer)
 		}
 	}
+	// The run cannot have needed time that it did not gain. Without a due date, its time to spare cannot be measured.
 	if !gained.After(earlier) || due.IsZero() {
 		return false
 	}

@@ -111,7 +111,7 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 		Names:  slices.Sorted(slices.Values(names)),
 		Titles: map[string]i18n.Text{},
 	}
-	if d.cmd != nil {
+	if d.cmd != nil { // a decision that only fires timers has no command
 		refusal.Event = d.cmd.Event
 	}
 
@@ -127,13 +127,14 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 		refusal.Args = d.notYoursArgs(builtinOption(refusal.Event).By)
 	}
 
+	// The names of these two codes are ids of units, which the organisation titles and the procedure does not.
 	namesAreUnits := code == CodeNameTheUnit || code == CodeLoopPolicy
 	for _, name := range names {
 		title := d.titleOf(name)
 		if namesAreUnits {
 			title = d.unitTitle(name)
 		}
-		if title != i18n.Verbatim(name) {
+		if title != i18n.Verbatim(name) { // a name that has no title, such as an officer's id, stays out of Titles
 			refusal.Titles[name] = title
 		}
 	}
@@ -212,10 +213,12 @@ func (d *decider) listAllowed(r *Refusal, now time.Time) {
 	if d.cmd.Actor == Engine {
 		options = Options(d.m, d.view, d.c, now)
 	}
+	// A move that must wait for a period to run out, or a disabled command, would only lead to another refusal.
 	options = slices.DeleteFunc(options, func(o Option) bool { return o.Move != nil && d.mustWait(o.Move, now) })
 	options = slices.DeleteFunc(options, d.cmd.disables)
 
-	// After most refusals, the same event may still succeed with other input. After these two it is not offered again.
+	// After most refusals, the same event may still succeed with other input. These two are caused by the returns that
+	// the case has had and by the end of its district, so suggesting the event again would mislead.
 	isRefusedToEverybody := r.Code == CodeLoopPolicy || r.Code == CodeContinued
 	for _, option := range options {
 		if option.Event == r.Event && isRefusedToEverybody {

@@ -33,7 +33,9 @@ func (d *decider) childReopened(now time.Time) error {
 		return nil
 	}
 
-	// The head is not asked about a replaced request, nor after declining once, nor once it is too late to reopen.
+	// The head is asked only if a return could help. A case that is still in that visit simply waits again, and it no
+	// longer rests on a replaced request. A head who has declined has decided, and a return must not reopen a case for
+	// which that is too late.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.fold.visitSeq
 	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))
@@ -44,6 +46,7 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Child.WasActedOn = hasMovedOn && isCurrent && !child.isReturnDeclined && !isTooLate
 
 	// The child was once given notice. If it had ended when that was undone, it has yet to learn that it is needed.
+	// An ended parent does not need it, and neither does one that has replaced the request.
 	if child.Replied && !d.c.Ended() && isCurrent {
 		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
@@ -214,11 +217,11 @@ func (d *decider) returnToWait(e *Entry) error {
 		return withUntil(d.refuse(CodeFinal, textReturnTooLate(d.minute(until))), until)
 	case d.c.fold.ending.actor == Parent: // the case's own parent closed it, and must be reopened instead
 		return d.refuse(CodeFinal, textReopenParent)
-	case d.cmd.IsFollowed:
+	case d.cmd.IsFollowed: // a later case has taken the application up, and returning would make two cases of it
 		return d.refuse(CodeFinal, textFollowed)
 	case wait == nil:
 		return errNeedsJournal
-	case !wait.Started(): // see correctWaits
+	case !wait.Started(): // correctWaits has discarded the snapshot, because its due dates no longer hold
 		return d.refuse(CodeFinal, textRecountedSince)
 	}
 
@@ -319,7 +322,8 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 		child.doubted = 0
 	}
 
-	// If the snapshot has not acted on an answer yet, the decision that the head kept is undone.
+	// A head who declines a return keeps the move that rests on the false ending. A snapshot from before that move
+	// undoes it anyway, so a decision to decline that was made since must not set the child's answers aside any more.
 	hadNotActed := was.Open() || was.EndedSeq > before.fold.visitSeq
 	if was.doubted == 0 && hadNotActed {
 		child.isReturnDeclined = child.isReturnDeclined && was.isReturnDeclined
@@ -339,7 +343,8 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 		}
 	}
 
-	// An answer that the case did not take counts again if the request does.
+	// An answer was withheld because it was set aside, or its request had been replaced. If neither holds in the
+	// snapshot, the case takes its values now, since the child has ended and will not send them again.
 	if child.withheld != nil && !child.isSetAside() && isCurrentAmong(c.Children[:len(before.Children)], child) {
 		before.takeWithheld(child)
 	}
@@ -384,6 +389,8 @@ func (d *decider) parentReopened(now time.Time) error {
 	draft.Actor = Parent
 	draft.Correction = &Correction{Event: EventReopen, By: Parent}
 	draft.Gap = d.gapSinceEnding(before, now)
+	// The mistake was the parent's, so the gap counts as a wait and not as the work of the child's office. A suspended
+	// child keeps WaitSuspended, which tells the ledger that the suspension goes on after the gap.
 	if !before.Suspended() {
 		draft.Gap.Wait = WaitParent
 	}

@@ -61,12 +61,12 @@ func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isE
 	if state == nil || len(state.Within.Limits) == 0 {
 		return calendar.Limit{}, false
 	}
-	share := state.Within.Limits[0].Limit
+	share := state.Within.Limits[0].Limit // a share is the only limit of its state
 	if !share.IsShare() {
 		return calendar.Limit{}, false
 	}
 
-	// The total is the only clock of a procedure with shares.
+	// The total is the only clock of a procedure with shares. Until it starts, the case has no limit for it.
 	var total procedure.Limit
 	if clock := c.Clock(m.Clocks[0].Name); clock != nil {
 		total = clock.Limit

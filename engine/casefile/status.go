@@ -126,7 +126,9 @@ func (c *Case) ResultTimer() *Timer {
 	if c.Ended() {
 		return nil
 	}
-	if !c.IsStepTimer(procedure.VisitClock) && c.Wait == "" { // a request without a clock
+	// In a request without a clock, the step's limit is the date for the answer. The limit of a wait is not: it is the
+	// time that somebody else has.
+	if !c.IsStepTimer(procedure.VisitClock) && c.Wait == "" {
 		return &c.Visit
 	}
 

@@ -86,12 +86,13 @@ func (l *stintLog) add(m *procedure.Machine, c *Case, entry *Entry, before Holde
 		return
 	}
 
+	// The stints so far get the state names of the new version, so that one step has one name throughout.
 	if entry.Migration != nil {
 		for i := range l.starts {
 			l.starts[i].State = entry.Migration.States.Rename(l.starts[i].State)
 		}
 	}
-	if slices.Contains(entry.Issued, procedure.Refusal) {
+	if slices.Contains(entry.Issued, procedure.Refusal) { // stints charges the refuser if a void cancels the refusal
 		l.refuser = before
 	}
 

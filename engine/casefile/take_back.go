@@ -49,6 +49,7 @@ func (c *Case) recordLastMove(e *Entry) {
 		c.rememberWait()
 	}
 
+	// Taking back is for a person's mistake. A program's answer to a task is treated like a move of the engine.
 	isPersonsMove := e.isMove() && isPerson(e.Actor) && e.Actor != Program
 	mayBeTakenBack := isPersonsMove && !e.isBinding()
 	mayBeReopened := e.Kind == Moved && e.Outcome != ""
@@ -135,7 +136,8 @@ func (d *decider) checkTakeBack(now time.Time) error {
 // checkRestorable refuses to take a move back if the case as it was before the move would have lost its holder by now,
 // or a time limit of it would have run out. Work that was handed over in time must never become late.
 func (d *decider) checkRestorable(before *Case, now time.Time) error {
-	// Both questions are asked of d.c, so the snapshot stands in for the case until they are answered.
+	// nextAlarm and reorganisedHolder read d.c, so the snapshot stands in for the case until both have answered.
+	// Warnings are left out, because one that has fallen due makes nobody late.
 	current := d.c
 	d.c = before
 	d.setFacts(nil, "", before.At)
@@ -150,7 +152,7 @@ func (d *decider) checkRestorable(before *Case, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	if next.rank == rankNone || next.at.After(now) {
+	if next.rank == rankNone || next.at.After(now) { // nothing would have fallen due without the move
 		return nil
 	}
 

@@ -225,6 +225,7 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 		}
 		c.changeTimer(timer, change, e)
 
+		// A stated receipt moves the start of a clock that reception started. It moves no visit and no later run.
 		startsClockFirstTime := change.Kind == TimerStart && change.Run == 1 && timer != &c.Visit
 		if startsClockFirstTime {
 			timer.FromReception = isReception
@@ -261,13 +262,15 @@ func (c *Case) checkTimerChange(change *TimerChange) string {
 
 	switch change.Kind {
 	case TimerRecount:
+		// Past counts from 1, and 0 means the latest run, which must have stopped.
 		isOutOfRange := change.Past < 0 || change.Past > len(timer.Past)
 		isStillRunning := change.Past == 0 && timer.Active
 		if isOutOfRange || isStillRunning {
 			return "recounts a limit that has not ended"
 		}
 	case TimerBackdate, TimerMigrate:
-		// These also apply to a timer that has stopped.
+		// These also apply to a timer that has stopped: an earlier receipt can make a finished run late, and a
+		// migration carries every timer over to the other version.
 	default:
 		if !timer.Active {
 			return "changes a timer that is not active"
@@ -327,6 +330,8 @@ func (t *Timer) keepLimit(change *TimerChange, e *Entry) {
 		Due:     old.Due,
 		seq:     e.Seq,
 	}
+	// The replacement of a voided case counts the extensions by these fields, and subtracts them to find the original
+	// limit. TimerFollow only passes a clock's extension on to the step, so it is not recorded as another.
 	if change.Kind == TimerExtend {
 		past.ExtendedBy = e.Event
 		past.Added = change.Added
@@ -382,8 +387,10 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.FirstLimitIndex = change.LimitIndex
 		t.BaseLimit = change.BaseLimit
 		t.FirstLimit = change.FirstLimit
-		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue)
+		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue) // only a migration for an earlier receipt changes it
 	case TimerRecompute:
+		// FirstDue belongs to run 1, so a later run leaves it alone. A later visit is a later run too, and so keeps the
+		// first due date that it had under the former calendar.
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
 		}

@@ -98,7 +98,7 @@ func (d *decider) startTimer(draft *Entry, name string, run int, rule *procedure
 			return err
 		}
 	} else {
-		change.KeptStart = d.keptStart(draft, run)
+		change.KeptStart = d.keptStart(draft, run) // a clock may count from an earlier receipt, but a step does not
 	}
 
 	// Start a copy of the timer, to find the due dates that the change must carry.
@@ -204,6 +204,7 @@ func (d *decider) moveUntilDate(e *Entry, t *Timer) error {
 }
 
 // promiseDate sets the promised date of every active clock if the move issues an apology for a delay and gives a date.
+// The apology is timely on a day before the due date. A clock without one, such as a paused clock, has none to miss.
 func (d *decider) promiseDate(e *Entry) error {
 	if !d.plan.issues(procedure.Apology) {
 		return nil
@@ -286,6 +287,7 @@ func (d *decider) resume(e *Entry) error {
 		if d.staysPausedIn(state, name) {
 			continue
 		}
+		// recount uses the state only for the visit's timer, and that visit is still to the current state.
 		if err := d.resumeTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
 			return err
 		}

@@ -34,7 +34,7 @@ func (r *runner) runLine(ctx context.Context, l line) error {
 	case l.verb == "asleep" || l.verb == "awake":
 		r.asleep = l.verb == "asleep"
 		return nil
-	case l.actor == "":
+	case l.actor == "": // only a command has an actor; runQuery reports an unknown verb or a malformed load
 		return r.runQuery(ctx, l)
 	}
 	return r.printOutcome(ctx, r.runCommand(ctx, l))
@@ -79,7 +79,7 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 	if err != nil {
 		return err
 	}
-	if l.verb == "open" {
+	if l.verb == "open" { // there is no case yet to look up or to take a base from
 		return r.openCase(ctx, req)
 	}
 
@@ -158,7 +158,7 @@ func (r *runner) addArgument(ctx context.Context, req *request, arg string) erro
 	switch verb := req.command.Event; {
 	case verb == engine.Erase:
 		req.command.Field = arg
-	case verb == "open" && req.opening.Procedure == "":
+	case verb == "open" && req.opening.Procedure == "": // a second bare word is a mistake, not another procedure
 		req.opening.Procedure = arg
 	default:
 		return fmt.Errorf("unexpected argument %q", arg)
@@ -183,7 +183,7 @@ func (r *runner) setOption(req *request, key, value string) error {
 		req.opening.Applicant = value
 	case "received":
 		req.opening.Received = value
-	case "expect":
+	case "expect": // the last entry that the actor has seen, with which a scenario provokes a stale command
 		seq, err := strconv.ParseInt(value, 10, 64)
 		if err != nil {
 			return err
@@ -223,7 +223,8 @@ func (r *runner) printReplay(result engine.Result, err error) error {
 	return nil
 }
 
-// setArgument sets the field of a command that key=value names.
+// setArgument sets the field of a command that key=value names. unit:CHILD chooses the unit of a child case, and
+// add:CLOCK the amount of an extension. Any other key is taken for a field of the procedure, which the engine checks.
 func setArgument(cmd *engine.Command, key, value string) {
 	kind, name, _ := strings.Cut(key, ":")
 	switch {

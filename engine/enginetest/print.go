@@ -229,7 +229,7 @@ func (r *runner) describeEvent(word func(string, ...any), entry *casefile.Entry)
 	if entry.Event != "" && entry.Event != string(entry.Kind) {
 		word("%s", entry.Event)
 	}
-	if entry.Branch > 0 {
+	if entry.Branch > 0 { // it is 0 if the move has only one branch
 		word("(branch %d)", entry.Branch)
 	}
 	if entry.To != "" {
@@ -247,6 +247,7 @@ func (r *runner) describeEvent(word func(string, ...any), entry *casefile.Entry)
 		word("child %s", r.formatChildEvent(&entry.Child))
 	}
 
+	// A timer's entry can be written later than it took effect. Only then does the second time tell anything.
 	if !entry.Effective.IsZero() && !entry.Effective.Equal(entry.At) {
 		word("effective %s", r.formatTime(entry.Effective))
 	}
@@ -295,6 +296,7 @@ func (r *runner) describeDeadline(word func(string, ...any), entry *casefile.Ent
 		word("citing %v", entry.Cites)
 	}
 
+	// A resumption and a recomputation carry the suspension too, but its limit is printed once, where it is set.
 	if entry.Kind == casefile.Suspended && !entry.Suspension.Due.IsZero() {
 		word("until %s", r.formatTime(entry.Suspension.Due))
 	}
@@ -343,7 +345,7 @@ func (r *runner) formatTimerChange(change *casefile.TimerChange) string {
 	}
 
 	switch {
-	case change.Kind == casefile.TimerPromise:
+	case change.Kind == casefile.TimerPromise: // its Due only repeats the clock's, which a promise does not move
 		words = append(words, r.formatTime(change.Promised), timely(change.Timely))
 	case !change.Due.IsZero():
 		words = append(words, "due "+r.formatTime(change.Due))
@@ -352,6 +354,7 @@ func (r *runner) formatTimerChange(change *casefile.TimerChange) string {
 	if !change.Target.IsZero() {
 		words = append(words, "target "+r.formatTime(change.Target))
 	}
+	// A step without a due date is spelled out, so that the reader of a scenario does not take it for an omission.
 	if isStart && isOfVisit && change.Due.IsZero() {
 		words = append(words, "without a limit")
 	}

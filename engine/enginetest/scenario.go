@@ -275,7 +275,7 @@ func parseLine(text string, zone calendar.Zone) (line, error) {
 	}
 
 	var parsed line
-	if len(words) >= 3 {
+	if len(words) >= 3 { // a date, a time and at least one more word, which hasActor reads
 		if at, ok := parseInstant(words[0], words[1], zone); ok {
 			parsed.at = at
 			words = words[2:]
@@ -368,6 +368,7 @@ func districtFile(defs []*procedure.Definition) []byte {
 			}
 		}
 
+		// Each unit gets a head and a second officer, so that a scenario can show what takes two people.
 		list := strings.Join(held, ", ")
 		//i18n:keep sample
 		fmt.Fprintf(&units, "  %s: {title: Đơn vị %s | Unit %s, level: commune, head: %s, officers: {%s: [%s], %s-2: [%s]}}\n",
@@ -403,12 +404,13 @@ func hostUnits(defs []*procedure.Definition) map[string][]string {
 	for _, def := range defs {
 		for _, state := range def.States {
 			for _, child := range state.Opens {
-				if child.At == "" {
+				if child.At == "" { // the request names no role whose unit would have to host it
 					continue
 				}
 
 				host := unitOf(child.At)
 				for _, role := range ownerRoles(defs, child.Procedure) {
+					// A role needs no host in its own unit. districtFile would then leave that unit out.
 					if unitOf(role) != host && !slices.Contains(hosts[role], host) {
 						hosts[role] = append(hosts[role], host)
 					}

@@ -26,6 +26,7 @@ func CloneCase(original *store.Change) (store.Change, error) {
 		if err != nil {
 			return clone, err
 		}
+		// The original's command ids and case id belong to the original, so the clone's own id replaces them.
 		entry.Command = id.String()
 		if entry.Opening != nil {
 			entry.Opening.Case = id.String()
@@ -44,6 +45,6 @@ func CloneCase(original *store.Change) (store.Change, error) {
 	if clone.Row, err = record.EncodeCase(folded, head); err != nil {
 		return clone, err
 	}
-	clone.Row.Wake = original.Row.Wake
+	clone.Row.Wake = original.Row.Wake // EncodeCase does not set it, and the clone's timers fall due with the original's
 	return clone, nil
 }

@@ -32,6 +32,7 @@ func (c *call) checkLists(
 
 	for i, list := range incoming {
 		effect, warnings := compareList(&list, listsOf(stored, list.System))
+		// An unchanged list adds nothing, so sending it again does not repeat the warnings of its first load.
 		if effect != ListUnchanged {
 			doubts, err := doubtsAboutLatest(district, listsOf(afterLoad, list.System), list.Day)
 			if err != nil {
@@ -119,7 +120,8 @@ func compareList(list *districts.List, stored []externallist.List) (effect ListE
 			return ListUnchanged, nil
 		}
 
-		// A day's list may come in several files, so only a file of the same name is replaced.
+		// A day's list may come in several files, so only a file of the same name is replaced. Rows that differ from
+		// those of another file suggest a corrected export that was saved under a new name.
 		if old.File != list.File {
 			if changed > 0 {
 				warn("The file «%s» of the same day has different data for %d case(s). To replace that file, use its name.", old.File, changed)
@@ -127,6 +129,8 @@ func compareList(list *districts.List, stored []externallist.List) (effect ListE
 			continue
 		}
 		effect = ListReplaces
+		// Replacing today's list is routine. It is suspect only if most cases vanish, as when the parts of a list are
+		// exported under one name.
 		if isOfPastDay {
 			warn("It replaces the list of a past day, so the cases' history changes.")
 		} else if 2*lost > len(old.Cases) {
@@ -173,6 +177,7 @@ func withoutApplicant(row externallist.Case) externallist.Case {
 func checkListDistrict(list *districts.List, district i18n.Text, earlier []districts.List) []i18n.Text {
 	place, isCommune := communeIn(list.Place)
 	own, _ := communeIn(cmp.Or(district.VI, district.EN))
+	// Only a commune's name can be compared with the district's. Any other title may just be that of an office in it.
 	isKnownPlace := slices.ContainsFunc(earlier, func(old districts.List) bool { return old.Place == list.Place })
 	if isCommune && place != own && !isKnownPlace {
 		return []i18n.Text{i18n.T("The list says «%s», but this is %s.", list.Place, district)}
@@ -187,14 +192,14 @@ func checkListDistrict(list *districts.List, district i18n.Text, earlier []distr
 		}
 		usual = cmp.Or(usual, other)
 	}
-	if office == "" || usual == "" {
+	if office == "" || usual == "" { // this list is empty, or no earlier one has codes to compare with
 		return nil
 	}
 	return []i18n.Text{i18n.T("Its codes begin with %s, but those of earlier lists with %s. It may be the list of another office.", office, usual)}
 }
 
 // checkListUnits warns of each title that matches no unit of the district, but resembles one. It does so only for the
-// first list that has the title.
+// first list that has the title, because the units may really differ, and the warning would then come every day.
 func checkListUnits(list *districts.List, units []organisation.Unit, earlier []districts.List) (warnings []i18n.Text) {
 	seen := map[string]bool{}
 	for _, old := range earlier {
@@ -239,7 +244,7 @@ func unmatchedNames(all []presenter.ExternalCase) (names []UnmatchedName) {
 	for i := range all {
 		for _, holder := range all[i].Holders() {
 			candidates := all[i].Staff.Candidates(holder)
-			if len(candidates) == 1 {
+			if len(candidates) == 1 { // the name is matched, so the administrator has nothing to settle
 				continue
 			}
 

@@ -47,7 +47,8 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	}
 	lists, notes := currentLists(stored)
 
-	// The report is never as of a time before the latest list was made.
+	// The report is never as of a time before the latest list was made. A list that is dated after today, which the
+	// operator may store, would otherwise be ignored by ReadLists.
 	now, err := call.Districts.Now(ctx)
 	if err != nil {
 		return doc, err
@@ -55,7 +56,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	asOf := calendar.Later(now, externallist.ListTime(district.Calendar(), latestDay(lists)))
 
 	report, err := districts.ReadLists(lists, district, asOf)
-	if err != nil {
+	if err != nil { // its only error is externallist.ErrNoList
 		return doc, errs.New(errs.ErrNotFound, "no list has been loaded")
 	}
 	report.Place = district.Title()

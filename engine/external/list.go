@@ -75,7 +75,8 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		return doc, err
 	}
 
-	// An error of Logs is returned only if none of the logs that it did give has the list.
+	// Asked about all districts, Logs may give those that it could read together with an error. The list may be in one
+	// of them, so the error is returned only if it is not.
 	logs, logsErr := call.Districts.Logs(ctx, district)
 	for _, log := range logs {
 		items, err := kv.List.Items(ctx, call.Store, log)
@@ -83,7 +84,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 			return doc, errmap.Wrap(err)
 		}
 		i := slices.IndexFunc(items, func(item store.Item) bool { return strings.HasPrefix(item.Name, digest) })
-		if i < 0 || len(digest) < shortDigest {
+		if i < 0 || len(digest) < shortDigest { // a shorter prefix could match another list by chance
 			continue
 		}
 
@@ -227,6 +228,7 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []dist
 			id.Cases = len(list.Cases)
 			id.Digest = stored.Digest()
 
+			// An unchanged list is written too, because the digest does not cover its applicants, who may differ.
 			items = append(items, kv.List.Item(id.Digest, stored.Pack()))
 			if oldDigest := current[id.Key()]; oldDigest != id.Digest {
 				records = append(records, register.Evidence(register.ListKind, id.Key(), id))
@@ -240,6 +242,7 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []dist
 		return err
 	}
 
+	// Pruning reads every stored list, and only a replacement leaves applicants to remove.
 	if !hasReplaced {
 		return nil
 	}

@@ -297,6 +297,7 @@ func (m *DailyReport) classify() {
 		case last.Day == m.latestDay():
 			isLate = m.classifyDue(last.Case, doubts)
 			m.classifyChange(snapshots, isDoubted)
+			// Signs point to cases in which somebody can still act, and must not blame a holder on doubtful data.
 			if last.Condition.IsOpen() && !isDoubted {
 				m.Signs = append(m.Signs, m.findSigns(snapshots)...)
 			}
@@ -305,7 +306,8 @@ func (m *DailyReport) classify() {
 			m.Closed = append(m.Closed, last.Code)
 		}
 
-		// A doubted case may be listed as overdue, but it is kept out of the index's LateOpen.
+		// A doubted case may be listed as overdue, so that somebody checks it, but it does not count in the index's
+		// LateOpen until the data can be trusted.
 		m.Index.add(snapshots, m.latestDay(), isLate && !isDoubted)
 	}
 }
@@ -344,6 +346,7 @@ func (m *DailyReport) classifyDue(row *Case, doubts []Doubt) bool {
 		m.DueTomorrow = append(m.DueTomorrow, owed)
 	}
 
+	// The day to finish differs from the due date if the case is due before the office opens, or on a closed day.
 	switch lastDay := m.lastDayFor(row.Due); {
 	case lastDay <= today:
 		m.FinishToday = append(m.FinishToday, owed)
@@ -421,6 +424,7 @@ func (m *DailyReport) Inherited(owed Owed) (Inherited, bool) {
 		}
 
 		inherited.After = snapshot.Day
+		// The former holder is shown to be late only if a list after the deadline still has the case with them.
 		if isPastDue && snapshot.Unit == inherited.From.Unit && snapshot.Officer == inherited.From.Officer {
 			inherited.WasLate = true
 		}
@@ -449,7 +453,7 @@ func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 		}
 		return
 	}
-	if isDoubted {
+	if isDoubted { // what follows names holders or counts against the office, which doubtful data must not do
 		return
 	}
 
@@ -457,7 +461,7 @@ func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 	if !isNew && m.isPreviousDay(before[len(before)-1].Day) {
 		m.classifyMove(now, before[len(before)-1], before[:len(before)-1])
 	}
-	if now.Condition == InProgress {
+	if now.Condition == InProgress { // a case that waits is expected to stay where it is
 		m.classifyStalled(now, before)
 	}
 
