@@ -33,7 +33,8 @@ func newLookBackCounter(draft *procedure.Machine, def *procedure.Definition, lan
 	for _, clock := range draft.Clocks {
 		doc.Clocks = append(doc.Clocks, LookBackLimit{Name: clock.Name, Title: clock.Title.In(lang)})
 	}
-	for i := range def.States { // in the order of the file
+	// The steps are those in which the office works, in the order of the file. A wait or an ending is not its work.
+	for i := range def.States {
 		if state := draft.State(def.States[i].Name); state.Works() {
 			doc.Steps = append(doc.Steps, LookBackLimit{Name: state.Name, Title: state.Title.In(lang)})
 		}
@@ -122,6 +123,7 @@ func (l *lookBackCounter) addRemovedMoves(c *presenter.Case) {
 	used := map[[2]string]bool{} // by state and event
 	state := ""
 	for _, entry := range casefile.WithoutTakenBack(c.Entries) {
+		// These are the kinds of entries that a move of the procedure writes, whether or not it changes the state.
 		isMove := entry.Kind == casefile.Moved || entry.Kind == casefile.Stayed || entry.Kind == casefile.Suspended
 		if isMove && !l.draftHasMove(state, entry.Event) {
 			used[[2]string{state, entry.Event}] = true
@@ -134,6 +136,7 @@ func (l *lookBackCounter) addRemovedMoves(c *presenter.Case) {
 		if l.removed[key] == nil {
 			state := key[0]
 			event := key[1]
+			// The draft lacks the move, so the titles come from the first case that made it, or else are the names.
 			l.removed[key] = &RemovedMove{
 				State:      state,
 				StateTitle: cmp.Or(c.Labels.States[state].In(c.Lang), state),
@@ -214,6 +217,7 @@ func (l *lookBackCounter) result() LookBack {
 	for _, move := range l.removed {
 		doc.RemovedMoves = append(doc.RemovedMoves, *move)
 	}
+	// The moves that most cases used come first. The other keys make the order independent of that of the map.
 	slices.SortFunc(doc.RemovedMoves, func(a, b RemovedMove) int {
 		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.State, b.State), cmp.Compare(a.Event, b.Event))
 	})

@@ -97,6 +97,7 @@ func (c partCheck) misfits(ctx context.Context, tgt *target, name string) (list 
 	}
 
 	for _, part := range localParts(tgt.lineage, parent.Machine) {
+		// A misfit between two procedures that this target does not change is no reason to refuse it.
 		if tgt.Procedure != name && tgt.Procedure != part {
 			continue
 		}
@@ -112,8 +113,9 @@ func (c partCheck) misfits(ctx context.Context, tgt *target, name string) (list 
 			continue
 		}
 
-		// The district will not run the part. That is reported only if the parent had an earlier version there, which
-		// did not open the part.
+		// The district will not run the part. That counts against an upgrade that begins to open the part. If the
+		// running version opens it too, the upgrade makes nothing worse. A first adoption has no version to compare
+		// with, and passes although its cases cannot open the part until that is adopted too.
 		isNew, err := c.isNewPart(ctx, tgt, name, part)
 		if err != nil {
 			return nil, err

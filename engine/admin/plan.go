@@ -39,6 +39,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	}
 	plan := &plans[i]
 
+	// Rights are the other districts in which the author needed the right. Cancelling takes the same authority.
 	for _, other := range plan.Rights {
 		if err := call.Rights.Check(ctx, auth.OpDistrictLoad, other, ""); err != nil {
 			return err
@@ -68,6 +69,7 @@ func (c *call) describePlans(ctx context.Context, d *presenter.District) (docs [
 			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
 
+		// An adoption has no file whose changes could be listed, so one line names what is adopted.
 		if plan.Adoption != nil {
 			published, err := c.Node.Machines.List(ctx)
 			if err != nil {

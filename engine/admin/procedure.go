@@ -40,7 +40,8 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 		return view.Catalogue{}, err
 	}
 
-	// The response is the catalogue, reduced to what was just published.
+	// The response is the catalogue, reduced to what was just published. If this read fails, the procedures are
+	// published all the same, so their warnings are returned with the error.
 	doc, err := call.Read.Catalogue(ctx)
 	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {
 		return !slices.ContainsFunc(published, func(p catalogue.Published) bool { return p.RulesHash == v.RulesHash })
@@ -94,7 +95,7 @@ func missingStatuses(files []engine.File) source.Faults {
 
 	var faults source.Faults
 	for _, file := range files {
-		def, positions, _ := source.Parse(file.Name, file.Text)
+		def, positions, _ := source.Parse(file.Name, file.Text) // publishing reports the faults of syntax
 		var missing []string
 		for _, state := range def.States {
 			if state.NationalStatus == 0 {
@@ -105,6 +106,7 @@ func missingStatuses(files []engine.File) source.Faults {
 			continue
 		}
 
+		// One fault names all the states, and points at the first.
 		path := "states." + missing[0]
 		names := "«" + strings.Join(missing, "», «") + "»"
 		pos := positions.At(path)

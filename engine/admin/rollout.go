@@ -43,6 +43,7 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 	if parent, child := procedure.SplitOpinion(r.Procedure); child != "" {
 		return errs.New(errs.ErrInvalid, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
 	}
+	// A version that is not published cannot have been adopted, so an undo does not publish a shipped file.
 	if r.req.isUndo() {
 		r.subject, err = r.Districts.Procedure(ctx, r.Procedure, r.Version)
 		return err
@@ -54,6 +55,7 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 		}
 	}
 
+	// Version is still 0 if there was no default. The subject then supplies the number.
 	r.subject, err = r.Districts.Procedure(ctx, r.Procedure, r.Version)
 	if errors.Is(err, errs.ErrNotFound) {
 		err = r.publishShipped(ctx, err)
@@ -85,6 +87,8 @@ func (r *rollout) defaultVersion(ctx context.Context) (int, error) {
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	version := cmp.Or(r.Version, districts.DeclaredVersion(r.Procedure, r.Config.Procedures))
 	file, err := r.Districts.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
+	// The error says that several shipped files declare the procedure. None is chosen, and the caller is only told
+	// that the version is missing.
 	if err != nil {
 		return missing
 	}
@@ -93,6 +97,7 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	}
 
 	compiled, publish, err := r.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
+	// This fault can be cured without editing the shipped file, so it gets a hint instead of a list of faults.
 	if isPartMismatch(err) {
 		return &errs.Error{
 			Kind:    errs.ErrInvalid,
@@ -326,6 +331,8 @@ func (r *rollout) keepConcerned() {
 		return
 	}
 
+	// A new version goes to the districts that run the procedure, and a calendar to those whose own is based on an
+	// edition of it. A new procedure goes to the districts that handle cases themselves.
 	isConcerned := (*target).runsProcedure
 	switch {
 	case r.req.Calendar != nil:

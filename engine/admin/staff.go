@@ -40,10 +40,14 @@ type Staff struct {
 // The caller needs [auth.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
 // value by its path in a district file, such as units.desk.officers.alice.
 func (c Client) SetStaff(ctx context.Context, staff Staff) (doc LoadResult, err error) {
+	// The calls below begin again for themselves. This one refuses a view of another time, or an unknown caller, before
+	// anything is read.
 	if _, _, err := c.begin(ctx, core.Change); err != nil {
 		return doc, err
 	}
 
+	// The file is generated, so loading it must not bring in this engine's edition of the calendar or the indicators.
+	// Vacancies are allowed, because an officer who has left must lose their rights even if nobody replaces them.
 	opts := districts.LoadOptions{
 		KeepsRules: true,
 		Amend:      func(f *source.DistrictFile) { f.AllowsVacancies = true },
@@ -57,6 +61,7 @@ func (c Client) SetStaff(ctx context.Context, staff Staff) (doc LoadResult, err 
 		return err
 	}
 
+	// Without a base, a conflict means that the district changed after load had read its file, and load can start again.
 	if staff.Base == "" {
 		err = districts.RetryConflicts(load)
 	} else { // a conflict with the caller's own base is for the caller to resolve
@@ -87,7 +92,8 @@ func (c Client) fileWithStaff(ctx context.Context, staff Staff) (engine.File, er
 		file.Roles = staff.Roles
 	}
 
-	// Check the values before they are formatted, because a file could not even express some errors.
+	// Check the values before they are formatted, because a file could not even express some errors. A warning must
+	// not stop the change.
 	given := &organisation.File{Units: file.Units, Leave: file.Leave}
 	for _, fault := range given.Check() {
 		if !fault.Warning {

@@ -64,7 +64,8 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 			WithHint("name that district")
 	}
 
-	// The planned adoptions of the district's predecessors count too, but not their planned files.
+	// A merger leaves the planned adoptions of a predecessor in its log, and they apply to this district on their date.
+	// The predecessor's scheduled files do not count, because the merger discards them.
 	l := &lineage{district: district, state: state}
 	for _, log := range append([]string{district}, org.Continues()...) {
 		plans, err := x.Districts.Plans(ctx, log)
@@ -207,13 +208,16 @@ func (r *rollout) rewriteForWithdrawal(ctx context.Context, t *target, plan dist
 // skipped without this call. A plan that is skipped either way gets no warning.
 func (r *rollout) warnOfPlan(t *target, plan districts.Plan, wasSkipped bool) {
 	planned := plan.Adoption
+	// A plan that returns to an earlier version is named by the decision that it withdraws, not by that version.
 	what := i18n.T("version %d of «%v»%v", planned.To, r.subject.Title, r.decisionOf(planned.To))
 	if planned.To == 0 || planned.Withdraws != 0 {
 		what = i18n.T("the withdrawal of «%v»%v", r.subject.Title, r.decisionOf(planned.Withdraws))
 	}
 
+	// A plan from the date of the change onwards meets the new version, and is judged by it. An earlier plan is
+	// recorded before the change takes effect, so its fate stays the same.
 	isSkipped := wasSkipped
-	if plan.Date() >= t.on { // an earlier plan is recorded before the change takes effect
+	if plan.Date() >= t.on {
 		isReplaced := slices.ContainsFunc(t.replaced, func(other districts.Plan) bool { return other.ID == plan.ID })
 		isSkipped = planned.IsBehind("", t.To) || isReplaced
 	}
@@ -296,7 +300,7 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) error {
 		t.status = RolloutRefused
 	case isSame:
 		t.status = RolloutUnchanged
-		t.on = 0
+		t.on = 0 // the district already has it, so there is no date to wait for
 	case t.on != 0:
 		t.status = RolloutScheduled
 	default:
@@ -385,6 +389,7 @@ func hasAny(o source.Obstacles) bool { return len(o.Unbound)+len(o.Vacant)+len(o
 
 // warnOfScheduledFiles warns if a district is ready for its new version now, but not after one of its scheduled files.
 func (r *rollout) warnOfScheduledFiles(t *target) {
+	// A district with obstacles is refused anyway, and the warning would blame a file for what is wrong already.
 	if len(t.files) == 0 || hasAny(t.obstacles) {
 		return
 	}
@@ -393,11 +398,13 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 	file := timeline.Latest().File(t.district, nil)
 	for _, plan := range t.files {
 		next, _, err := plan.AppliedTo(file)
-		if err != nil { // a file that no longer applies says nothing about this version
+		// A file that does not apply or is invalid by now leaves no organisation to check the version against. That is
+		// no fault of this adoption, so the files after it are tried without it.
+		if err != nil {
 			continue
 		}
 		after, err := timeline.Preview(next)
-		if err != nil { // likewise
+		if err != nil {
 			continue
 		}
 		file = next
@@ -459,6 +466,8 @@ func (t *target) awaitsVersion(version int) bool {
 
 // dateIn returns the date on which the adoption takes effect in a district, or 0 for now.
 func (r *rollout) dateIn(t *target) (calendar.Date, error) {
+	// The default date is the one from which the version applies in law. A calendar, or the end of a procedure, has no
+	// version and so no such date.
 	var legal calendar.Date
 	if t.To != 0 {
 		legal = t.machine.Legal.From
@@ -485,33 +494,35 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 	return on, nil
 }
 
-// checkCalendar adds to t the obstacles to a district's taking the calendar, and reports whether the district already
-// has it. A calendar that does not cover the date of the adoption is an error instead.
-func (r *rollout) checkCalendar(t *target) (isSame bool, err error) {
-	current := t.state.LatestCalendar()
+// checkCalendar adds to tgt the obstacles to a district's taking the calendar, and reports whether the district
+// already has it. A calendar that does not cover the date of the adoption is an error instead.
+func (r *rollout) checkCalendar(tgt *target) (isSame bool, err error) {
+	current := tgt.state.LatestCalendar()
 	adopted := r.req.Calendar
 	// r.now is zero on a virtual clock that has not started, and there is then no date to check.
-	if on := max(t.on, current.DateOf(r.now)); !r.now.IsZero() && !adopted.Covers(on) {
-		return false, errs.New(errs.ErrInvalid, "%v does not cover %s", r.subjectText(), t.state.Zone().FormatDate(on))
+	if on := max(tgt.on, current.DateOf(r.now)); !r.now.IsZero() && !adopted.Covers(on) {
+		return false, errs.New(errs.ErrInvalid, "%v does not cover %s", r.subjectText(), tgt.state.Zone().FormatDate(on))
 	}
 	// Compare the time zones by the instant at which the same date begins in both calendars.
 	if day := max(current.Data().From, adopted.Data().From); !current.Midnight(day).Equal(adopted.Midnight(day)) {
-		t.obstacles.Others = append(t.obstacles.Others, i18n.T("the calendar is for another time zone"))
+		tgt.obstacles.Others = append(tgt.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
 
-	// The district keeps its own hours and closures on top of the new calendar.
-	rebased, _, err := districts.RebasedCalendar(t.state, t.Calendar)
+	// The district keeps its own hours and closures on top of the new calendar. If they do not fit it, that is an
+	// obstacle in this district and not an error, so that the other districts are still checked.
+	rebased, _, err := districts.RebasedCalendar(tgt.state, tgt.Calendar)
 	if errors.Is(err, errs.ErrInvalid) {
-		t.obstacles.Others = append(t.obstacles.Others, i18n.ErrorText(err))
+		tgt.obstacles.Others = append(tgt.obstacles.Others, i18n.ErrorText(err))
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
+	// An unchanged calendar may keep its edition, which checkEdition would refuse.
 	if rebased.Version() == current.Version() {
 		return true, nil
 	}
-	t.checkEdition(current.Data(), adopted.Data())
+	tgt.checkEdition(current.Data(), adopted.Data())
 	return false, nil
 }
 
@@ -548,8 +559,8 @@ func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
 				By:       lin.by,
 				Adoption: &t.Adoption,
 			})
-			// An unchanged version is recorded as adopted too, so that no district file changes it later.
 		case RolloutAdopted, RolloutUnchanged:
+			// An unchanged version is recorded as adopted too, so that no district file changes it later.
 			immediate = append(immediate, &t.Adoption)
 		}
 	}

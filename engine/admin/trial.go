@@ -37,6 +37,8 @@ import (
 // The caller needs [auth.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
 // carries as a [*source.Error].
 func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.File) (*engine.Engine, error) {
+	// checkCtx caches registers, so it serves only the check of the right. The trial changes registers, and must see
+	// its own records.
 	checkCtx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return nil, err
@@ -172,6 +174,7 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 
 	var file organisation.File
 	for _, unit := range state.Timeline.Latest().Units() {
+		// The two players get every role that is held in the unit, so that it can still take the same work.
 		var roles []string
 		for _, officer := range unit.Officers {
 			roles = append(roles, officer.Roles...)
@@ -200,13 +203,14 @@ func (t trialHost) putInForce(ctx context.Context, district string, machine *pro
 			continue
 		}
 
-		id := strings.ReplaceAll(role.Name, "@", "-")
+		id := strings.ReplaceAll(role.Name, "@", "-") // a role may be named rank@body
 		officers := players(id, role.Title, []string{role.Name})
 		unit := organisation.Unit{ID: "trial-" + id, Title: role.Title, Officers: officers}
 		units = append(units, unit)
 		run.Roles = append(run.Roles, organisation.Binding{Role: role.Name, Units: []string{unit.ID}})
 	}
 
+	// The tightened limits belong to the version that the district runs, and would hide the draft's own.
 	var removals []organisation.Fact
 	for _, fact := range state.Timeline.Facts() {
 		if fact.Kind == organisation.TighteningFact && strings.HasPrefix(fact.Key, machine.Name+"/") {

@@ -119,6 +119,7 @@ func Sealed(
 	seals seal.Archive,
 	calendars func(name string) (*calendar.Calendar, error),
 ) (view.Audit, error) {
+	// A nil archive must stay nil, because that is what makes the audit skip the seals.
 	if seals != nil {
 		seals = callersArchive{seals}
 	}

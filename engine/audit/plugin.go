@@ -80,8 +80,8 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 // run takes an audit from the queue to its result. The caller holds the district's lease. An audit that is interrupted
 // by a shutdown, a lost lease or an unavailable store stays in the queue. Any other error of the replay ends it as
 // failed.
-func (w *worker) run(ctx context.Context, s scope) error {
-	job, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, s.name())
+func (w *worker) run(ctx context.Context, audited scope) error {
+	job, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, audited.name())
 	if err != nil {
 		return err
 	}
@@ -90,13 +90,15 @@ func (w *worker) run(ctx context.Context, s scope) error {
 	}
 
 	verdict, err := w.replay(ctx, &job)
+	// An interruption is tested first, because the replay's error may only be its consequence. Like an outage it is
+	// temporary, so the job stays queued. Another error would probably recur at every poll, so it ends the job.
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case errors.Is(err, store.ErrUnavailable), errors.Is(err, engine.ErrUnavailable):
 		return err
 	case err != nil:
-		w.Config.Log.ErrorContext(ctx, "an audit could not be completed", "district", s.District, "error", err)
+		w.Config.Log.ErrorContext(ctx, "an audit could not be completed", "district", audited.District, "error", err)
 		job.State = AuditFailed
 	default:
 		job.State = AuditDone
@@ -104,7 +106,7 @@ func (w *worker) run(ctx context.Context, s scope) error {
 		job.Done = verdict.Entries
 		job.Total = verdict.Entries
 	}
-	return w.save(ctx, &job, kv.AuditQueue.Deletion(s.name()), kv.AuditResult.JSON(s.name(), job))
+	return w.save(ctx, &job, kv.AuditQueue.Deletion(audited.name()), kv.AuditResult.JSON(audited.name(), job))
 }
 
 // save writes items on behalf of a job, unless another request has replaced that job after a restore or a merger.
@@ -142,6 +144,7 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 		return view.Audit{}, err
 	}
 
+	// A job that was interrupted still has the total of its earlier run, so the entries are counted afresh.
 	job.State = AuditRunning
 	job.Total = 0
 	for _, d := range source.live {

@@ -210,6 +210,8 @@ func (c *call) sealCovering(
 		return nil, seal.Seal{}, err
 	}
 	for _, kept := range all {
+		// A seal that ends before the position does not cover the case. One that is ahead of the store, as after a
+		// restore or in an earlier copy, signs trees that cannot be rebuilt from here.
 		isTooOld := kept.Log.N < position
 		isAheadOfStore := kept.Log.N > current.Log.N || kept.Register.N > current.Register.N
 		if isTooOld || isAheadOfStore {
@@ -250,6 +252,8 @@ func addInclusions(doc *view.CaseProof, trees *logtree.Trees, entries []casefile
 	// Going backwards, the first record that an entry can refer to is the one that was in force for it.
 	for _, rec := range slices.Backward(trees.Records) {
 		decoded, err := register.Decode(rec.Bytes)
+		// The loop reads the whole sealed register, so a damaged record would otherwise prevent the proof of every
+		// case, including those that do not refer to it.
 		if err != nil {
 			continue
 		}
@@ -265,6 +269,7 @@ func addInclusions(doc *view.CaseProof, trees *logtree.Trees, entries []casefile
 		if err != nil {
 			return err
 		}
+		// Only calendars and units are ever needed. Inserting at the front restores the order of the register.
 		leaf := view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes, Proof: proof}
 		if decoded.Kind == register.CalendarKind {
 			doc.Calendars = slices.Insert(doc.Calendars, 0, leaf)

@@ -54,6 +54,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	if err != nil {
 		return AuditJob{}, err
 	}
+	// Without the plugin, this engine would leave the job in the queue.
 	if !call.Hooks.RunsAudits() {
 		return AuditJob{}, errs.New(engine.ErrInvalid, "this server runs no audits in the background")
 	}
@@ -62,7 +63,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	if err != nil {
 		return AuditJob{}, errmap.Wrap(err)
 	}
-	if found {
+	if found { // a second request joins the audit under way, instead of replacing it and resetting its progress
 		return queued.AuditJob, nil
 	}
 

@@ -73,7 +73,8 @@ func (s *Sealer) Logs(ctx context.Context) (SealedLogs, error) {
 // Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, its cost does not grow with
 // the log. It returns [engine.ErrNotFound] if the district is unknown.
 func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (doc Seal, err error) {
-	// A Sealer makes one seal at a time.
+	// Wait for the slot, which keeps anonymous callers from occupying every processor. Unlike a mutex, it lets a caller
+	// who has given up stop waiting.
 	select {
 	case s.slot <- struct{}{}:
 		defer func() { <-s.slot }()

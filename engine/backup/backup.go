@@ -56,6 +56,7 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 	if source.ForAudit {
 		opts.ForAudit = true
 	}
+	// A transfer moves one district, which must be able to work from the copy. An audit copy cannot be restored.
 	if opts.Leave && (opts.ForAudit || opts.District == "") {
 		return Result{}, errs.New(errs.ErrInvalid, "to move a district out, name the district and make a full copy")
 	}
@@ -65,7 +66,8 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		return Result{}, err
 	}
 
-	// In the wrong folder, every attachment would seem to be missing, and the copy would be made without them.
+	// In the wrong folder, every attachment would seem to be missing, and the copy would be made without them. Only
+	// marked attachments can tell the right folder, and an audit copy takes no attachments.
 	copiesAttachments := opts.Attachments != nil && !opts.ForAudit
 	if marked, ok := host.Config.Attachments.(*attachment.Marked); ok && copiesAttachments {
 		if err := marked.CheckForCopy(ctx); err != nil {
@@ -110,7 +112,7 @@ func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 // isOwnDistrict is [IsOwn] for one district of a backup.
 func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, district string) (bool, error) {
 	ownSecret, ownErr := host.Store.Secret(ctx, district)
-	if errors.Is(ownErr, store.ErrNotFound) {
+	if errors.Is(ownErr, store.ErrNotFound) { // the engine's database does not have the district at all
 		return false, nil
 	}
 	backupSecret, backupErr := backup.Secret(ctx, district)
@@ -142,7 +144,7 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 		}
 		return rec.Hash == lastEpoch.Hash, nil
 	}
-	return false, nil
+	return false, nil // the engine's register ends before that epoch
 }
 
 // logsToCopy returns the sorted ids of all districts in the lineage of a district. For "" it returns nil, which means
@@ -169,6 +171,7 @@ func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]stri
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		refusal := errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed", occupied.District)
+		// The data in the way is of a district that the backup lacks, so the backup's can be added beside it by name.
 		if occupied.IsOther {
 			return refusal.WithHint("use an empty database, or name the district to add")
 		}

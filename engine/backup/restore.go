@@ -70,6 +70,7 @@ func Restore(
 	}
 
 	result, begun, err := storecopy.Restore(ctx, host.Node, from.Node, logs, opts)
+	// copyError knows this error too, but cannot compare the two stores to tell the operator what to do next.
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		return result, nil, explainOccupied(ctx, host, backup, occupied)
 	}
@@ -99,7 +100,7 @@ func checkClockKind(ctx context.Context, host, from *core.Engine, logs []string)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	if len(districts) == 0 {
+	if len(districts) == 0 { // the kind of clock is recorded in a register, and an empty backup has none
 		return nil
 	}
 
@@ -167,7 +168,7 @@ func explainOccupied(
 		return errs.New(errs.ErrInvalid, "the district «%s» was created from Config.Files when the engine was opened, so nothing was restored", name).
 			WithHint("restore into a new store with an engine that has no Files, and then open it with them")
 	}
-	if occupied.IsOther {
+	if occupied.IsOther { // the backup lacks that district, so there are no histories to compare
 		return copyError(occupied)
 	}
 
@@ -178,6 +179,7 @@ func explainOccupied(
 	if err := errors.Join(olderErr, newerErr, stateErr); err != nil {
 		return errmap.Wrap(err)
 	}
+	// The backup has all that the store has, so the general advice to use an empty database loses no work.
 	if isNewer {
 		return copyError(occupied)
 	}
@@ -187,6 +189,8 @@ func explainOccupied(
 		refusal = errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed: the file is older than what is here", name)
 	}
 
+	// A district that has left is read-only here, so its operator cannot be told to go on working, and is told how to
+	// reopen it instead.
 	reopen := i18n.T("restore the file that this database wrote when the district left; what was done in the other database must be entered again")
 	switch {
 	case isOlder && state.HasLeft():
@@ -236,6 +240,7 @@ func continues(ctx context.Context, later, earlier store.Store, district string)
 // recordsAt returns the bytes of the register record and of the log entry that a store has at the given ends of a
 // district, one after the other. It leaves out what the store lacks.
 func recordsAt(ctx context.Context, s store.Store, end store.District) ([]byte, error) {
+	// Both reads begin after the given position, so the first record that each yields is the one wanted.
 	var joined []byte
 	for rec, err := range s.Register(ctx, end.Name, max(end.Register-1, 0)) {
 		if err != nil {
@@ -244,6 +249,8 @@ func recordsAt(ctx context.Context, s store.Store, end store.District) ([]byte, 
 		joined = append(joined, rec.Bytes...)
 		break
 	}
+	// A district without cases has no last entry. The read would yield the first entry of a store that has gone on,
+	// which would then seem to have diverged.
 	if end.Log == 0 {
 		return joined, nil
 	}

@@ -423,6 +423,7 @@ func (c *Calendar) addYearDay(year *Year, month *YearMonth, date Date) {
 		shown.Closed = true
 		year.Closures = append(year.Closures, closure)
 	}
+	// A swap gives no hours if closures cover them all, or if the day for which it is worked has none.
 	if worked, ok := c.workedOn(date); ok && shown.Open {
 		shown.Worked = true
 		year.Worked = append(year.Worked, worked)

@@ -90,18 +90,19 @@ type result struct {
 // multiply and add.
 const maxCount = 1 << 37
 
-// count counts n units of l from an instant. isDue says whether the result is a due, which may
+// count counts that many units of limit from an instant. isDue says whether the result is a due, which may
 // roll forward from a closed date to the next open day.
-func (c *Calendar) count(limit Limit, n int64, from time.Time, pauses []Pause, isDue bool) (result, error) {
-	n = min(n, maxCount)
+func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Pause, isDue bool) (result, error) {
+	units = min(units, maxCount)
 	start := c.local(from)
 
 	// A duration runs from the exact start.
 	switch limit.Unit {
 	case WorkingMinute:
-		return c.countOpenTime(n*minute, start, pauses)
+		return c.countOpenTime(units*minute, start, pauses)
 	case Minute:
-		return countElapsed(n*minute, from.UnixMicro(), pauses), nil
+		// Elapsed minutes are counted in UTC, so that a change of the clocks does not lengthen or shorten them.
+		return countElapsed(units*minute, from.UnixMicro(), pauses), nil
 	}
 
 	// The other units count whole dates.
@@ -113,11 +114,11 @@ func (c *Calendar) count(limit Limit, n int64, from time.Time, pauses []Pause, i
 	var end result
 	switch limit.Unit {
 	case Day:
-		end, err = c.countDates(base, base+n, pauses, isDue)
+		end, err = c.countDates(base, base+units, pauses, isDue)
 	case Month:
-		end, err = c.countDates(base, addMonths(base, n), pauses, isDue)
+		end, err = c.countDates(base, addMonths(base, units), pauses, isDue)
 	default: // WorkingDay or SameDay
-		end, err = c.countOpenDays(base, n, pauses)
+		end, err = c.countOpenDays(base, units, pauses)
 	}
 	end.provisional = end.provisional || isBaseProvisional
 	return end, err
@@ -128,6 +129,7 @@ func (c *Calendar) count(limit Limit, n int64, from time.Time, pauses []Pause, i
 // before if the start's date still counts.
 func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional bool, err error) {
 	date := dayOf(start)
+	// Without a cut-off or "same day", it does not matter whether the date is open, so the calendar need not cover it.
 	if limit.CutOff == 0 && limit.Unit != SameDay {
 		return date, false, nil
 	}
@@ -141,6 +143,8 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 	}
 	meetsCutOff := c.isOpen(date) && start-date*day < cutOff
 
+	// "Same day" is due at today's close if the start is in time for it, and otherwise at the next close. A late start
+	// must not also move its base on, as below, because that would add a second day.
 	switch {
 	case limit.Unit == SameDay && meetsCutOff && start < c.closeOf(date):
 		return date - 1, c.anyProvisional(date, date), nil
@@ -174,7 +178,7 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 	for i := range pauses {
 		pausedAt := c.local(pauses[i].From)
 		firstPaused := max(c.firstClosing(pausedAt), first)
-		if int64(firstPaused) > target {
+		if int64(firstPaused) > target { // the limit is used up before this pause and the later ones
 			break
 		}
 
@@ -201,9 +205,10 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 func (c *Calendar) countDates(base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
 		firstPaused := max(firstEnding(c.local(pauses[i].From)), base+1)
-		if firstPaused > target {
+		if firstPaused > target { // the limit is used up before this pause and the later ones
 			break
 		}
+		// Unlike open days, dates are counted without the calendar, so this holds outside its validity too.
 		if pauses[i].Open() {
 			return result{never: true}, nil
 		}
@@ -254,7 +259,7 @@ func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool)
 			break
 		}
 		firstPaused := firstEnding(c.local(pauses[i].From))
-		if firstPaused > int64(c.open[candidate]) {
+		if firstPaused > int64(c.open[candidate]) { // the candidate ends before this pause and the later ones
 			break
 		}
 
@@ -265,6 +270,7 @@ func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool)
 		candidate = max(candidate, c.rankOf(firstResumed))
 	}
 
+	// The calendar has no open day left. A clock that is paused for good by then needs none, so that is no range error.
 	if candidate == len(c.open) {
 		return math.MaxInt64, c.isPausedFrom(pauses, c.endOfValidity())
 	}
@@ -295,7 +301,7 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 	for i := range pauses {
 		pausedAt := c.local(pauses[i].From)
 		paused := max(c.openTimeBefore(pausedAt), begin)
-		if paused >= target {
+		if paused >= target { // the limit is used up before this pause and the later ones
 			break
 		}
 
@@ -343,6 +349,7 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
 	}
+	// A percentage is taken of a number of days or minutes, and neither of these units has a fixed number of them.
 	if l.Unit == Month || l.Unit == SameDay {
 		return time.Time{}, inputError("a percentage cannot be used with months, years or «same day»")
 	}
@@ -388,6 +395,7 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 
 	n := min(l.N, maxCount)
 	var utc int64
+	// Elapsed minutes ignore changes of the clocks, so they are subtracted in UTC. The other units follow local time.
 	if l.Unit == Minute {
 		utc = due.UnixMicro() - n*minute
 	} else {
@@ -417,6 +425,8 @@ func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
 	case Month:
 		date := max(addMonths(dueDate, -n), earliestDate)
 		return (date + 1) * day, nil
+	// The working units need the opening hours of each date on the way, so unlike days and months they cannot be
+	// counted outside the validity.
 	case WorkingDay:
 		index := int64(c.rankOf(dueDate)) - n
 		if !c.covers(dueDate) || index < 0 {

@@ -34,7 +34,8 @@ func ParseDate(s string) (Date, bool) {
 	}
 
 	days := daysOf(int64(year), int64(month), int64(day))
-	if day > 28 { // a day past the month's end spills into the next month
+	// A day past the month's end spills into the next month, which converting back reveals. Every month has 28 days.
+	if day > 28 {
 		_, _, actual := civil(days)
 		return Date(days), actual == day
 	}

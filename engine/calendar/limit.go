@@ -208,6 +208,7 @@ func (l Limit) Text() i18n.Text {
 
 // lengthText is Text without the cut-off.
 func (l Limit) lengthText() i18n.Text {
+	// Hours are stored as minutes and years as months, so a whole number of them is shown in the larger unit.
 	switch {
 	case l.Unit == SameDay:
 		return i18n.T("time_limit::same day")
@@ -228,7 +229,7 @@ func (l Limit) lengthText() i18n.Text {
 	case l.Unit == Minute:
 		return i18n.T("time_limit::%d {minute|minutes}", l.N)
 	}
-	return i18n.T("%d", l.N)
+	return i18n.T("%d", l.N) // a limit without a valid unit, such as the zero Limit
 }
 
 func (l Limit) cutOffText() string { return clockText(max(l.CutOff, 0)) }

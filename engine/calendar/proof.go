@@ -361,14 +361,14 @@ func (c *Calendar) pauseProof(question Question, pause Pause, due time.Time) Pau
 	start := c.local(question.Start)
 	from := max(c.local(pause.From), start)
 	to := c.local(pause.To)
-	if !due.IsZero() {
+	if !due.IsZero() { // zero if a later pause is still open
 		to = min(to, max(c.local(due), c.local(pause.From)))
 	}
 
 	switch question.Limit.Unit {
 	case WorkingMinute:
 		proof.Microseconds = max(c.openTimeBefore(to)-c.openTimeBefore(from), 0)
-	case Minute: // the same part, but in UTC
+	case Minute: // the same part, but in UTC, because a change of the clocks does not affect elapsed time
 		end := pause.To
 		if !due.IsZero() && due.Before(end) {
 			end = due

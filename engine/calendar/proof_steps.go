@@ -43,6 +43,7 @@ func (w *walk) proof() RunProof {
 
 	w.addDates(base, w.lastDate())
 	proof.Steps = w.steps
+	// Onward steps begin on the day after the last counted date, which the proof names as the day off that was left.
 	if last := w.lastStep(); last != nil && last.Kind == StepOnward {
 		proof.LastCounted = new(last.From - 1)
 	}
@@ -138,7 +139,8 @@ func (w *walk) dateStep(date, need int64) Step {
 		return step
 	}
 
-	// Days and months count closed dates too.
+	// Days and months count closed dates too. As in the count itself, such a date counts if the clock runs at its
+	// 24:00, and an open day if the clock runs at its close.
 	if w.limit.Unit.Kind() != OpenDays {
 		if w.isPaused((date + 1) * day) {
 			step.Kind = StepPaused

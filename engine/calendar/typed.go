@@ -142,6 +142,7 @@ func standardInstant(s string, z Zone) string {
 		typed = match[4]
 	}
 
+	// If neither form matched, typed is empty and fails here too. ParseInstant then judges the text as it stands.
 	date, ok := z.ParseDate(typed)
 	if !ok {
 		return s

@@ -54,8 +54,8 @@ func (a *alarm) before(b *alarm) bool {
 	return a.warningIndex < b.warningIndex
 }
 
-// nextAlarm returns the earliest alarm, leaving out warnings and reminders unless withWarnings is set. Its rank is
-// rankNone if there is none.
+// nextAlarm returns the earliest alarm. Its rank is rankNone if there is none. Callers that check a migration or the
+// taking back of a move clear withWarnings, because a warning or reminder that would follow does no harm.
 func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	first := alarm{}
 	if !d.c.Started() || d.c.Ended() {
@@ -91,8 +91,8 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 		return first, nil
 	}
 
-	// The wait ends with the last requested document, and not when an officer notices it. That applies only if the
-	// state has exactly one move with which the case then continues.
+	// The wait ends with the last requested document, and not when an officer notices it. That needs exactly one move
+	// with which the case then continues; with none or several, it is not known what follows the wait.
 	hasAllDocuments := d.c.fold.awaitsDocuments && len(d.c.Lacks) == 0
 	if hasAllDocuments && !d.c.Supplied && d.m.SupplementMove(state) != nil {
 		d.offer(&first, alarm{at: d.c.fold.notBefore, rank: rankSupplied})
@@ -114,6 +114,8 @@ func (d *decider) offer(first *alarm, a alarm) {
 // offerTimerAlarms offers the expiry, the missed target and the warnings of an active
 // timer.
 func (d *decider) offerTimerAlarms(first *alarm, t *Timer, warnings []procedure.Warning) error {
+	// Work at the due time itself is in time, so these alarms come one tick later. A timer has no due time while an
+	// open pause defers it, or if it has no limit. It has no target unless the district has tightened its limit.
 	if !t.Due.IsZero() && !t.Expired {
 		d.offer(first, alarm{at: t.Due.Add(calendar.Tick), rank: rankExpiry, name: t.Name, timer: t})
 	}
@@ -201,32 +203,36 @@ func (d *decider) reminderAt(t *Timer, w *procedure.Warning) (time.Time, error) 
 // advanceWarningAt returns the instant of a warning before the due date, not yet moved into
 // office hours. It returns zero if that instant cannot be counted, for example because the
 // timer gives the warning nothing to count from.
-func (d *decider) advanceWarningAt(t *Timer, w *procedure.Warning) (time.Time, error) {
-	// A warning cannot be subtracted from a date, or from a limit in another kind of unit.
-	// It then counts back from the due date. For minutes and for an "until" limit, that is the exact due time.
-	isUntilDate := t.Limit.Until != ""
-	hasOtherUnit := w.Percent == 0 && w.Limit.Unit.Kind() != t.Limit.Unit.Kind()
+func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (time.Time, error) {
+	// A warning cannot be subtracted from a date, or from a limit in another kind of unit. It then counts back from
+	// the due time, which is zero while it is not known.
+	isUntilDate := timer.Limit.Until != ""
+	hasOtherUnit := warning.Percent == 0 && warning.Limit.Unit.Kind() != timer.Limit.Unit.Kind()
 	if isUntilDate || hasOtherUnit {
-		due := t.Due
+		due := timer.Due
 		if due.IsZero() {
 			return time.Time{}, nil
 		}
-		countsMinutes := w.Limit.Unit == calendar.Minute || w.Limit.Unit == calendar.WorkingMinute
+		// A limit may be due at 24:00, which BeforeDue would take for the next date, so a tick is taken off.
+		// A warning in minutes needs the exact time instead. An "until" limit is due at a stated instant or at the
+		// close of a day, and is used as it is: if that is a midnight, the count begins from the date that follows.
+		countsMinutes := warning.Limit.Unit == calendar.Minute || warning.Limit.Unit == calendar.WorkingMinute
 		if !isUntilDate && !countsMinutes {
-			due = due.Add(-calendar.Tick) // a due time of 24:00 belongs to the date that it ends
+			due = due.Add(-calendar.Tick)
 		}
-		return ignoreRange(d.cal.BeforeDue(w.Limit, due))
+		return ignoreRange(d.cal.BeforeDue(warning.Limit, due))
 	}
 
 	// A timer without a limit has nothing to take a percentage of, or to subtract from.
-	if t.Limit.N == 0 {
+	if timer.Limit.N == 0 {
 		return time.Time{}, nil
 	}
-	if w.Percent > 0 {
-		return ignoreRange(d.cal.AtPercent(t.Limit.Limit, w.Percent, t.Started, t.Pauses))
+	if warning.Percent > 0 {
+		return ignoreRange(d.cal.AtPercent(timer.Limit.Limit, warning.Percent, timer.Started, timer.Pauses))
 	}
-	base, units := splitLimit(t.Limit.Limit)
-	return ignoreRange(d.cal.AtCount(base, units-w.Limit.N, t.Started, t.Pauses))
+	// Counting forwards to that many units short of the limit takes the timer's pauses into account.
+	base, units := splitLimit(timer.Limit.Limit)
+	return ignoreRange(d.cal.AtCount(base, units-warning.Limit.N, timer.Started, timer.Pauses))
 }
 
 // hasWarned reports whether a warning was given for the due date in force, and whether it was
@@ -274,6 +280,8 @@ func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 		case procedure.TriggerAllChildren:
 			a.at, a.child = d.allChildrenEndedAt(state, mv)
 		case procedure.TriggerSupplied:
+			// Supplied stays set until the state changes or a new wait begins, so a move that stayed or was not taken
+			// would otherwise be offered again and again.
 			if d.c.Supplied && !d.isUsed(mv.Event, "", time.Time{}) {
 				a.at = asSoonAsPossible
 			}
@@ -343,6 +351,7 @@ func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move)
 	last = d.c.fold.notBefore
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
+		// A head has yet to decide whether a doubted answer stands, so a move that depends on it must wait.
 		awaitsHead := child.IsInDoubt() && reliesOn(state, mv, child)
 		if d.c.IsCurrent(child) && (child.Open() || awaitsHead) {
 			return time.Time{}, nil
