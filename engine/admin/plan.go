@@ -56,7 +56,11 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 // describePlans describes the plans of a district. An adoption gets no id, because [Client.CancelPlan] does not accept
 // it.
 func (c *call) describePlans(ctx context.Context, d *presenter.District) (docs []view.Plan, err error) {
-	plans, plansErr := c.Districts.Plans(ctx, d.Register.District)
+	plans, err := c.Districts.Plans(ctx, d.Register.District)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, plan := range plans {
 		doc := view.Plan{
 			ID:      plan.ID,
@@ -81,5 +85,5 @@ func (c *call) describePlans(ctx context.Context, d *presenter.District) (docs [
 		}
 		docs = append(docs, doc)
 	}
-	return docs, plansErr
+	return docs, nil
 }
