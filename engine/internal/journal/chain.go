@@ -106,6 +106,7 @@ func displayValue(v any) any {
 	if !value.IsValid() { // v is nil
 		return i18n.T("empty")
 	}
+	// The integer 0 is a real count or position, whereas a zero string, time or hash stands for an absent value.
 	isInteger := value.CanInt() || value.CanUint()
 	if value.IsZero() && !isInteger {
 		return i18n.T("empty")

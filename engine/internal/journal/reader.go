@@ -127,6 +127,7 @@ func (r *Reader) Instant(tag uint64) time.Time {
 		return time.Time{}
 	}
 
+	// Unlike in Uint, the value 0 is allowed: it is the start of 1970. So an empty payload needs a test of its own.
 	v, n := uvarint(payload)
 	if n == 0 || n != len(payload) {
 		r.fail("field %d is not a minimally encoded time", tag)

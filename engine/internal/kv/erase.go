@@ -63,6 +63,7 @@ func ForgetOfficer(
 	}
 
 	for _, district := range districts {
+		// A cache that is derived from the district's names is deleted only if the officer's name can be in it.
 		hasName, err := Name.Has(ctx, s, district, officer)
 		if err != nil {
 			return false, err

@@ -81,6 +81,7 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 	for _, fits := range byPrecedence {
 		var matches Candidates
 		for i := range all {
+			// An id that was added more than once is one candidate, and must not make the name ambiguous.
 			if fits(&all[i]) && !matches.hasID(all[i].ID) {
 				matches = append(matches, all[i])
 			}
@@ -145,6 +146,7 @@ func (c *Candidate) distance(folded string) int {
 	best := distanceUnrelated
 	for _, name := range c.names() {
 		name = i18n.Fold(name)
+		// A missing title is an empty name, which must not count as a perfect match for an empty input.
 		if name == "" || folded == "" {
 			continue
 		}

@@ -139,8 +139,9 @@ func NewProjector(n *Node, until time.Time, isPast bool) *projection.Projector {
 	return projection.NewProjector(config, until, isPast)
 }
 
-// build makes the parts that the node does not share with another. [Node.Over] calls it for a single query, so it must
-// stay cheap.
+// build makes the parts that the node does not share with another; the shared ones are set already. [Node.Over] calls
+// it for a single query, so it must stay cheap. That node sets instantDelivery, so that a message between cases arrives
+// at the instant it was sent, and no answer depends on when a scheduler ran.
 func (n *Node) build(instantDelivery bool) {
 	if n.Machines == nil {
 		n.Machines = catalogue.New(n.Store)

@@ -28,6 +28,7 @@ func Framework(name string) (*finding.Framework, error) {
 	if cached, ok := shippedFrameworks.Load(name); ok {
 		return cached.(*finding.Framework), nil
 	}
+	// This one has no file. It is derived from "standard", and keeps its own result.
 	if name == "general" {
 		return general()
 	}

@@ -311,6 +311,7 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bo
 		}
 	}
 
+	// A caller may tell confidential cases by the name of their procedure, but not if that name has both kinds.
 	isMixed = slices.ContainsFunc(list, func(version Listed) bool {
 		return !version.Confidential && slices.Contains(names, version.Name)
 	})
@@ -347,6 +348,7 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	}
 	for _, def := range defs[listedDefs:] {
 		heading := source.ReadHeading(def.Source)
+		// A version is listed under its stored name and number, because Find looks it up by those.
 		heading.Name = def.Procedure
 		heading.Version = versionOf(def)
 		latest[def.RulesHash] = Listed{Heading: heading, RulesHash: def.RulesHash, TextsHash: def.TextsHash}
@@ -360,7 +362,8 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	m.listed = list
 	m.listedDefs = len(defs)
 
-	// Drop the compiled procedures for which another process has published later texts.
+	// Drop the compiled procedures for which another process has published later texts. One that is not in the list
+	// has no texts to compare with: it came from CopyFrom, or was published after defs was read.
 	maps.DeleteFunc(m.byRulesHash, func(rulesHash string, cached Published) bool {
 		stored, isStored := latest[rulesHash]
 		return isStored && stored.TextsHash != cached.TextsHash

@@ -40,6 +40,7 @@ func (m *Machines) searchOpinion(ctx context.Context, rulesHash string) (Publish
 		return Published{}, err
 	}
 
+	// Each file that is tried may have to be compiled, so the newest, which are likeliest to be in use, come first.
 	for _, candidate := range slices.Backward(candidates) {
 		parent, err := m.get(ctx, candidate)
 		if err != nil {
@@ -63,6 +64,7 @@ func (m *Machines) searchOpinion(ctx context.Context, rulesHash string) (Publish
 // yields that. Otherwise it returns latest.
 func opinionWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
 	parentName, child := procedure.SplitOpinion(latest.Name)
+	// A version is stored once for each set of its texts. An opinion's texts hash is known only after compiling.
 	for i, def := range all {
 		if def.Procedure != parentName || versionOf(def) != latest.Version {
 			continue

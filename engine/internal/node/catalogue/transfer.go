@@ -21,6 +21,8 @@ func (m *Machines) ToTransfer(
 		if !isNeeded[Version{Name: def.Procedure, Number: versionOf(def)}] {
 			continue
 		}
+		// The other store can run these rules already, so it needs no children for them either. Other texts do no
+		// harm: see [Machines.WithTexts].
 		hasSameRules := func(other store.Definition) bool { return other.RulesHash == def.RulesHash }
 		if slices.ContainsFunc(existing, hasSameRules) {
 			continue

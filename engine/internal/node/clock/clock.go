@@ -98,6 +98,7 @@ func (c *Clock) Parallelism(limit int) int {
 // Now returns the instant at which a command would be decided, in UTC and truncated to microseconds.
 // It returns an *UntrustedClockError if the clock is not trusted.
 func (c *Clock) Now(ctx context.Context) (time.Time, error) {
+	// A virtual clock is kept in the store and is moved on purpose, so a jump is no reason to doubt it.
 	if c.virtual {
 		now, _, err := c.store.Now(ctx)
 		return calendar.Truncate(now), err

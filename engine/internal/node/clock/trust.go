@@ -143,6 +143,7 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 		// The source has compared the reading with the store's clock, which may be another machine's.
 		if c.source.wall != nil {
 			isElsewhere, err := c.source.wall.IsElsewhere(ctx)
+			// A yes counts even if the call failed after reading it. The error then fails only this reading.
 			if isElsewhere {
 				trust.state = witnessed
 				return err
@@ -182,6 +183,8 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 		}
 	}
 
+	// A clock that was untrusted before and still is keeps its state and its anchor, from which the trusted instant
+	// goes on running. Only the first judgement has no anchor yet, and takes the stored instant.
 	switch {
 	case isTrusted:
 		trust.state = trusting
@@ -202,7 +205,7 @@ func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error
 	if err != nil {
 		return trustItem{}, store.District{}, err
 	}
-	if len(districts) == 0 {
+	if len(districts) == 0 { // a new store has no entry that a wrong clock could contradict
 		return trustItem{}, store.District{}, nil
 	}
 
@@ -248,6 +251,8 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 		return true, nil // an empty store has nothing to compare with
 	}
 
+	// Downtime cannot explain a clock that is behind. It could explain one that is ahead, but not if a running node saw
+	// it jump there and it has not been set back since: a restart must not pass that jump off as downtime.
 	gap := seen.Sub(item.At)
 	isBehind := gap <= -MaxJump
 	stillShowsJump := item.JumpedTo.After(item.At) && !seen.Before(item.JumpedTo)

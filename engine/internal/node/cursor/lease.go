@@ -195,6 +195,7 @@ func (ls Leases) Among(cursors map[string]int64, district, subscription string) 
 func (ls Leases) Exclusively(
 	ctx context.Context, district, name string, work func(context.Context) error,
 ) (isDone bool, err error) {
+	// The extra colon sets the name apart from that of a subscription's lease; see [Leases.Among].
 	lease := Lease{
 		cursor: Cursor{store: ls.store, district: district, name: leasePrefix + ":" + name},
 		period: ls.period,
@@ -217,6 +218,8 @@ func (ls Leases) Exclusively(
 		Renew: lease.Acquire,
 	})
 	if wasHeld {
+		// Here err only says why the work's context ended. Work that was cut short reports that itself, and work that
+		// was completed has not failed.
 		return true, workErr
 	}
 	if errors.Is(err, store.ErrFenced) {

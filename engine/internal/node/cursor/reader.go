@@ -95,6 +95,8 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 	}
 
 	handleErr := r.handlePage(page, handle)
+	// Progress tells the planning loop that nothing is left up to a position. That is not so after a failed page, or
+	// while a record awaits its retry.
 	if r.loaded && len(r.failed) == 0 {
 		r.Progress.AdvanceTo(r.read)
 	}

@@ -18,7 +18,7 @@ func (rs *Registers) ConsentedFrom(
 	ctx context.Context, asker string, req *casefile.ChildRequest, from time.Time,
 ) (time.Time, error) {
 	asked, err := rs.Refresh(ctx, req.District)
-	if errors.Is(err, ErrNoDistrict) {
+	if errors.Is(err, ErrNoDistrict) { // it may be created later, so the request waits instead of failing
 		return time.Time{}, nil
 	}
 	if err != nil {
@@ -64,7 +64,8 @@ func (rs *Registers) AskersOf(
 }
 
 // successorsOf returns the register of a district, followed by those of the districts that have continued it in turn.
-// The list ends before a district that this store lacks, or that is in the list already.
+// The list ends before a district that this store lacks, such as one that is kept in another database, because its
+// register cannot be read here. It also ends before one that is in the list already, or the walk would never end.
 func (rs *Registers) successorsOf(ctx context.Context, district string) ([]*register.State, error) {
 	var states []*register.State
 	for district != "" {

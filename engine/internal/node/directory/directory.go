@@ -86,6 +86,8 @@ func (d *Directory) Names(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 
+	// The hosts are remembered on the way, so that [Gather] can group districts without asking the store. A store on
+	// one machine names no host, and the map then stays empty.
 	names := make([]string, len(listings))
 	hosts := map[string]string{}
 	for i, listing := range listings {
@@ -140,7 +142,8 @@ func (d *Directory) setUnreachable(isUnreachable bool, names ...string) {
 }
 
 // Probe asks one unreachable district of each host, and lets the result stand for the others. So a
-// running node finds out that they are back, and no request has to wait for them meanwhile.
+// running node finds out that they are back, and no request has to wait for them meanwhile. The results are always
+// false and nil; they are there because the scheduler runs Probe as a job.
 func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	byHost := map[string][]string{}
 	d.mu.Lock()
@@ -157,6 +160,7 @@ func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	for _, names := range byHost {
 		probes.Go(func() {
 			result := readWithTimeout(ctx, names[0], read)
+			// The mark only spares callers a wait, so a prompt error clears it just as an answer does.
 			d.setUnreachable(hasTimedOut(result.err), names...)
 		})
 	}

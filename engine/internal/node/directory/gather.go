@@ -107,6 +107,8 @@ func Gather[T any](ctx context.Context, dir *Directory, names []string, read Rea
 
 	missing := slices.Sorted(maps.Keys(all.failed))
 	cause := all.failed[missing[0]]
+	// A *MissingError invites the caller to go on with a part. Without any result there is no such part, and once ctx
+	// has ended the failures may be the caller's doing and not the districts'.
 	if len(all.values) == 0 || ctx.Err() != nil {
 		return nil, cause
 	}
@@ -129,7 +131,7 @@ func (g *gathered[T]) fail(err error, names ...string) {
 // takes whichever succeeds first. For a named host it takes the results of the single districts even if all have
 // failed, so that the other hosts need not wait. host is "" if the store has only one machine.
 func readHost[T any](ctx context.Context, host string, names []string, read Read[T]) gathered[T] {
-	if len(names) == 1 {
+	if len(names) == 1 { // the joint call would be the same read, but without a timeout
 		return readEach(ctx, host, names, read)
 	}
 

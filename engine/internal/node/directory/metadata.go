@@ -23,6 +23,8 @@ const FewDistricts = 16
 // cache, and reads one only if neither the cached nor the stored metadata will do. With an error it returns those that
 // it could read.
 func (ds *Districts) ListMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
+	// One call that fills the cache is cheaper than many single reads. It fetches the items of every district, though,
+	// which does not pay for a few.
 	if len(ds.registers.withStaleMetadata(districts)) > FewDistricts {
 		ds.readAllMetadata(ctx, districts)
 	}
@@ -33,6 +35,7 @@ func (ds *Districts) ListMetadata(ctx context.Context, districts []store.Distric
 		meta, err := ds.Metadata(ctx, district)
 		if err != nil {
 			errs.Add(err)
+			// One district's failure must not hide the others, but after ctx has ended their reads would fail too.
 			if ctx.Err() != nil {
 				break
 			}
@@ -61,6 +64,7 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 		return
 	}
 
+	// The district "" stands for all. Ask limits the wait, so that a host which is down does not hold up the list.
 	items, _ := Ask(ctx, ds.directory, "", func(ctx context.Context, _ []string) ([]store.Item, error) {
 		return kv.Metadata.Items(ctx, ds.store, "")
 	})
@@ -142,6 +146,7 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 	}
 	names := map[string]register.Name{}
 	for _, item := range items {
+		// If a name cannot be decoded, SetLogins finds the names incomplete and records no logins.
 		if name, err := kv.Decode[register.Name](item); err == nil {
 			names[item.Name] = name
 		}

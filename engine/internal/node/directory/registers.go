@@ -107,7 +107,7 @@ func (rs *Registers) read(ctx context.Context, name string, shouldCache bool) (*
 	if state == nil {
 		state = rs.Empty(name)
 	} else {
-		shouldCache = true
+		shouldCache = true // it takes up memory already, and the next call need not read the same records again
 	}
 
 	records, err := rs.Records(ctx, name, state.Position)

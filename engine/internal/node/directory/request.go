@@ -84,7 +84,7 @@ func (rs *Registers) PinEpoch(ctx context.Context, state *register.State) {
 // It judges by known, the register on which a decision rests, and by the cached registers of other districts.
 func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err error) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
-	if !ok {
+	if !ok { // pins are kept in the cache, so a context without one has none
 		return nil
 	}
 

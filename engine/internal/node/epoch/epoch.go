@@ -131,6 +131,7 @@ func (k *Keeper) Begin(ctx context.Context, district string, cause register.Caus
 		epoch:    register.Epoch{Cause: cause},
 		now:      now,
 		isNeeded: func(state *register.State) bool {
+			// A move that is repeated after an interruption finds the district closed, and must add no second record.
 			leavesAgain := cause == register.Left && state.HasLeft()
 			return !leavesAgain
 		},
@@ -169,7 +170,7 @@ func (k *Keeper) beginEpoch(
 		if err != nil {
 			return nil, err
 		}
-		if len(ends) == 0 {
+		if len(ends) == 0 { // its register was just read, so the store has lost the district since
 			return nil, fmt.Errorf("%q: %w", district, directory.ErrNoDistrict)
 		}
 		end := ends[0]
@@ -214,7 +215,8 @@ func reconcileWithLast(epoch *register.Epoch, state *register.State) {
 		epoch.Since = last.Since
 		epoch.LastNumber = last.LastNumber
 	case followsPromotion && epoch.Cause == register.Declared && nothingWrittenSince:
-		// The operator declares a restore that looked like a promotion.
+		// The operator declares a restore that looked like a promotion, so the loss dates from that. With nothing
+		// written since, the last number that was just read is still right.
 		epoch.Since = last.Since
 	case opensDistrict(epoch.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
 		// A district that has not left can only have been restored. The exception is one that
@@ -281,10 +283,10 @@ func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, 
 	allAwaitApproval := true
 	for _, district := range districts {
 		meta, err := k.districts.Metadata(ctx, district)
-		if err != nil {
+		if err != nil { // unreadable metadata must not keep a district from being created either
 			continue
 		}
-		if meta.HasLeft {
+		if meta.HasLeft { // its last epoch is about its own move, and says nothing about this database
 			continue
 		}
 
@@ -303,13 +305,16 @@ func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, 
 	if err != nil {
 		return register.Epoch{}, err
 	}
+	// After a recent loss, the new district copies that loss, so that its numbers are kept apart from the lost ones.
+	// Otherwise it inherits only the wait for approval, from the last epoch that ended sessions.
 	original := state.LastSignOut()
 	if allLostLately {
 		original = state.LossBefore(register.EndOfLog)
 	}
 
 	cause := original.Cause
-	if cause == register.Promoted && allAwaitApproval { // a promotion is never approved
+	// A promotion takes no approval, so an epoch that has to await one is recorded as a restore.
+	if cause == register.Promoted && allAwaitApproval {
 		cause = register.Restored
 	}
 	return register.Epoch{
@@ -332,6 +337,7 @@ func lastNumber(ctx context.Context, db store.Store, machines *catalogue.Machine
 			if err != nil {
 				continue
 			}
+			// The first entry of a case opens it. One beyond district.Log is new work, and not among what survived.
 			if rec.Seq == 1 && rec.Position <= district.Log {
 				opened = append(opened, rec.Case)
 			}
@@ -346,7 +352,9 @@ func lastNumber(ctx context.Context, db store.Store, machines *catalogue.Machine
 	return ""
 }
 
-// ordinaryNumber returns the number of a case, unless the case is a child, is confidential or cannot be read.
+// ordinaryNumber returns the number of a case for an epoch to name. It reports false for a child, which uses up no
+// number, and for a confidential case, because an epoch is shown to people who are not admitted to it. It drops errors
+// and reports false for them too, so that [lastNumber] tries an earlier case and the epoch still begins.
 func ordinaryNumber(ctx context.Context, db store.Store, machines *catalogue.Machines, key store.Key) (string, bool) {
 	row, err := store.Case(ctx, db, key.District, key.Case)
 	if err != nil {

@@ -139,7 +139,8 @@ func (k *Keeper) IsOutboundPaused(ctx context.Context, district string) (bool, e
 			}
 		}
 
-		// Only the district's own list of the districts that it continues is followed, and not their lists in turn.
+		// The district also sends about the cases that it has taken over, which stay in their own districts' logs. Its
+		// list was completed to the whole lineage when its file was loaded, so their lists need not be followed.
 		if name == district {
 			queue = append(queue, state.Timeline.Latest().Continues()...)
 		}

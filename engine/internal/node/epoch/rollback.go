@@ -38,6 +38,8 @@ func (k *Keeper) reconnect(ctx context.Context, db store.Store, rewind store.Rew
 		if err := k.compare(ctx, db, true); err != nil { // one host that is down must not close the others
 			health.LogError(ctx, k.log, "cannot compare the logs with what this node has seen", "", err)
 		}
+		// Even if no loss was found, the caches may be of a lost history: the comparison may have failed, or another
+		// node may have handled the rollback.
 		k.clearCaches()
 		return nil
 	}
@@ -131,7 +133,7 @@ func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (l
 	marks := maps.Clone(k.seen)
 	k.mu.Unlock()
 	cached := k.registers.AllCached()
-	if len(cached) == 0 && len(marks) == 0 {
+	if len(cached) == 0 && len(marks) == 0 { // a node that has seen nothing yet has nothing to compare
 		return nil, nil
 	}
 
@@ -242,6 +244,8 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 	ctx = context.WithoutCancel(ctx) // the caller may be background work, which is stopped now
 	k.stopWork()
 
+	// An untrusted clock does not hold up the epoch, which is then dated at the trusted instant. Unlike in beginEpochs,
+	// no second epoch is arranged for when the clock is trusted again.
 	now, _, err := k.instantIn(ctx, db)
 	if err != nil {
 		return err

@@ -103,8 +103,8 @@ func (m *Monitor) BeginCommit(changes []store.Change) (end func(error)) {
 	return func(err error) { m.endCommit(call, err) }
 }
 
-// endCommit records the result of a call of Commit. The failure of a batch that mixes districts is blamed on none; see
-// [Monitor.BeginCommit].
+// endCommit records the result of a call of Commit. err is that of the call as a whole. A conflict is the outcome of
+// one change, and so is no failure here.
 func (m *Monitor) endCommit(call pendingCommit, err error) {
 	first := &call.changes[0]
 
@@ -120,6 +120,7 @@ func (m *Monitor) endCommit(call pendingCommit, err error) {
 	}
 	m.mu.Unlock()
 
+	// In a mixed batch, any one district may be the cause. Each is then sent alone, and that call is recorded.
 	district := first.Row.District
 	isMixed := slices.ContainsFunc(call.changes, func(c store.Change) bool { return c.Row.District != district })
 	if !isMixed {
@@ -167,7 +168,7 @@ func (m *Monitor) Stalls() []Stall {
 	// A commit that hangs has not failed yet, but it stalls each of its districts just the same.
 	for _, call := range m.pending {
 		age := time.Since(call.began)
-		if age <= concurrent.Timeout {
+		if age <= concurrent.Timeout { // it is merely in progress
 			continue
 		}
 		for i := range call.changes {

@@ -53,7 +53,7 @@ func (t *Trees) readRegister(ctx context.Context, s store.Store, size int64) err
 		if err != nil {
 			return err
 		}
-		if t.register.Size() == size {
+		if t.register.Size() == size { // later records are outside the checkpoint that was asked for
 			break
 		}
 

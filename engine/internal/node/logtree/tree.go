@@ -104,6 +104,7 @@ func (t *tree) item(block int64) (item []byte, err error) {
 		return cached, nil
 	}
 
+	// An item beyond the kept ones is not read, because it may be left from a log that a restore has lost.
 	if block < t.kept {
 		item, err = t.readItem(block)
 		if err != nil {

@@ -80,7 +80,7 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 	}
 
 	row, err := t.cases.CaseRow(ctx, key)
-	if errors.Is(err, store.ErrNotFound) {
+	if errors.Is(err, store.ErrNotFound) { // it does not exist at the instant, like a child that is only requested
 		return nil
 	}
 	if err != nil {

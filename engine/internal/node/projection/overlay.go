@@ -70,6 +70,7 @@ func (s *Overlay) Now(context.Context) (time.Time, bool, error) { return s.at, t
 
 // Districts returns the districts as they were when the overlay first used them.
 func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.District, err error) {
+	// No names means all. They come from the directory, so that each district is pinned by name like any other.
 	if len(names) == 0 {
 		listings, err := s.Directory(ctx)
 		if err != nil {
@@ -85,6 +86,8 @@ func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.D
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// Like any store, the overlay returns each district once and sorted, and leaves out those that do not exist. Such
+	// a one is pinned as the zero value.
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		if district := s.districts[name]; district.Name != "" {
 			all = append(all, district)
@@ -398,7 +401,8 @@ func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([
 		return nil, err
 	}
 
-	// A value belongs to an entry, and is hidden with it.
+	// A value belongs to an entry, and is hidden with it. For the present, only a concurrent commit can be hidden, so
+	// the row is not read and the values of such a commit stay in.
 	if s.past {
 		stored, err := s.Store.Rows(ctx, []store.Key{key})
 		if err != nil {

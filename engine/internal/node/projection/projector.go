@@ -183,6 +183,8 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	if err != nil {
 		return err
 	}
+	// Usually the scheduler has applied the whole register, which then need not be read. A district that was not found
+	// goes on, so that Refresh reports it.
 	if len(found) > 0 && corrected >= found[0].Register {
 		return nil
 	}

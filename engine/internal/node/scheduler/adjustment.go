@@ -42,8 +42,9 @@ type MovedDue struct {
 	From, To time.Time
 }
 
-// Adjustments returns what the register did to a case in those of its entries that are not before
-// since. holder held the case before the first entry.
+// Adjustments returns what the register did to a case in those of its entries that are not before since. A preview
+// sets since, so that earlier changes which had not reached the case yet are not put down to the one that it shows.
+// holder held the case before the first entry.
 func Adjustments(
 	m *procedure.Machine, row *store.Row, holder casefile.Holder, entries []casefile.Entry, since time.Time,
 ) (adjustments []Adjustment) {
@@ -67,6 +68,7 @@ func Adjustments(
 			Lifted:         liftedDues(m, entry, entries[i+1:]),
 			IsConfidential: m.Confidential,
 		}
+		// An entry that changes neither the holder nor a due has nothing to tell people.
 		if a.From != a.To || len(a.Dues) > 0 || len(a.Lifted) > 0 {
 			adjustments = append(adjustments, a)
 		}

@@ -68,6 +68,8 @@ func (co *Courier) handleUnopenedChild(
 		return nil
 	}
 
+	// Another attempt would meet the same refusal, or again miss what the opening needs, such as its procedure. The
+	// parent would then wait for ever.
 	_, isRefused := errors.AsType[*casefile.Refusal](failure)
 	isPermanent := isRefused || errors.Is(failure, store.ErrNotFound)
 	if !isPermanent {

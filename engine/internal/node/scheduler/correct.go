@@ -67,6 +67,7 @@ func (s *Scheduler) correct(
 		}
 	}
 
+	// The cursor passes those records too, and the metadata is stored anew, because it is valid for one position only.
 	if reader.Value() < state.Position {
 		s.districts.SaveMetadata(ctx, state)
 		if err := reader.MoveTo(ctx, state.Position); err != nil {
