@@ -135,9 +135,8 @@ func (r *Reader) Instant(tag uint64) time.Time {
 	}
 
 	// Writing the time again must give the same bytes, and a Writer omits the zero time.
-	micros := unzigzag(v)
-	t := time.UnixMicro(micros).UTC()
-	if t.IsZero() || t.UnixMicro() != micros {
+	t := time.UnixMicro(unzigzag(v)).UTC()
+	if t.IsZero() {
 		r.fail("field %d is not a valid time", tag)
 		return time.Time{}
 	}

@@ -38,7 +38,7 @@ func (m *Machines) ToTransfer(
 	slices.Reverse(wanted)
 
 	if err := checkLocked(existing, wanted); err != nil {
-		return wanted, err
+		return nil, err
 	}
 	// An empty store has no other version of a child against which a definition could compile.
 	if len(existing) == 0 {

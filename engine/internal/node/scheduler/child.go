@@ -150,7 +150,7 @@ func (co *Courier) createChild(
 func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefile.ChildNotice) error {
 	child, err := record.RelativeKey(msg.From, notice.District, notice.ID)
 	if err != nil {
-		return ignoreNotFound(err)
+		return err
 	}
 
 	cmd := &casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent, Sender: msg.sender()}
@@ -264,7 +264,7 @@ func (co *Courier) PassExclusion(ctx context.Context, from store.Key, e *casefil
 	for _, ref := range loaded.Case.Children {
 		child, err := record.RelativeKey(from, ref.District, ref.ID)
 		if err != nil {
-			errs = append(errs, ignoreNotFound(err))
+			errs = append(errs, err)
 			continue
 		}
 		if child.District == from.District {
