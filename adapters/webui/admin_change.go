@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -194,8 +195,8 @@ func (c *change) dropOldWarnings(loaded *admin.LoadedDistrict) error {
 		return err
 	}
 
-	loaded.Cautions = slices.DeleteFunc(loaded.Cautions, func(warning string) bool {
-		return slices.Contains(unchanged.Districts[0].Cautions, warning)
+	loaded.Cautions = slices.DeleteFunc(loaded.Cautions, func(warning i18n.Text) bool {
+		return slices.ContainsFunc(unchanged.Districts[0].Cautions, warning.Equal)
 	})
 	return nil
 }
@@ -309,7 +310,7 @@ func (c *change) refusal(err error) (int, *banner) {
 
 	notice.Text = c.say("Nothing is recorded:")
 	for _, fault := range faulty.Faults {
-		line := c.inWords(fault.Text().In(c.lang))
+		line := c.inWords(fault.Text())
 		if c.upload != nil {
 			line = c.say("Line %d: %s.", fault.Line, fault.Text().In(c.lang))
 		}
@@ -320,26 +321,28 @@ func (c *change) refusal(err error) (int, *banner) {
 	return status, notice
 }
 
-// quotedID matches an id in a message about a file, with the brackets that follow a name.
-// It does not depend on the wording: a catalogue is refused if it drops the marks around a «%s».
-var quotedID = regexp.MustCompile(` \(«[^»]*»\)|«[^»]*»`)
-
-// inWords makes a sentence of a message about a file, with titles in place of ids.
-func (c *change) inWords(message string) string {
-	return sentence(quotedID.ReplaceAllStringFunc(message, func(quoted string) string {
-		if quoted[0] == ' ' { // an id in brackets, after the name that it stands for
-			return ""
+// inWords makes a sentence of a message about a file. The user of a form never sees the file's ids, so titles and
+// names take their place.
+func (c *change) inWords(message i18n.Text) string {
+	withTitles := message.Reword(func(arg any) any {
+		switch arg := arg.(type) {
+		case organisation.Mention:
+			return arg.Names()
+		case string:
+			return c.titleOfID(arg)
 		}
-		id := strings.Trim(quoted, "«»")
-		if id == c.district.District {
-			return c.district.Title
-		}
-		return "«" + c.titleOfID(id) + "»"
-	}))
+		return arg
+	})
+	return sentence(withTitles.In(c.lang))
 }
 
-// titleOfID returns the title of the unit, role, rank or procedure that has an id, or else the name of that officer.
+// titleOfID returns the title of the district, unit, role, rank or procedure that has an id, or the name of that
+// officer. It returns any other string unchanged.
 func (c *change) titleOfID(id string) string {
+	if id == c.district.District {
+		return c.district.Title
+	}
+
 	var unit, rank string
 	if u := c.file.Unit(id); u != nil {
 		unit = u.Title.In(c.lang)

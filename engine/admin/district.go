@@ -272,7 +272,7 @@ func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on ca
 		doc.Changes = append(doc.Changes, change.In(lang))
 	}
 	for _, warning := range loaded.Warnings {
-		doc.Cautions = append(doc.Cautions, warning.Text().In(lang))
+		doc.Cautions = append(doc.Cautions, warning.Text())
 	}
 	for _, continued := range loaded.Continued {
 		doc.Continued = append(doc.Continued, ContinuedDistrict{

@@ -48,8 +48,9 @@ type LoadedDistrict struct {
 	Unattended []UnattendedCase `json:"unattended,omitempty"`
 	// Warnings are the warnings about the file, which did not prevent loading it, in words.
 	Warnings []string `json:"warnings"`
-	// Cautions are the Warnings without their places in the file.
-	Cautions []string `json:"-"`
+	// Cautions are the Warnings without their places in the file. A form can put titles in place of their ids
+	// with [i18n.Text.Reword].
+	Cautions []i18n.Text `json:"-"`
 	// IsEarly reports that the file names a procedure which takes effect only later.
 	IsEarly bool `json:"-"`
 	// Zone is the local time, in whose order the text shows On.

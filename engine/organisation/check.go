@@ -107,7 +107,7 @@ type checker struct {
 }
 
 func (c *checker) fault(path string, msg i18n.Msg, args ...any) {
-	c.faults = append(c.faults, Fault{Path: path, Text: i18n.T(msg, args...)})
+	c.faults = append(c.faults, Fault{Path: path, Text: i18n.Rewordable(msg, args...)})
 }
 
 func (c *checker) unknown(path string, text i18n.Text, name string) {
@@ -242,12 +242,12 @@ func (c *checker) checkSubstitute(path string, f *File, i int) {
 		}
 
 		from, to := max(leave.From, other.From), min(leave.To, other.To)
-		officer := f.DisplayName(leave.Officer)
-		substitute := f.DisplayName(leave.Substitute)
-		text := i18n.T("%s substitutes for %s but is also away from %s to %s; name someone else",
+		officer := f.Mention(leave.Officer)
+		substitute := f.Mention(leave.Substitute)
+		text := i18n.Rewordable("%s substitutes for %s but is also away from %s to %s; name someone else",
 			substitute, officer, from, to)
 		if isMutual {
-			text = i18n.T("%s and %s substitute for each other from %s to %s, so both are away; name someone else",
+			text = i18n.Rewordable("%s and %s substitute for each other from %s to %s, so both are away; name someone else",
 				officer, substitute, from, to)
 		}
 		c.faults = append(c.faults, Fault{Path: path + ".substitute", Warning: true, Text: text})

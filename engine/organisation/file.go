@@ -1,6 +1,7 @@
 package organisation
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -100,12 +101,36 @@ func (f *File) People() map[string]Person {
 	return all
 }
 
-// DisplayName returns an officer's name with their id, for messages about the file.
-func (f *File) DisplayName(officer string) string {
-	if name := f.People()[officer].Name; name != "" {
-		return name + " («" + officer + "»)"
+// Mention names officers in a message about a file.
+type Mention struct {
+	ids    []string
+	people map[string]Person
+}
+
+// Mention returns the officers with these ids, as an argument for a message.
+func (f *File) Mention(officers ...string) Mention {
+	return Mention{ids: officers, people: f.People()}
+}
+
+// String lists each officer's name with their id, for a reader who edits the file.
+func (m Mention) String() string {
+	parts := make([]string, len(m.ids))
+	for i, id := range m.ids {
+		parts[i] = "«" + id + "»"
+		if name := m.people[id].Name; name != "" {
+			parts[i] = name + " (" + parts[i] + ")"
+		}
 	}
-	return "«" + officer + "»"
+	return strings.Join(parts, ", ")
+}
+
+// Names lists the names alone, for a reader who fills in a form. An officer without a name is listed by id.
+func (m Mention) Names() string {
+	parts := make([]string, len(m.ids))
+	for i, id := range m.ids {
+		parts[i] = cmp.Or(m.people[id].Name, "«"+id+"»")
+	}
+	return strings.Join(parts, ", ")
 }
 
 // Overrides returns the file's changes to its base calendar.

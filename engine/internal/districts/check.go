@@ -373,7 +373,7 @@ func (o *organisations) strandedCaseWarnings(
 			warnings = append(warnings, source.Fault{
 				File: fileName, Line: 1, Col: 1,
 				Fault: procedure.Fault{Code: "C04", Path: "procedures", Warning: true},
-				Message: i18n.T(
+				Message: i18n.Rewordable(
 					"open cases of «%s» in «%s»: %v; nobody has role «%s» of version %d; bind the role to a unit where someone has it, until these cases have ended",
 					machine.Name, log, open, role, machine.Version),
 			})

@@ -224,7 +224,7 @@ func (c *versionChooser) warnOfUnlisted(unlisted []string) {
 // warn adds a warning about the named procedure of the file, or about its whole list of procedures for "".
 func (c *versionChooser) warn(name string, msg i18n.Msg, args ...any) {
 	path := strings.TrimSuffix("procedures."+name, ".")
-	c.warnings = append(c.warnings, c.file.Warning(path, i18n.T(msg, args...)))
+	c.warnings = append(c.warnings, c.file.Warning(path, i18n.Rewordable(msg, args...)))
 }
 
 // publishedVersions returns the stored versions of a procedure in ascending order.
@@ -389,7 +389,7 @@ func (svc *Service) withdrawalWarnings(
 		open, readErr := svc.OpenByVersion(ctx, file.District, listed.Name, time.Time{}, time.Time{})
 		err = errors.Join(err, readErr) // the file is recorded already, so the other procedures still get their warnings
 		if open[previous] > 0 {
-			warning := i18n.T(
+			warning := i18n.Rewordable(
 				"open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d",
 				listed.Name, previous, open[previous], listed.Version)
 			warnings = append(warnings, file.Warning("procedures."+listed.Name, warning))

@@ -478,7 +478,7 @@ func (c *districtCheck) isBody(binding organisation.Binding) bool {
 // report records a C04 at path with a message of its own, formatted as by i18n.T.
 func (c *districtCheck) report(path string, msg i18n.Msg, args ...any) *Fault {
 	f := c.fault("C04", path)
-	f.Message = i18n.T(msg, args...)
+	f.Message = i18n.Rewordable(msg, args...)
 	return f
 }
 

@@ -3,7 +3,6 @@ package source
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
@@ -65,12 +64,12 @@ func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, i
 	if len(unit.Officers) > 0 {
 		var officers []string
 		for _, officer := range unit.Officers {
-			officers = append(officers, c.file.DisplayName(officer.ID))
+			officers = append(officers, officer.ID)
 		}
-		advice = i18n.T("give the role to one of: %s; or bind another unit", strings.Join(officers, ", "))
+		advice = i18n.Rewordable("give the role to one of: %s; or bind another unit", c.file.Mention(officers...))
 	}
 	if isWarning {
-		advice = i18n.T("%s; until then, cases sent there will wait", advice)
+		advice = i18n.Rewordable("%s; until then, cases sent there will wait", advice)
 	}
 
 	rank, _ := procedure.SplitRole(role) // people have only the rank
@@ -118,7 +117,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 // warnOfOnlyOfficer warns that the only officer who may make a move is barred from it after making an earlier one.
 func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, move, earlier i18n.Text) {
 	fault := c.report(pathOf(p), "only %s may make the move «%s», so nobody can make it in a case where they also did «%s»; add another officer",
-		c.file.DisplayName(officer), move, earlier)
+		c.file.Mention(officer), move, earlier)
 	fault.Warning = true
 }
 

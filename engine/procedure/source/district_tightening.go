@@ -53,7 +53,7 @@ func (c *districtCheck) checkTightening(at string, t organisation.Tightening, m 
 	fault := c.report(at, "allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
 	inOtherUnit := len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind()
 	if inOtherUnit {
-		fault.Message = i18n.T("%v, in the same unit as the procedure: days and hours are never converted", fault.Message)
+		fault.Message = i18n.Rewordable("%v, in the same unit as the procedure: days and hours are never converted", fault.Message)
 	}
 	return false
 }

@@ -112,7 +112,7 @@ func (fs Faults) lines(in func(i18n.Text) string) string {
 func (fs Faults) sorted() Faults {
 	slices.SortStableFunc(fs, compareFaults)
 	return slices.CompactFunc(fs, func(a, b Fault) bool {
-		return compareFaults(a, b) == 0 && a.Message == b.Message
+		return compareFaults(a, b) == 0 && a.Message.Equal(b.Message)
 	})
 }
 
