@@ -130,7 +130,7 @@ func (rs *Registers) read(ctx context.Context, name string, shouldCache bool) (*
 		return nil, fmt.Errorf("%w: register of %q: %w", store.ErrCorrupt, name, err)
 	}
 	if shouldCache {
-		return rs.put(next), nil
+		return rs.put(next, generation), nil
 	}
 	return next, nil
 }
@@ -140,10 +140,16 @@ func (rs *Registers) Empty(name string) *register.State {
 	return &register.State{District: name, Parser: &parser}
 }
 
-// put caches a register unless a longer one is cached, and returns the cached one.
-func (rs *Registers) put(next *register.State) *register.State {
+// put caches a register unless a longer one is cached, and returns the longer of the two. generation is that of the
+// cache when the caller began to read or write.
+func (rs *Registers) put(next *register.State, generation int) *register.State {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
+
+	// The cache was cleared meanwhile, so next may belong to a history that the database has lost.
+	if rs.cacheGeneration != generation {
+		return next
+	}
 	if known := rs.known[next.District]; known != nil && known.Position >= next.Position {
 		return known
 	}
@@ -204,6 +210,7 @@ func (rs *Registers) Append(
 		}
 	}()
 
+	generation := rs.currentCacheGeneration()
 	rows := make([]store.RegisterRecord, len(records))
 	for i, r := range records {
 		rows[i] = store.RegisterRecord{Position: r.Position, At: r.At, Kind: r.Kind, Bytes: r.Bytes, Hash: r.Hash}
@@ -224,7 +231,7 @@ func (rs *Registers) Append(
 	if err != nil {
 		return nil, err
 	}
-	return rs.put(next), nil
+	return rs.put(next, generation), nil
 }
 
 // endsWith reads the register of a district, and reports whether it could be read and ends with a record.
