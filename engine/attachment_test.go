@@ -133,6 +133,41 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 	}
 }
 
+// unclosableAttachments is a store whose files open, but fail to close.
+type unclosableAttachments struct{ store.Attachments }
+
+type unclosableFile struct{ io.ReadSeekCloser }
+
+func (unclosableFile) Close() error { return errors.New("the connection was reset") }
+
+func (u unclosableAttachments) Open(ctx context.Context, name string) (*store.Attachment, error) {
+	file, err := u.Attachments.Open(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	file.ReadSeekCloser = unclosableFile{file.ReadSeekCloser}
+	return file, nil
+}
+
+func TestARetryIsAnsweredAlthoughItsAttachmentFailsToClose(t *testing.T) {
+	c := OpenCity(t, engine.Config{
+		Store:       memory.New(memory.Config{Virtual: true}),
+		Attachments: unclosableAttachments{&memory.Attachments{}},
+		Procedures:  ProcedureFile,
+		Calendars:   procedures.Calendar,
+	})
+	c.Load(Ward)
+
+	opening := PermitOpening("one")
+	opening.Documents = map[string]string{"form": receive(c, "form").ID}
+	_, err := c.OpenCase(t.Context(), opening)
+	Must(t, err)
+
+	if again, err := c.OpenCase(t.Context(), opening); err != nil || !again.Replayed {
+		t.Errorf("the retry got %+v, %v", again, err)
+	}
+}
+
 // A crash between writing an entry and linking its attachments loses no attachment.
 func TestAnAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
 	c, _, ahead := cityWithAttachments(t)

@@ -461,17 +461,12 @@ func (x executor) whyUploadIsUnusable(ctx context.Context, name string, file rec
 	if err != nil {
 		return i18n.Text{}, attachment.Wrap(err)
 	}
-	closeErr := upload.Close()
+	_ = upload.Close() // none of it was read, so a failure to close says nothing about its state
 
-	// A waiting upload is usable whether or not it closes. For any other, a failure to close is reported as a fault of
-	// the store in place of the reason, so even the retry of an accepted command fails. The exception is
-	// ErrNotFound, which, as from Open above, means that the file is gone and not that the store has failed.
 	isWaiting := !upload.Attached && x.Config.Now().Sub(upload.Stored) < txn.AttachmentLife
 	switch {
 	case isWaiting:
 		return i18n.Text{}, nil
-	case closeErr != nil && !errors.Is(closeErr, store.ErrNotFound):
-		return i18n.Text{}, attachment.Wrap(closeErr)
 	case upload.Attached:
 		return i18n.T("the document «%s» has already been submitted", name), nil
 	default: // it has expired, and may be removed at any moment

@@ -140,11 +140,7 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 		}
 
 		gone[name] = file.Attached
-		// A failure to close is a failure of the store, and rejects the new upload. As with Open, ErrNotFound is not
-		// counted as one: it would only say that the file is gone.
-		if err := file.Close(); err != nil && !errors.Is(err, store.ErrNotFound) {
-			return attachment.Wrap(err)
-		}
+		_ = file.Close() // none of it was read
 	}
 	own.release(func(u *upload) bool { return gone[u.name] })
 	return nil
