@@ -207,7 +207,7 @@ func runToEnd(t *testing.T, p Procedure) *procedure.Machine {
 	days, _ := calendar.ParseWeekdays("mon-fri")
 	cal, err := calendar.New(calendar.Data{
 		Name: "weekdays", Edition: "1", Offset: 420, From: calendar.DateOf(2026, 1, 1), To: calendar.DateOf(2027, 12, 31),
-		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 480, To: 720}, {From: 780, To: 1020}}}},
+		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 480, To: 720}, {From: 780, To: 1020}}}},
 	})
 	must(t, err)
 	file := districtFor(p)

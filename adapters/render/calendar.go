@@ -178,7 +178,7 @@ func (p *Printer) writeMonthGrid(months []calendar.YearMonth) {
 
 // sessionHours lists the hours of s, or says that its days are closed.
 func (p *Printer) sessionHours(s calendar.Sessions) string {
-	return cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("closed"))
+	return cmp.Or(joinMapped(s.Hours, ", ", calendar.Session.String), p.Say("closed"))
 }
 
 // seasonNote returns the season of s in parentheses, or "" if s applies all year.

@@ -34,8 +34,8 @@ func (c *change) closeDays() error {
 
 	var closure calendar.Closure
 	hours := c.choose("hours", c.say("Hours"), "", c.say("All day"), c.openingHours())
-	if span, ok := calendar.ParseSpan(hours.Value()); ok {
-		closure.Hours = []calendar.Span{span}
+	if span, ok := calendar.ParseSession(hours.Value()); ok {
+		closure.Hours = []calendar.Session{span}
 	}
 	closure.Title = c.ask("reason", "text", c.say("Reason"), "").required().title(i18n.Text{})
 

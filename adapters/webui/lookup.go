@@ -152,7 +152,7 @@ func (req *request) counterHours(cal *calendar.Calendar, today calendar.Date) (l
 }
 
 // formatHours lists the sessions of a day, such as "08:00–12:00, 13:00–17:00".
-func formatHours(spans []calendar.Span) string {
+func formatHours(spans []calendar.Session) string {
 	var hours []string
 	for _, span := range spans {
 		hours = append(hours, strings.Replace(span.String(), "-", "–", 1))

@@ -200,8 +200,8 @@ func (s *setup) askSaturday() {
 	saturday := calendar.Sessions{Days: 1 << time.Saturday}
 	hours := strings.NewReplacer(" ", "", "–", "-").Replace(in.Value())
 	for typed := range strings.SplitSeq(hours, ",") {
-		span, ok := calendar.ParseSpan(typed)
-		startsTooEarly := slices.ContainsFunc(saturday.Hours, func(earlier calendar.Span) bool {
+		span, ok := calendar.ParseSession(typed)
+		startsTooEarly := slices.ContainsFunc(saturday.Hours, func(earlier calendar.Session) bool {
 			return span.From < earlier.To
 		})
 		if !ok || startsTooEarly {

@@ -14,7 +14,7 @@ import (
 func openUntil(hour int) edit {
 	days, _ := calendar.ParseWeekdays("mon-sat")
 	return func(f *organisation.File) {
-		f.Sessions = []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 8 * 60, To: hour * 60}}}}
+		f.Sessions = []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 8 * 60, To: hour * 60}}}}
 	}
 }
 

@@ -44,13 +44,13 @@ type Calendar struct {
 	named, rest string
 
 	zone        Zone
-	first, last int64      // validity in days since 1970-01-01, both included
-	dayHours    []uint8    // for each day of the validity, its index in hours; 0 if closed
-	hours       [][]Span   // the distinct sets of sessions that days have
-	rank        []int32    // open days before each day; one longer than dayHours
-	minutes     []int32    // open minutes before each day; one longer than dayHours
-	open        []int32    // the open days, as days since 1970-01-01
-	provisional [][2]int64 // first and last day of each provisional year, ascending
+	first, last int64       // validity in days since 1970-01-01, both included
+	dayHours    []uint8     // for each day of the validity, its index in hours; 0 if closed
+	hours       [][]Session // the distinct sets of sessions that days have
+	rank        []int32     // open days before each day; one longer than dayHours
+	minutes     []int32     // open minutes before each day; one longer than dayHours
+	open        []int32     // the open days, as days since 1970-01-01
+	provisional [][2]int64  // first and last day of each provisional year, ascending
 }
 
 // New checks the data and builds a calendar from it. Invalid data gives an *InputError. The calendar shares some lists
@@ -206,7 +206,7 @@ func (c *Calendar) Covers(d Date) bool { return c.covers(int64(d)) }
 
 // Hours returns the sessions of a date, or nil if it is closed or outside the validity.
 // The caller must not modify the result.
-func (c *Calendar) Hours(d Date) []Span { return c.hoursOf(int64(d)) }
+func (c *Calendar) Hours(d Date) []Session { return c.hoursOf(int64(d)) }
 
 // Provisional reports whether the date is in a year whose days off are not decided yet.
 func (c *Calendar) Provisional(d Date) bool { return c.anyProvisional(int64(d), int64(d)) }
@@ -299,11 +299,11 @@ func (c *Calendar) OpenDays(from, to time.Time) (int, error) {
 }
 
 // remaining returns the parts of a day's sessions that the closure leaves open.
-func (c *Closure) remaining(sessions []Span) []Span {
+func (c *Closure) remaining(sessions []Session) []Session {
 	if len(c.Hours) == 0 {
 		return nil
 	}
-	var open []Span
+	var open []Session
 	for _, s := range sessions {
 		open = append(open, s.minus(c.Hours)...)
 	}
@@ -318,10 +318,10 @@ func (c Closure) merge(other Closure) Closure {
 	}
 
 	hours := slices.Clone(c.Hours)
-	for _, span := range other.Hours {
-		hours = append(hours, span.minus(c.Hours)...)
+	for _, session := range other.Hours {
+		hours = append(hours, session.minus(c.Hours)...)
 	}
-	slices.SortFunc(hours, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	slices.SortFunc(hours, func(a, b Session) int { return cmp.Compare(a.From, b.From) })
 	c.Hours = hours
 	return c
 }

@@ -3,7 +3,7 @@ package calendar
 // CounterHours returns the hours in which the counter is open on a weekly day of rest. They are not
 // working time. It returns nil for a working day, even one that is worked by swap, and for a date that
 // is closed or outside the validity. The caller must not modify the result.
-func (c *Calendar) CounterHours(d Date) []Span {
+func (c *Calendar) CounterHours(d Date) []Session {
 	if _, isWorked := c.workedOn(d); isWorked || !c.Covers(d) {
 		return nil
 	}

@@ -22,7 +22,7 @@ func sessions(t *testing.T, items ...string) (list []calendar.Sessions) {
 		}
 		s := calendar.Sessions{Days: days}
 		for _, word := range words[1:] {
-			if span, ok := calendar.ParseSpan(word); ok {
+			if span, ok := calendar.ParseSession(word); ok {
 				s.Hours = append(s.Hours, span)
 			} else if s.Season, ok = calendar.ParseSeason(word); !ok {
 				t.Fatalf("cannot read %q", word)
@@ -77,7 +77,7 @@ func TestCounterHours(t *testing.T) {
 		Sessions: sessions(t, "sat 07:00-11:00 06-01..08-31", "sat 08:00-12:00"),
 		Closures: []calendar.Closure{
 			{Date: calendar.DateOf(2026, 3, 14), Title: someWords},
-			{Date: calendar.DateOf(2026, 3, 21), Title: someWords, Hours: []calendar.Span{{From: 600, To: 720}}},
+			{Date: calendar.DateOf(2026, 3, 21), Title: someWords, Hours: []calendar.Session{{From: 600, To: 720}}},
 		},
 	})
 	for _, x := range []struct {
@@ -132,7 +132,7 @@ func TestCounterHoursAreStored(t *testing.T) {
 	if len(withOverrides(t, c, calendar.Overrides{}).Data().Counter) != 1 {
 		t.Error("overrides without sessions drop the counter hours")
 	}
-	back.Counter[0].Hours = []calendar.Span{{From: 720, To: 480}}
+	back.Counter[0].Hours = []calendar.Session{{From: 720, To: 480}}
 	if _, err := calendar.New(back); !refused(err) {
 		t.Errorf("counter hours that end before they begin: %v", err)
 	}

@@ -38,16 +38,16 @@ type Data struct {
 // Sessions gives the opening hours on some days of the week, for a season or the whole year. If
 // several match a date, the first applies.
 type Sessions struct {
-	Days   Weekdays `json:"days"`            // the days of the week, such as "mon-fri" or "tue, thu"
-	Hours  []Span   `json:"hours"`           // such as "08:00-12:00", ascending and disjoint; none closes those days
-	Season Season   `json:"season,omitzero"` // the part of every year, such as "04-16..10-15"; omitted for all of it
+	Days   Weekdays  `json:"days"`            // the days of the week, such as "mon-fri" or "tue, thu"
+	Hours  []Session `json:"hours"`           // such as "08:00-12:00", ascending and disjoint; none closes those days
+	Season Season    `json:"season,omitzero"` // the part of every year, such as "04-16..10-15"; omitted for all of it
 }
 
 // Closure closes a date or some hours of it: a holiday, a day in lieu, the day off of a
 // swap, or a district's own closure.
 type Closure struct {
 	Date  Date      `json:"date"`            // the local date that is closed
-	Hours []Span    `json:"hours,omitempty"` // the hours closed, ascending and disjoint; omitted for the whole day
+	Hours []Session `json:"hours,omitempty"` // the hours closed, ascending and disjoint; omitted for the whole day
 	Title i18n.Text `json:"title"`           // the name of the holiday, or the reason for closing
 	Basis []string  `json:"basis,omitempty"` // the legal provisions or decisions that close it
 }
@@ -181,38 +181,38 @@ func (s *Season) UnmarshalText(b []byte) error {
 
 const minutesPerDay = 24 * 60
 
-// Span is one session of a day, [From, To) in minutes after local midnight. Its text
+// Session is a period of opening hours within a day, [From, To) in minutes after local midnight. Its text
 // form is "08:00-12:00", and it may end at 24:00.
-type Span struct{ From, To int }
+type Session struct{ From, To int }
 
-// ParseSpan parses "08:00-12:00".
-func ParseSpan(s string) (Span, bool) {
+// ParseSession parses "08:00-12:00".
+func ParseSession(s string) (Session, bool) {
 	fromText, toText, hasDash := strings.Cut(s, "-")
 	from, hasFrom := parseClock(fromText)
 	to, hasTo := parseClock(toText)
-	return Span{From: from, To: to}, hasDash && hasFrom && hasTo && from < to
+	return Session{From: from, To: to}, hasDash && hasFrom && hasTo && from < to
 }
 
-// String formats the span as "08:00-12:00".
-func (s Span) String() string { return clockText(s.From) + "-" + clockText(s.To) }
+// String formats the session as "08:00-12:00".
+func (s Session) String() string { return clockText(s.From) + "-" + clockText(s.To) }
 
-// MarshalText formats the span like String.
-func (s Span) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
+// MarshalText formats the session like String.
+func (s Session) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText parses the span like ParseSpan.
-func (s *Span) UnmarshalText(b []byte) error {
-	return unmarshal(s, b, ParseSpan, "invalid session %q; write it like 08:00-12:00")
+// UnmarshalText parses the session like ParseSession.
+func (s *Session) UnmarshalText(b []byte) error {
+	return unmarshal(s, b, ParseSession, "invalid session %q; write it like 08:00-12:00")
 }
 
-// minus returns the parts of s that the sorted spans do not cover.
-func (s Span) minus(spans []Span) []Span {
-	var uncovered []Span
-	for _, cover := range spans {
+// minus returns the parts of s that the sorted sessions do not cover.
+func (s Session) minus(sessions []Session) []Session {
+	var uncovered []Session
+	for _, cover := range sessions {
 		if cover.From >= s.To {
 			break
 		}
 		if s.From < cover.From {
-			uncovered = append(uncovered, Span{From: s.From, To: cover.From})
+			uncovered = append(uncovered, Session{From: s.From, To: cover.From})
 		}
 		s.From = max(s.From, cover.To)
 	}
@@ -346,7 +346,7 @@ func checkSessions(list []Sessions) error {
 }
 
 // checkHours returns an *InputError unless the sessions are ascending, disjoint and within one day.
-func checkHours(list []Span) error {
+func checkHours(list []Session) error {
 	previousEnd := 0
 	for _, session := range list {
 		if session.From < previousEnd || session.To <= session.From || session.To > minutesPerDay {

@@ -36,7 +36,7 @@ func TestVersionIsOfTheData(t *testing.T) {
 		"basis":   func(d *calendar.Data) { d.Closures = slices.Clone(d.Closures); d.Closures[0].Basis = nil },
 		"hours": func(d *calendar.Data) {
 			d.Sessions = slices.Clone(d.Sessions)
-			d.Sessions[0].Hours = []calendar.Span{{From: 480, To: 720}}
+			d.Sessions[0].Hours = []calendar.Session{{From: 480, To: 720}}
 		},
 		"offset": func(d *calendar.Data) { d.Offset = 60 },
 	} {
@@ -58,18 +58,20 @@ func TestNewRefuses(t *testing.T) {
 		"to before from":  func(d *calendar.Data) { d.To = d.From - 1 },
 		"too long":        func(d *calendar.Data) { d.To = d.From + 400_000 },
 		"offset of a day": func(d *calendar.Data) { d.Offset = 1440 },
-		"no days":         func(d *calendar.Data) { d.Sessions = []calendar.Sessions{{Hours: []calendar.Span{{From: 0, To: 1}}}} },
+		"no days": func(d *calendar.Data) {
+			d.Sessions = []calendar.Sessions{{Hours: []calendar.Session{{From: 0, To: 1}}}}
+		},
 		"session backwards": func(d *calendar.Data) {
-			d.Sessions = []calendar.Sessions{{Days: 2, Hours: []calendar.Span{{From: 9, To: 8}}}}
+			d.Sessions = []calendar.Sessions{{Days: 2, Hours: []calendar.Session{{From: 9, To: 8}}}}
 		},
 		"session empty": func(d *calendar.Data) {
-			d.Sessions = []calendar.Sessions{{Days: 2, Hours: []calendar.Span{{From: 8, To: 8}}}}
+			d.Sessions = []calendar.Sessions{{Days: 2, Hours: []calendar.Session{{From: 8, To: 8}}}}
 		},
 		"session past 24:00": func(d *calendar.Data) {
-			d.Sessions = []calendar.Sessions{{Days: 2, Hours: []calendar.Span{{From: 8, To: 1441}}}}
+			d.Sessions = []calendar.Sessions{{Days: 2, Hours: []calendar.Session{{From: 8, To: 1441}}}}
 		},
 		"sessions overlap": func(d *calendar.Data) {
-			d.Sessions = []calendar.Sessions{{Days: 2, Hours: []calendar.Span{{From: 8, To: 20}, {From: 19, To: 30}}}}
+			d.Sessions = []calendar.Sessions{{Days: 2, Hours: []calendar.Session{{From: 8, To: 20}, {From: 19, To: 30}}}}
 		},
 		"closure outside": func(d *calendar.Data) { d.Closures = []calendar.Closure{{Date: first - 1}} },
 		"closure twice":   func(d *calendar.Data) { d.Closures = []calendar.Closure{{Date: first}, {Date: first}} },
@@ -78,7 +80,7 @@ func TestNewRefuses(t *testing.T) {
 			d.Worked, d.Closures = []calendar.WorkedDay{{Date: first}}, []calendar.Closure{{Date: first}}
 		},
 		"closed hours overlap": func(d *calendar.Data) {
-			d.Closures = []calendar.Closure{{Date: first, Hours: []calendar.Span{{From: 8, To: 20}, {From: 19, To: 30}}}}
+			d.Closures = []calendar.Closure{{Date: first, Hours: []calendar.Session{{From: 8, To: 20}, {From: 19, To: 30}}}}
 		},
 		"provisional outside": func(d *calendar.Data) { d.Provisional = []int{1969} },
 		"provisional twice":   func(d *calendar.Data) { d.Provisional = []int{1971, 1971} },
@@ -94,7 +96,7 @@ func TestNewRefuses(t *testing.T) {
 func TestOverrides(t *testing.T) {
 	base := shipped(t, "vietnam")
 	days, _ := calendar.ParseWeekdays("mon-fri")
-	hours := []calendar.Span{{From: 450, To: 690}, {From: 810, To: 1020}}
+	hours := []calendar.Session{{From: 450, To: 690}, {From: 810, To: 1020}}
 	title := i18n.Text{VI: "Mất điện", EN: "Power cut"}
 	swap, tet := calendar.DateOf(2026, 8, 22), calendar.DateOf(2026, 2, 16)
 	d, err := base.WithOverrides(calendar.Overrides{
@@ -136,7 +138,7 @@ func TestSeasons(t *testing.T) {
 		t.Fatal("no season")
 	}
 	days, _ := calendar.ParseWeekdays("mon-fri")
-	late := []calendar.Span{{From: 510, To: 1020}}
+	late := []calendar.Session{{From: 510, To: 1020}}
 	d.Sessions = append([]calendar.Sessions{{Days: days, Hours: late, Season: winter}}, d.Sessions...)
 	c := must(t, d)
 	for date, want := range map[calendar.Date]int{
@@ -161,12 +163,12 @@ func TestTextForms(t *testing.T) {
 		}
 	}
 	for _, good := range []string{"00:00-24:00", "08:00-12:00"} {
-		if s, ok := calendar.ParseSpan(good); !ok || s.String() != good {
+		if s, ok := calendar.ParseSession(good); !ok || s.String() != good {
 			t.Errorf("%q: %v %v", good, s, ok)
 		}
 	}
 	for _, bad := range []string{"", "08:00", "12:00-08:00", "08:00-08:00", "8:00-12:00", "08:00-24:01", "08:00-12:60", "08:00 - 12:00"} {
-		if s, ok := calendar.ParseSpan(bad); ok {
+		if s, ok := calendar.ParseSession(bad); ok {
 			t.Errorf("%q is %v", bad, s)
 		}
 	}

@@ -22,7 +22,7 @@ func (c *Calendar) buildIndex() error {
 	c.dayHours = make([]uint8, days)
 	c.rank = make([]int32, days+1)
 	c.minutes = make([]int32, days+1)
-	c.hours = [][]Span{nil} // index 0 is a closed day
+	c.hours = [][]Session{nil} // index 0 is a closed day
 
 	// Both lists are sorted by date, so the loop drops their past entries and reads only the first.
 	closures := c.data.Closures
@@ -67,7 +67,7 @@ func (c *Calendar) buildIndex() error {
 }
 
 // hoursOn returns the hours that the sessions give a date, as if it fell on the given weekday.
-func hoursOn(list []Sessions, date Date, weekday time.Weekday) []Span {
+func hoursOn(list []Sessions, date Date, weekday time.Weekday) []Session {
 	_, m, day := date.Civil()
 	for _, s := range list {
 		if s.Days.Has(weekday) && s.Season.contains(monthDay(m, day)) {
@@ -77,10 +77,10 @@ func hoursOn(list []Sessions, date Date, weekday time.Weekday) []Span {
 	return nil
 }
 
-// internHours returns the index of spans in c.hours, adding them if they are new.
-func (c *Calendar) internHours(spans []Span) (uint8, error) {
+// internHours returns the index of sessions in c.hours, adding them if they are new.
+func (c *Calendar) internHours(sessions []Session) (uint8, error) {
 	for i, known := range c.hours {
-		if slices.Equal(known, spans) {
+		if slices.Equal(known, sessions) {
 			return uint8(i), nil
 		}
 	}
@@ -88,13 +88,13 @@ func (c *Calendar) internHours(spans []Span) (uint8, error) {
 	if len(c.hours) > math.MaxUint8 {
 		return 0, inputError("the calendar has too many different daily schedules")
 	}
-	c.hours = append(c.hours, slices.Clone(spans))
+	c.hours = append(c.hours, slices.Clone(sessions))
 	return uint8(len(c.hours) - 1), nil
 }
 
-func totalMinutes(spans []Span) int {
+func totalMinutes(sessions []Session) int {
 	sum := 0
-	for _, s := range spans {
+	for _, s := range sessions {
 		sum += s.To - s.From
 	}
 	return sum
@@ -113,7 +113,7 @@ func (c *Calendar) rangeError() error {
 func dayOf(local int64) int64 { return floorDiv(local, day) }
 
 // on returns the local instants at which the session begins and ends on the day d.
-func (s Span) on(d int64) (from, to int64) {
+func (s Session) on(d int64) (from, to int64) {
 	return d*day + int64(s.From)*minute, d*day + int64(s.To)*minute
 }
 
@@ -129,7 +129,7 @@ func (c *Calendar) totalOpenTime() int64 { return int64(c.minutes[len(c.dayHours
 // openTimeBeforeDay returns the open time from the start of the validity to the day d, which must be within it.
 func (c *Calendar) openTimeBeforeDay(d int64) int64 { return int64(c.minutes[d-c.first]) * minute }
 
-func (c *Calendar) hoursOf(d int64) []Span {
+func (c *Calendar) hoursOf(d int64) []Session {
 	if !c.covers(d) {
 		return nil
 	}

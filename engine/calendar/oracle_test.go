@@ -16,14 +16,14 @@ type oracle struct {
 	wrong string       // names a rule to break, for the test of the tests
 	read  map[int]bool // years in which a date was looked up
 
-	closed map[string][]calendar.Span // the closures, by date
-	worked map[string]time.Time       // of days worked by swap, a date like it
+	closed map[string][]calendar.Session // the closures, by date
+	worked map[string]time.Time          // of days worked by swap, a date like it
 }
 
 func newOracle(d calendar.Data) *oracle {
-	o := &oracle{data: d, read: map[int]bool{}, closed: map[string][]calendar.Span{}, worked: map[string]time.Time{}}
+	o := &oracle{data: d, read: map[int]bool{}, closed: map[string][]calendar.Session{}, worked: map[string]time.Time{}}
 	for _, c := range d.Closures {
-		o.closed[c.Date.String()] = append([]calendar.Span{}, c.Hours...)
+		o.closed[c.Date.String()] = append([]calendar.Session{}, c.Hours...)
 	}
 	for _, w := range d.Worked {
 		like, _ := time.Parse(time.DateOnly, w.For.String())
@@ -70,7 +70,7 @@ func (o *oracle) sessions(d time.Time) ([][2]time.Time, error) {
 		for _, h := range s.Hours {
 			open := false
 			for m := h.From; m < h.To; m++ {
-				if slices.ContainsFunc(closed, func(c calendar.Span) bool { return c.From <= m && m < c.To }) {
+				if slices.ContainsFunc(closed, func(c calendar.Session) bool { return c.From <= m && m < c.To }) {
 					open = false
 					continue
 				}

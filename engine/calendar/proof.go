@@ -216,11 +216,11 @@ const (
 	StepOnward  = "onward"  // dates skipped to move the due date off a closed date
 )
 
-// Step is a span of dates that are treated alike.
+// Step is a run of dates that are treated alike.
 type Step struct {
 	Kind string `json:"what"` // how the dates were treated
-	From Date   `json:"from"` // the first date of the span
-	To   Date   `json:"to"`   // the last date of the span
+	From Date   `json:"from"` // the first date of the run
+	To   Date   `json:"to"`   // the last date of the run
 	// Days is the number of days counted in this step. It is omitted if none were, and for
 	// durations.
 	Days int64 `json:"days,omitempty"`
@@ -236,7 +236,7 @@ type Step struct {
 	// Basis lists the legal provisions for that closure or worked day.
 	Basis []string `json:"basis,omitempty"`
 
-	closedHours []Span // the hours that a partial closure takes from an open date
+	closedHours []Session // the hours that a partial closure takes from an open date
 }
 
 // Proof answers a question and explains the answer. The error is that of Answer.

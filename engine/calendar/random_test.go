@@ -24,7 +24,7 @@ func drawData(t *rapid.T) calendar.Data {
 		d.Sessions = append(d.Sessions, drawSessions(t))
 	}
 	weekdays, _ := calendar.ParseWeekdays("mon-fri")
-	d.Sessions = append(d.Sessions, calendar.Sessions{Days: weekdays, Hours: []calendar.Span{{From: 480, To: 720}, {From: 780, To: 1020}}})
+	d.Sessions = append(d.Sessions, calendar.Sessions{Days: weekdays, Hours: []calendar.Session{{From: 480, To: 720}, {From: 780, To: 1020}}})
 	taken := map[calendar.Date]bool{}
 	day := func(what string) calendar.Date {
 		for {
@@ -61,8 +61,8 @@ func drawSessions(t *rapid.T) calendar.Sessions {
 	return s
 }
 
-func drawHours(t *rapid.T) []calendar.Span {
-	var hours []calendar.Span
+func drawHours(t *rapid.T) []calendar.Session {
+	var hours []calendar.Session
 	at := 0
 	for range rapid.IntRange(0, 3).Draw(t, "sessions") {
 		from := at + rapid.IntRange(0, 400).Draw(t, "gap")
@@ -70,7 +70,7 @@ func drawHours(t *rapid.T) []calendar.Span {
 		if to > 1440 {
 			break
 		}
-		hours = append(hours, calendar.Span{From: from, To: to})
+		hours = append(hours, calendar.Session{From: from, To: to})
 		at = to
 	}
 	return hours

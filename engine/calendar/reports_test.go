@@ -29,7 +29,7 @@ func TestReportedFaults(t *testing.T) {
 // Reported: a day could not be closed from a given hour on.
 func TestClosedInPart(t *testing.T) {
 	date := calendar.DateOf(2026, 3, 5) // a Thursday
-	afternoon := []calendar.Closure{{Date: date, Hours: []calendar.Span{{From: 780, To: 1020}}, Title: someWords}}
+	afternoon := []calendar.Closure{{Date: date, Hours: []calendar.Session{{From: 780, To: 1020}}, Title: someWords}}
 	c, err := shipped(t, "weekdays").WithOverrides(calendar.Overrides{District: "d1", Closures: afternoon})
 	if err != nil {
 		t.Fatal(err)
@@ -41,9 +41,9 @@ func TestClosedInPart(t *testing.T) {
 	})
 	// The morning of the same date goes, too; then nothing of the day is left.
 	for _, x := range []struct {
-		hours []calendar.Span
+		hours []calendar.Session
 		open  string
-	}{{[]calendar.Span{{From: 480, To: 600}}, "[10:00-12:00]"}, {[]calendar.Span{{From: 0, To: 800}}, "[]"}, {nil, "[]"}} {
+	}{{[]calendar.Session{{From: 480, To: 600}}, "[10:00-12:00]"}, {[]calendar.Session{{From: 0, To: 800}}, "[]"}, {nil, "[]"}} {
 		both, err := c.WithOverrides(calendar.Overrides{District: "d2", Closures: []calendar.Closure{{Date: date, Hours: x.hours, Title: someWords}}})
 		if err != nil {
 			t.Fatal(err)
@@ -69,7 +69,7 @@ func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
 func TestDistrictsInParallel(t *testing.T) {
 	base := shipped(t, "weekdays")
 	days, _ := calendar.ParseWeekdays("mon-fri")
-	early, err := base.WithOverrides(calendar.Overrides{District: "d1", Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 450, To: 990}}}}})
+	early, err := base.WithOverrides(calendar.Overrides{District: "d1", Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 450, To: 990}}}}})
 	if err != nil {
 		t.Fatal(err)
 	}

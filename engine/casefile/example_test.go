@@ -79,7 +79,7 @@ func weekdayCalendar() *calendar.Calendar {
 	if !ok {
 		log.Fatal("the weekdays cannot be read")
 	}
-	hours := []calendar.Span{{From: 8 * hour, To: 12 * hour}, {From: 13 * hour, To: 17 * hour}}
+	hours := []calendar.Session{{From: 8 * hour, To: 12 * hour}, {From: 13 * hour, To: 17 * hour}}
 
 	weekdays, err := calendar.New(calendar.Data{
 		Name:     "weekdays",

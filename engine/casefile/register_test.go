@@ -111,7 +111,7 @@ func (w *town) load(at time.Time) {
 	days, _ := calendar.ParseWeekdays("mon-fri")
 	cal, err := calendar.New(calendar.Data{
 		Name: "town", Edition: "1", Offset: 420, From: calendar.DateOf(2026, 1, 1), To: calendar.DateOf(2027, 12, 31),
-		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 480, To: 720}, {From: 780, To: 1020}}}}, Closures: w.closed,
+		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 480, To: 720}, {From: 780, To: 1020}}}}, Closures: w.closed,
 	})
 	if err != nil {
 		w.Fatal(err)

@@ -48,7 +48,7 @@ func weekdays(tb testing.TB, closed ...string) *calendar.Calendar {
 		Name: "weekdays", Edition: fmt.Sprint(len(closed)), Offset: 420,
 		Title: i18n.Text{VI: "Ngày thường", EN: "Weekdays"},
 		From:  calendar.DateOf(2020, 1, 1), To: calendar.DateOf(2030, 12, 31),
-		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 480, To: 720}, {From: 780, To: 1020}}}},
+		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 480, To: 720}, {From: 780, To: 1020}}}},
 	}
 	for _, s := range closed {
 		date, ok := calendar.ParseDate(s)

@@ -263,8 +263,8 @@ func (l *Leave) overlaps(other *Leave) bool {
 		return true
 	}
 
-	return slices.ContainsFunc(l.Hours, func(a calendar.Span) bool {
-		return slices.ContainsFunc(other.Hours, func(b calendar.Span) bool { return a.From < b.To && b.From < a.To })
+	return slices.ContainsFunc(l.Hours, func(a calendar.Session) bool {
+		return slices.ContainsFunc(other.Hours, func(b calendar.Session) bool { return a.From < b.To && b.From < a.To })
 	})
 }
 

@@ -274,7 +274,7 @@ type Leave struct {
 	From    calendar.Date `json:"from"`
 	To      calendar.Date `json:"to"`
 	// Hours are the hours of absence on each date. If empty, the leave lasts all day.
-	Hours []calendar.Span `json:"hours,omitempty"`
+	Hours []calendar.Session `json:"hours,omitempty"`
 	// Substitute is the officer who stands in, or "".
 	Substitute string `json:"substitute,omitempty"`
 }

@@ -100,8 +100,8 @@ type Leave struct {
 	From    calendar.Date `json:"from"`    // the first day of the absence
 	To      calendar.Date `json:"to"`      // the last day of the absence
 	// Hours are the hours away, such as "08:00-12:00"; omitted for whole days.
-	Hours      []calendar.Span `json:"hours,omitempty"`
-	Substitute string          `json:"substitute,omitempty"` // the id of the officer who stands in; omitted if nobody does
+	Hours      []calendar.Session `json:"hours,omitempty"`
+	Substitute string             `json:"substitute,omitempty"` // the id of the officer who stands in; omitted if nobody does
 }
 
 // Unit is an office.

@@ -182,8 +182,8 @@ func FormatTime(t time.Time, at calendar.Zone) string {
 }
 
 // FormatSpans formats opening hours, each with a leading space.
-func FormatSpans(hours []calendar.Span) string {
-	return joinMapped(hours, "", func(h calendar.Span) string { return " " + h.String() })
+func FormatSpans(hours []calendar.Session) string {
+	return joinMapped(hours, "", func(h calendar.Session) string { return " " + h.String() })
 }
 
 // FormatDue is FormatTime for due times: midnight reads as 24:00 of the day before.

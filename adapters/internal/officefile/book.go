@@ -47,7 +47,7 @@ const epoch1904 = 1462
 type Sheet struct {
 	Name   string
 	Rows   []Row
-	Merged []Span
+	Merged []MergedCell
 	// IsHidden is set for a sheet that a spreadsheet program does not show, and Hidden holds
 	// the lines of such rows.
 	IsHidden bool
@@ -71,8 +71,8 @@ func (r *Row) set(column int, text string) (added int) {
 	return added
 }
 
-// Span is a cell merged over the lines From and To, inclusive. Each of its rows holds its text.
-type Span struct{ Column, From, To int }
+// MergedCell is a cell merged over the lines From and To, inclusive. Each of its rows holds its text.
+type MergedCell struct{ Column, From, To int }
 
 // addSheet starts a new sheet and makes it current.
 func (b *Book) addSheet(name string) {
@@ -103,7 +103,7 @@ func (b *Book) hide(line int) {
 }
 
 // merge records a merged cell in the current sheet.
-func (b *Book) merge(m Span) {
+func (b *Book) merge(m MergedCell) {
 	s := b.current()
 	s.Merged = append(s.Merged, m)
 }

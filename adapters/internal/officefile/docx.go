@@ -183,7 +183,7 @@ func (w *wordReader) writeRows() error {
 
 	widest := slices.MaxFunc(w.rows, func(a, b []wordCell) int { return len(a) - len(b) })
 	// A merged cell is recorded when it ends, and only if it covers several lines. From is 0 in an unused column.
-	var open [maxColumns]Span // by column, the cell that the next row may continue
+	var open [maxColumns]MergedCell // by column, the cell that the next row may continue
 	end := func(column int) {
 		if s := open[column]; s.From > 0 && s.To > s.From {
 			w.book.merge(s)
@@ -210,7 +210,7 @@ func (w *wordReader) writeRows() error {
 				continue
 			}
 			end(column)
-			open[column] = Span{Column: column, From: w.line, To: w.line}
+			open[column] = MergedCell{Column: column, From: w.line, To: w.line}
 			if err := w.book.Put(w.line, column, cell.text); err != nil {
 				return err
 			}

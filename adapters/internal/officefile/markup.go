@@ -154,7 +154,7 @@ func (x *xmlReader) visit(token *markup) error {
 			return err
 		}
 		if x.mergeDown > 0 {
-			x.book.merge(Span{Column: x.column, From: x.line, To: x.line + x.mergeDown})
+			x.book.merge(MergedCell{Column: x.column, From: x.line, To: x.line + x.mergeDown})
 		}
 	}
 	return nil

@@ -209,7 +209,7 @@ func (w *workbook) readMerged(record *recordReader) {
 		column := record.u16()
 		record.skip(2) // the last column
 		if lastRow > firstRow {
-			w.book.merge(Span{Column: column, From: firstRow + 1, To: lastRow + 1})
+			w.book.merge(MergedCell{Column: column, From: firstRow + 1, To: lastRow + 1})
 		}
 	}
 }

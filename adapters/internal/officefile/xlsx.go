@@ -247,7 +247,7 @@ func (c *sheetReader) merge(ref string) error {
 	column, top := parseCellRef(from)
 	_, bottom := parseCellRef(to)
 	if bottom > top {
-		c.book.merge(Span{Column: column, From: top, To: bottom})
+		c.book.merge(MergedCell{Column: column, From: top, To: bottom})
 	}
 
 	if len(c.book.current().Merged) > maxCells {

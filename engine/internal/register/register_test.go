@@ -34,7 +34,7 @@ func plain(t interface{ Fatal(...any) }, edition string, closed ...calendar.Date
 	d := calendar.Data{
 		Name: "plain", Edition: edition, Offset: 7 * 60,
 		From: calendar.DateOf(2026, 1, 1), To: calendar.DateOf(2026, 12, 31),
-		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 8 * 60, To: 12 * 60}}}},
+		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 8 * 60, To: 12 * 60}}}},
 	}
 	for _, c := range closed {
 		d.Closures = append(d.Closures, calendar.Closure{Date: c})

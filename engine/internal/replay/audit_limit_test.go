@@ -12,7 +12,7 @@ func TestCalendarWithoutKeepsALongerWeek(t *testing.T) {
 		days, _ := calendar.ParseWeekdays(weekdays)
 		cal, err := calendar.New(calendar.Data{
 			Name: "own", Edition: "1", From: calendar.DateOf(2026, 1, 1), To: calendar.DateOf(2026, 12, 31),
-			Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 480, To: 720}}}},
+			Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 480, To: 720}}}},
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -186,10 +186,10 @@ func sessionKeys(s *calendar.Sessions) mapping {
 }
 
 // hours reads the spans of a day. It rejects an empty list, which could mean all day or never.
-func (r *reader) hours(n *node, path string) []calendar.Span {
-	var list []calendar.Span
+func (r *reader) hours(n *node, path string) []calendar.Session {
+	var list []calendar.Session
 	r.list(n, path, func(item *node, at string) {
-		var span calendar.Span
+		var span calendar.Session
 		if r.unmarshal(item, at, wantHours, &span) {
 			list = append(list, span)
 		}
