@@ -100,6 +100,7 @@ func (c *Case) Summary() view.Case {
 		Doubt:         c.Doubt(),
 	}
 
+	// For a case that another district's desk took in, that district's id stands in if its title could not be read.
 	doc.TakenInBy, _ = file.TakenInBy()
 	doc.TakenInByTitle = doc.TakenInBy
 	if c.Receiver != nil {
@@ -109,6 +110,7 @@ func (c *Case) Summary() view.Case {
 	for i := range file.Prompts {
 		doc.Prompts = append(doc.Prompts, c.prompt(&file.Prompts[i]))
 	}
+	// The value is zero if the field is unset or personal, so a personal subject stays out of lists.
 	if subject := file.Value(procedure.Subject); subject.Type == procedure.String {
 		doc.Subject = subject.Text
 	}
@@ -119,11 +121,13 @@ func (c *Case) Summary() view.Case {
 		doc.Ended = timeOrNull(file.Visit.Stopped)
 	}
 	doc.AgeDays = max(0, int(cal.DateOf(until)-cal.DateOf(file.Received())))
+	// The rest says who must act and by when, which an ended case does not have.
 	if file.Ended() {
 		return doc
 	}
 
-	// The case has waited for a date. Nobody could act earlier, so only the clocks set a due date.
+	// The date for which the case waited has come. It is no deadline that anybody has missed, because nobody could act
+	// earlier. So the visit's timer is left out, and only the clocks set a due date.
 	if file.Wait == procedure.WaitsForDate && file.Visit.Expired {
 		afterWait := *file
 		afterWait.Visit.Active = false
@@ -223,7 +227,7 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 		where += " (" + d.OfficerAt(*doc.Officer, late.Due) + ")"
 	}
 
-	// Say "overdue" only if the result is overdue, and its time ran out at that unit, before the handover.
+	// "Overdue at" would be false if the time ran out after the handover or at another unit, or for a step alone.
 	how := d.say(", after it became overdue at ")
 	ranOutElsewhere := slices.ContainsFunc(h.Entries, func(e history.Entry) bool {
 		return e.IsOverdue() && e.Deadline.Due.Equal(late.Due) && e.Before.Holder.Unit != late.From.Unit
@@ -260,13 +264,15 @@ func (c *Case) currentHolder() *view.Holder {
 	if role := c.Machine.Role(holder.Role); role != nil {
 		doc.RoleTitle = role.Title.In(c.Lang)
 	}
-	// An opinion that another district asked for is held in AnyRole, which has no title of its own.
+	// An opinion that another district asked for is held in AnyRole, which has no title of its own. The procedure of an
+	// opinion declares a single role, whose title is used.
 	if holder.Role == organisation.AnyRole {
 		doc.RoleTitle = c.Machine.Roles[0].Title.In(c.Lang)
 	}
 
 	org := c.Organisation()
 	officers := c.File.EligibleOfficers(org)
+	// A desk without officers is simply vacant. LacksReader is for one that is staffed, where admitting a reader helps.
 	doc.LacksReader = c.Machine.Confidential && len(officers) > 0 && !c.hasReaderAtWork(officers)
 	doc.Vacant = len(officers) == 0 || doc.LacksReader
 	if holder.Officer != "" {
@@ -281,6 +287,7 @@ func (c *Case) hasReaderAtWork(officers []string) bool {
 	holder := c.File.Holder
 	org := c.Organisation()
 	readers := c.readers()
+	// Once an officer has claimed the case or was assigned it, their colleagues cannot take it.
 	if holder.IsLocked() {
 		officers = []string{holder.Officer}
 	}
@@ -439,6 +446,7 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 
 	parts = []view.HolderTime{}
 	add := func(holder casefile.Holder, since time.Time) {
+		// A holder may get the case several times. Their first part already has all of their shares.
 		isListed := slices.ContainsFunc(parts, func(p view.HolderTime) bool {
 			return p.Unit == holder.Unit && deref(p.Officer) == holder.Officer
 		})

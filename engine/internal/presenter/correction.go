@@ -30,17 +30,19 @@ func (c *Case) correction(entry *casefile.Entry) *view.Correction {
 
 	// If the parent or a child passed the correction on or caused it, that case is shown as the requester.
 	switch {
-	case entry.Child.ID == "":
+	case entry.Child.ID == "": // no relative is involved, so the officer's name stays
 	case entry.Actor == casefile.Parent:
 		doc.AskedBy.Name = c.say("the parent case")
 	default:
 		number, _ := c.childOf(entry)
 		doc.AskedBy.Name = c.say("the child case ") + number
+		// Nobody asked to reopen this case itself, so the usual title of a reopening would mislead.
 		if correction.Event == casefile.EventReopen {
 			doc.Title = c.say("Return to the wait, because the child case %s was reopened", number)
 		}
 	}
 
+	// The other events, such as voiding or reopening, are not described by old and new values.
 	if correction.Event == casefile.EventCorrect {
 		doc.Changes = c.valueChanges(entry)
 	}
@@ -52,6 +54,7 @@ func (c *Case) valueChanges(e *casefile.Entry) []view.ValueChange {
 	// The entry has only the new values, so replay the journal up to it for the old ones.
 	var before casefile.Case
 	for i := 0; i < len(c.Entries) && c.Entries[i].Seq < e.Seq; i++ {
+		// The old values are only for display. If the replay fails, those that it has found so far are shown.
 		if err := casefile.Apply(&before, &c.Entries[i]); err != nil {
 			break
 		}
@@ -61,12 +64,14 @@ func (c *Case) valueChanges(e *casefile.Entry) []view.ValueChange {
 	for i := range e.Data {
 		datum := &e.Data[i]
 		change := view.ValueChange{Name: datum.Name, Title: c.title(c.Labels.Data, datum.Name), New: c.readable(datum)}
+		// A correction may also add a value that the case did not have.
 		if at := slices.IndexFunc(before.Data, func(old casefile.Datum) bool { return old.Name == datum.Name }); at >= 0 {
 			change.Old = c.readable(&before.Data[at])
 		}
 		changes = append(changes, change)
 	}
 
+	// An attachment has no value to print, so only its title is listed.
 	for _, attachment := range e.Documents {
 		title := c.DocumentTitle(attachment.Name)
 		changes = append(changes, view.ValueChange{Name: attachment.Name, Title: title, IsDocument: true})
@@ -104,14 +109,18 @@ func (c *Case) correctionAction(entry *casefile.Entry) string {
 	switch {
 	case entry.Kind == casefile.CorrectionRequested:
 		return c.say("Request to ") + view.Uncapitalise(what)
+	// A request that a relative caused has no officer behind it, so its answer names no requester.
 	case isFromRelative && answersRequest && isDeclined:
 		return c.say("Declined: ") + view.Uncapitalise(what)
 	case isFromRelative && answersRequest:
 		return c.say("Confirmed: ") + view.Uncapitalise(what)
+	// A withdrawal is recorded as a request that its own author declines.
 	case isDeclined && entry.Actor == requester.ID:
 		return c.say("Request withdrawn: ") + view.Uncapitalise(what)
 	case isDeclined:
 		return c.say("Declined the request of ") + requester.Name + ": " + view.Uncapitalise(what)
+	// A correction from the parent has the parent as its actor, which says where it came from. One from a child must
+	// say which child.
 	case isFromRelative && entry.Actor != casefile.Parent:
 		return what + c.say(", as in ") + requester.Name
 	case correction.Alone:
@@ -162,7 +171,8 @@ func (c *Case) Doubt() string {
 	heads := c.confirmers(c.Now)
 	anyHead := c.say("a head")
 
-	// The case may have its version only because of an earlier receipt that no head has confirmed.
+	// The case may have its version only because of an earlier receipt that no head has confirmed. The sentence tells
+	// the reader what can still be done: a head can answer a pending request, and an open case can be entered again.
 	if file.HasVersionOfStatedReceipt(c.Register.Timeline) {
 		switch {
 		case pending.Event == casefile.EventReceivedEarlier:
@@ -189,6 +199,7 @@ func (c *Case) Doubt() string {
 			strings.Join(children, ", "), decider)
 	}
 
+	// This adds to the sentence above: the child has since answered against what the case went on to do.
 	if slices.ContainsFunc(file.Children, func(ch casefile.Child) bool { return ch.IsInDoubt() && file.Objects(&ch) }) {
 		add("The new answer is an objection")
 	}

@@ -53,6 +53,8 @@ func (d *District) WithReceiver(receiver *District) *District {
 	}
 	maps.Copy(next.Names.Officers, d.Names.Officers)
 
+	// The serving officers include those without a name, and the names include those who have left. A journal names an
+	// officer with the district of that time, which may be one that the receiver has continued since.
 	org := receiver.Organisation()
 	officers := slices.AppendSeq(slices.Clone(org.People()), maps.Keys(receiver.Names.Officers))
 	lineage := append([]string{receiver.Register.District}, org.Continues()...)
@@ -120,6 +122,7 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 	}
 
 	for id, person := range d.Names.Officers {
+		// An officer may have a login and no name.
 		if person.Name != "" {
 			doc.Names[id] = person.Name
 		}
@@ -175,6 +178,7 @@ func (d *District) addProcedure(doc *view.District, m *procedure.Machine) {
 		bound := nonNil(org.BoundUnits(m.Name, role.Name))
 		run.Roles[role.Name] = bound
 		for _, vacant := range source.VacantUnits(m, role.Name, bound, org.Unit) {
+			// Several procedures may share a role, and a unit lists it once.
 			if unit := doc.Unit(vacant.ID); !slices.Contains(unit.Vacant, role.Name) {
 				unit.Vacant = append(unit.Vacant, role.Name)
 			}

@@ -32,6 +32,7 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 		return co.registers.ConsentedFrom(ctx, msg.From.District, req, requestedAt)
 	}
 
+	// The cached register usually shows that the child is accepted, which spares a read of the store.
 	isAccepted, err := co.isAcceptedByCachedRegister(ctx, req, requestedAt)
 	if err != nil {
 		return time.Time{}, err
@@ -275,6 +276,7 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 		}
 	}
 
+	// The parent may also have corrected values that the child has just been given by the original request.
 	_, err = co.sendCorrections(ctx, msg.From, child, math.MaxInt64, openedAt)
 	return err
 }
@@ -289,6 +291,7 @@ func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now ti
 	}
 	w.mu.Unlock()
 
+	// The difference is negative if the clock has been set back, which must not put off the next try.
 	wasTriedLately := now.Sub(w.childrenTriedAt).Abs() < summary.RenewalInterval
 	if !isDue && wasTriedLately {
 		return nil

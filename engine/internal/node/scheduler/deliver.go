@@ -60,8 +60,8 @@ type deliveryAttempt struct {
 	err       error
 }
 
-// deliverPage delivers the messages of one case in order, and those of different cases in parallel. It reports whether
-// a message arrived. Failures are added to errs, and marked in the delivery reader for another try.
+// deliverPage delivers the messages of each case with deliverInOrder, and different cases in parallel. It reports
+// whether a message arrived. Failures are added to errs, and marked in the delivery reader for another try.
 func (s *Scheduler) deliverPage(
 	ctx context.Context, worker *districtWorker, page []store.Record, errs *concurrent.Errors,
 ) (arrived bool) {
@@ -94,6 +94,7 @@ func (s *Scheduler) deliverPage(
 		if errors.Is(attempt.err, context.DeadlineExceeded) && ctx.Err() == nil {
 			worker.delivery.DelayRetries(otherDistrictPause)
 		}
+		// A message that only waits for an earlier one has no error of its own.
 		if attempt.err != nil {
 			errs.Add(fmt.Errorf("position %d: %w", attempt.Position, attempt.err))
 		}
@@ -166,7 +167,8 @@ func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time
 			return err
 		}
 
-		// A child that is requested but not opened yet is opened by a message of its parent.
+		// A child that is requested but not opened yet is opened by a message of its parent. Another error can be
+		// ignored here, because the recursive call reads the row again.
 		if _, err := s.cases.CaseRow(ctx, child); errors.Is(err, store.ErrNotFound) {
 			if err := s.deliverAll(ctx, key.District); err != nil {
 				return err
@@ -177,6 +179,7 @@ func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time
 		if err := s.FireDescendants(ctx, child, now); err != nil {
 			return err
 		}
+		// The child is still missing if its district does not accept it yet, and then it has no timers.
 		if _, err := s.cases.FireTimers(ctx, child, now); ignoreNotFound(err) != nil {
 			return err
 		}

@@ -127,6 +127,7 @@ func (l *loop) workIn(ctx context.Context, w *districtWorker) {
 	l.queued.Add(-1)
 
 	again := false
+	// The loop may have been stopped during the wait for the slots.
 	if ctx.Err() == nil {
 		again = l.workUnderLease(ctx, w)
 	}
@@ -237,6 +238,7 @@ func (s *Scheduler) plan(
 		}
 		s.health.RecordRead(backlog.Name, nil)
 
+		// The work in a district may change its timers, so its next timer is left to the round that follows that work.
 		hasOtherWork := backlog.worker.observe(backlog.District, now, summaryLag)
 		if isDue || hasOtherWork {
 			todo = append(todo, backlog.worker)
@@ -336,6 +338,8 @@ func (s *Scheduler) work(ctx context.Context, w *districtWorker, summaryLag time
 		return false, nil
 	}
 
+	// Corrections and new children come first, so that the sweep and the delivery of this same pass can take up the
+	// timers and messages that they cause. What those two steps cause in turn needs another pass, and so sets again.
 	_, correctErr := s.correct(ctx, w, now)
 	childErr := s.retryChildren(ctx, w, now)
 	fired, sweepErr := s.sweep(ctx, w, now)
@@ -361,6 +365,7 @@ func (l *loop) wait(ctx context.Context, nextTimer time.Time, limit time.Duratio
 		}
 		l.wakeAt.Store(now.Add(limit).UnixMicro())
 	}
+	// A timer or the poll is due already. That needs a full round, and the select could choose a follow-up instead.
 	if limit <= 0 {
 		return false
 	}

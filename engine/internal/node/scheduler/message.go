@@ -112,6 +112,7 @@ func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err e
 		return acted, err
 	}
 
+	// A case takes no corrections from its relatives while it has ended, so a reopened one must catch up on them.
 	if entry.Kind == casefile.Reopened {
 		corrected, err := co.fetchMissedCorrections(ctx, msg)
 		acted = acted || corrected

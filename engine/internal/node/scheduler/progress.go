@@ -56,6 +56,8 @@ func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cu
 //
 // Only a node that runs on a real clock has lags. Districts that do not answer stay as they were.
 func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
+	// Lags are measured in real time. Without Run no loop is there to keep up, and on a virtual clock the summaries
+	// wait until somebody advances it, so a delay would be no sign of trouble.
 	if !s.health.IsRunning() || s.clock.IsVirtual() {
 		return nil, nil
 	}

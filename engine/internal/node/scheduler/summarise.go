@@ -34,7 +34,9 @@ func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now t
 	if err := s.summariseNewEntries(ctx, worker, state, now, &caseErrs); err != nil {
 		return errors.Join(caseErrs.Join(), err)
 	}
-	if !worker.summary.IsLoaded() { // another node has moved the cursor
+	// A conflict over the cursor unloads the reader. Another node is then writing the summaries, and this one cannot
+	// tell whether they are up to date.
+	if !worker.summary.IsLoaded() {
 		return caseErrs.Join()
 	}
 
@@ -67,6 +69,7 @@ func (s *Scheduler) summariseNewEntries(
 ) error {
 	reader := w.summary
 	return reader.CatchUp(ctx, w.knownLogEnd(), func(page []store.Record) error {
+		// The page is walked backwards, so that the earliest position of each case is the one that remains.
 		firstPositions := map[uuid.UUID]int64{}
 		for _, rec := range slices.Backward(page) {
 			firstPositions[rec.Case] = rec.Position
@@ -142,6 +145,7 @@ func (s *Scheduler) renewOpenCases(
 
 		changed, failed := s.changedSummaries(ctx, state, page, now, errs)
 		isComplete = isComplete && len(failed) == 0
+		// Most changes of the register affect few cases, so a page often has nothing to write.
 		if len(changed) > 0 {
 			if err := s.replaceSummaries(ctx, worker.district, changed); err != nil {
 				return err

@@ -223,6 +223,7 @@ func (s *Scheduler) lease(ctx context.Context, w *districtWorker) error {
 
 	fence, err := s.store.Lease(ctx, w.district, s.id, s.leasePeriod)
 	if err != nil {
+		// Even after an outage the lease may have passed to another node, so it counts as lost.
 		w.fence = 0
 		return err
 	}

@@ -133,6 +133,7 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 
 	all := dp.All()
 	change(all)
+	// The scan of webhooks calls Change again and again, mostly with no effect. That must not wake the scheduler.
 	if maps.Equal(all, dp.All()) {
 		return
 	}
@@ -140,6 +141,7 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 	index := map[string][]*Subscription{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		sub := all[name]
+		// A subscription that names no districts reads them all, and subscriptionsOf looks for it under "".
 		if sub.Districts == nil {
 			index[""] = append(index[""], sub)
 		}

@@ -109,6 +109,8 @@ func (s *session) queueEpochs(ctx context.Context) error {
 		return err
 	}
 
+	// The cursor is missing for a new subscription, and after a restore. The position in the log then stands in for
+	// it, or the handler would be told of every loss in the district's past.
 	hasCursor := queued.Value() > 0
 	firstNew := slices.IndexFunc(state.Epochs(), func(e register.Epoch) bool {
 		isUnqueuedLoss := e.Cause.IsLoss() && e.At.UnixMicro() > queued.Value()
@@ -149,6 +151,7 @@ func (s *session) retryEpochs(ctx context.Context, row Parked) error {
 
 	for i, e := range state.Epochs() {
 		seq := int64(i) + 1
+		// The epochs before the parked one are dealt with. One that has lost nothing leaves a receiver nothing to drop.
 		if seq < row.Seq || !e.Cause.IsLoss() {
 			continue
 		}

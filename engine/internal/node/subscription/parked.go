@@ -78,6 +78,7 @@ func DecodeParked(items []store.Item) (all []Parked, err error) {
 
 	for i := range all {
 		row := &all[i]
+		// Each attempt notes the latest request that it knew, so a different one has come since.
 		if row.Request != requests[key{row.District, row.Subscription}] {
 			row.Next = row.Since
 		}
@@ -181,6 +182,7 @@ func (s *session) loadParked(ctx context.Context) error {
 		}
 	}
 
+	// The request to retry is the item under the bare name of the subscription; see [Dispatcher.RequestRetry].
 	for _, item := range items {
 		if item.Name == s.sub.Name {
 			s.request = string(item.Value)
@@ -372,6 +374,7 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 // park stores that an attempt has failed or was postponed, unless the end of the session may be the reason.
 func (s *session) park(ctx context.Context, row Parked, failure error) error {
 	now, err := s.dispatcher.clock.Trusted(ctx)
+	// A handler that was cut off by the end of the session is not to blame. The next session hands it the entry again.
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}

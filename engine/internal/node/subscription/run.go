@@ -122,6 +122,7 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 
 		for _, name := range names {
 			for _, s := range unread[name].subscribers {
+				// A subscriber that has started keeps track of its own progress.
 				if !s.reader.Progress.IsStarted() {
 					s.noteCursors(cursors[name])
 				}

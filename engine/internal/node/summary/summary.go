@@ -63,7 +63,8 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 		cases[rec.Case] = true
 	}
 
-	// Summaries of an older program count as missing until a writer has renewed them.
+	// Summaries of an older program count as missing until a writer has renewed them. The zero time leaves out those
+	// that are merely due for renewal.
 	outdated, err := s.store.Outdated(ctx, district, EditionUpTo(0), time.Time{}, math.MaxInt32)
 	for _, id := range outdated {
 		cases[id] = true

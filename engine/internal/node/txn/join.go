@@ -41,6 +41,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 		defer cancelUnlock()
 		return inTx(ctx, sqlTx)
 	})
+	// A failure of the program's function says nothing about the store, so the health monitor is not told of it.
 	if _, programFailed := errors.AsType[*store.ProgramError](outcome.Err); programFailed {
 		return tx.replayOrFail(ctx, &change, outcome)
 	}

@@ -31,6 +31,8 @@ func (cs *Cases) load(ctx context.Context, req *Request, mustRead bool) (*Loaded
 		return nil, err
 	}
 
+	// A stale row does no harm here, because Txn.Commit detects it and loads again with mustRead. The cache is
+	// preferred to req.Row, which was read before the case was locked and may lack a commit of this node.
 	row, isCached := cs.cache.get(req.Key)
 	canSkipRead := isCached || req.Row != nil || req.Open != nil
 	fromStore := mustRead || !canSkipRead

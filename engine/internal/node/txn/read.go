@@ -249,6 +249,8 @@ func (cs *Cases) ReplacementOf(
 		}
 
 		followers, err := cs.store.Followers(ctx, district, uuid.MustParse(c.ID))
+		// The successor may be in another database, and then has no followers here. The stores answer that with an
+		// empty list, and an ErrNotFound is taken to mean the same.
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return finding.NotReplaced, err
 		}

@@ -274,6 +274,7 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 
 	switch outcome.Kind {
 	case store.Replayed:
+		// The first acceptance may be missing from the cached row, as when another node has made it.
 		cases.cache.remove(key)
 		tx.Result = Result{First: new(outcome.First)}
 		return false, nil
