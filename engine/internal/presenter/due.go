@@ -41,6 +41,8 @@ func (c *Case) selectTimers(clock string) []*casefile.Timer {
 	file := c.File
 	var timers []*casefile.Timer
 
+	// The default shows the step only while its timer runs. Asked for by name, the step of an open case is shown even
+	// if its timer does not run, because the case is in that step all the same.
 	wantsStep := false
 	switch clock {
 	case "":
@@ -54,6 +56,7 @@ func (c *Case) selectTimers(clock string) []*casefile.Timer {
 
 	for i := range file.Clocks {
 		timer := &file.Clocks[i]
+		// No clock runs in an ended case, so its stopped clocks are shown: they prove whether it was on time.
 		isShownByDefault := timer.Active || file.Ended()
 		if timer.Name == clock || (clock == "" && isShownByDefault) {
 			timers = append(timers, timer)
@@ -112,6 +115,7 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 	}
 
 	proof, err := count(timer.Limit.Limit)
+	// The calendar covers only so many years. A due date beyond them is not known yet, which is no failure.
 	if _, isBeyondCalendar := errors.AsType[*calendar.RangeError](err); isBeyondCalendar {
 		doc.Explanation = new(unknownDue.In(c.Lang))
 		return nil
@@ -121,7 +125,8 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 		return err
 	}
 
-	// The district's own tighter limit gets a proof too.
+	// A district may have set itself a shorter limit, which gets a proof too. It tightens one of the alternative limits
+	// of a clock or state, and so applies only if that is the one which this run got.
 	for _, tightened := range c.File.Tightened {
 		if tightened.Name != name || tightened.LimitIndex != timer.LimitIndex {
 			continue
@@ -156,6 +161,8 @@ func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
 		return c.Register.Calendar(c.File.Calendar)
 	}
 
+	// A stopped timer can still be backdated or recounted. Such a change tells the calendar only if it produced the due
+	// date that the timer has now; a recount, for one, may concern an earlier run or a past limit instead.
 	setsDue := func(change casefile.TimerChange) bool {
 		if change.Timer != t.Name {
 			return false
@@ -176,6 +183,7 @@ func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
 			return c.Register.Calendar(e.Calendar)
 		}
 	}
+	// Without an entry that tells the calendar, the case's current one is the best that is known.
 	return c.Register.Calendar(c.File.Calendar)
 }
 

@@ -138,11 +138,12 @@ func (c *Case) stepCause(change *casefile.TimerChange, t *casefile.Timer) string
 
 // startCause explains why a clock started or resumed before the entry was made, or returns "".
 func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) string {
+	// A Supplied entry as a whole takes effect when the applicant came, so its earlier start is in Effective.
 	start := change.KeptStart
 	if e.Kind == casefile.Supplied {
 		start = e.Effective
 	}
-	if start.IsZero() {
+	if start.IsZero() { // the clock counts from the entry itself, which needs no explanation
 		return ""
 	}
 

@@ -20,16 +20,17 @@ func (c *Case) Ending() view.Ending {
 		e := &c.History.Entries[i]
 		if slices.ContainsFunc(e.Documents, isDraft) {
 			hasDraft = true
-		} else if e.Route.IsReturn() { // a draft that was sent back is no longer shown
+		} else if e.Route.IsReturn() { // a draft that was sent back must not pass for the one that awaits approval
 			hasDraft = false
 		}
 
+		// A case may issue more than one decision, and the latest one stands.
 		if slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal) {
 			isRefusal = slices.Contains(e.Issued, procedure.Refusal)
 		}
 	}
 
-	// Once the case is decided, its draft is no longer shown.
+	// The decision supersedes the draft, which could be mistaken for it.
 	if isDecided := !c.History.Decided().IsZero(); isDecided {
 		return view.Ending{IsRefusal: isRefusal}
 	}

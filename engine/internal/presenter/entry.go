@@ -198,6 +198,8 @@ func (d *District) EpochEvent(epoch register.Epoch) view.Event {
 		At:       epoch.At,
 	}
 
+	// Events name the latest epoch that began with a loss (see [Case.Event]), and not one in which the district only
+	// left or joined. The previous epoch is chosen alike, so that a receiver can compare it with the last that it saw.
 	for _, earlier := range d.Register.Epochs() {
 		if earlier.Record < epoch.Record && earlier.Cause.IsLoss() {
 			doc.PreviousEpoch = earlier.ID
@@ -273,6 +275,7 @@ func (c *Case) addTakenBackValues(brief *view.EntryBrief, e *casefile.Entry) {
 
 // addSlips adds what an entry issued or asked for. A line names its slip if the reader can print that slip.
 func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
+	// A slip is filled in from private values and from its entry in History, so it cannot be printed without either.
 	var printable []view.SlipKind
 	if c.IsReadable && e.Seq <= int64(len(c.History.Entries)) {
 		printable = issuedSlips(c.History.Entries[e.Seq-1].Entry) // a move that was taken back has none
@@ -282,6 +285,7 @@ func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
 		if !slices.Contains(printable, slip) {
 			slip = ""
 		}
+		// A line without a slip to print is only a label, and is left out if the action above it has the same words.
 		repeatsAction := slip == "" && strings.Contains(view.Uncapitalise(brief.Action), title)
 		if !repeatsAction {
 			brief.Documents = append(brief.Documents, view.EntryDocument{Title: title, Slip: slip})
@@ -294,6 +298,7 @@ func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
 	if len(e.Lacks) > 0 {
 		add(c.lacking(e.Lacks), "")
 	}
+	// A withdrawal gets the termination notice even though the entry does not list it in Issued.
 	if slices.Contains(printable, view.SlipStop) {
 		add(c.say("termination notice"), view.SlipStop)
 	}
@@ -315,9 +320,11 @@ func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to str
 		}
 	}
 
+	// The event's title would not say what was corrected.
 	if entry.Correction != nil {
 		return c.correctionAction(entry), ""
 	}
+	// The full message names the calendar's version and each moved due date, which is too long for a brief line.
 	if entry.Kind == casefile.Recomputed {
 		return c.say("due dates recalculated with the new calendar"), ""
 	}

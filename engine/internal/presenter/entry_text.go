@@ -58,7 +58,7 @@ func (c *Case) channelClause(e *casefile.Entry) string {
 // handoverClauses says who has the case after an entry, and how it came to them.
 func (c *Case) handoverClauses(e *casefile.Entry) []string {
 	var clauses []string
-	if e.Kind.ChangesState() && e.Outcome == "" {
+	if e.Kind.ChangesState() && e.Outcome == "" { // nobody holds a case that the entry has ended
 		clauses = append(clauses, c.say("held by ")+c.holderTitle(e))
 	}
 	if e.TakenFrom != "" {
@@ -88,7 +88,8 @@ func (c *Case) contentClauses(e *casefile.Entry) []string {
 		clauses = append(clauses, c.lacking(e.Lacks))
 	}
 
-	// The values of the opening are left out, and so are personal ones. The action of a correction lists its own.
+	// The values of the opening are the whole application form, which would swamp the sentence. The action of a
+	// correction lists its own values. Of a personal value, the entry has only a commitment and nothing to show.
 	if e.Kind != casefile.Opened && e.Correction == nil {
 		for i := range e.Data {
 			if datum := &e.Data[i]; datum.Commitment.IsZero() {
@@ -96,6 +97,7 @@ func (c *Case) contentClauses(e *casefile.Entry) []string {
 			}
 		}
 	}
+	// The case has moved on without this answer, so the answer's values are withheld. Say why it has no effect.
 	if e.Kind == casefile.ChildEnded && e.Child.WasActedOn {
 		clauses = append(clauses, c.say("this answer is used only if the case returns to its wait for this request"))
 	}
@@ -166,12 +168,13 @@ func (c *Case) value(d *casefile.Datum) string { return c.written(d.Name, d.Inpu
 // written formats the value of a field, given as programs write it, in the reader's language.
 func (c *Case) written(field, text string) string {
 	f := c.Machine.Field(field)
-	if f == nil {
+	if f == nil { // a name that this version does not declare has no type to format it by
 		return text
 	}
 
 	switch f.Type {
 	case procedure.Money:
+		// An amount carries no currency. In Viet Nam it is the đồng; elsewhere the number stands alone.
 		if c.Calendar().Zone().IsVietnam() {
 			return c.say("%s VND", i18n.Number(text))
 		}
@@ -196,6 +199,7 @@ func (c *Case) written(field, text string) string {
 			return view.FormatTime(at, c.Calendar().Zone())
 		}
 	}
+	// A member of an enumeration gets its title. Any other text that comes this far is shown as it is.
 	return c.title(c.Labels.Choices[field], text)
 }
 
@@ -211,6 +215,7 @@ func namesActor(e *casefile.Entry) bool {
 
 // action describes what was done, or what happened automatically.
 func (c *Case) action(entry *casefile.Entry) string {
+	// Whatever the kind of the entry, its event's title would not say what was corrected.
 	if entry.Correction != nil {
 		return c.correctionAction(entry)
 	}
@@ -223,6 +228,7 @@ func (c *Case) action(entry *casefile.Entry) string {
 	case casefile.Assigned:
 		return event + " → " + c.OfficerAt(entry.Holder.Officer, entry.At)
 	case casefile.Reminded, casefile.Asked, casefile.Admitted, casefile.Excluded:
+		// An entry that names no officer, such as a reminder about an unclaimed case, is addressed to the holding unit.
 		return event + " → " + cmp.Or(c.OfficerAt(entry.Officer, entry.At), c.holderTitle(entry))
 	case casefile.AnswerAccepted, casefile.AnswerReturned:
 		return event + " (" + view.Citations([]int64{entry.Answer}).In(c.Lang) + ")"
@@ -234,6 +240,7 @@ func (c *Case) action(entry *casefile.Entry) string {
 		return c.say("all requested documents received; next: ") + event
 
 	case casefile.ChildEnded:
+		// The outcome stands in for the title of the final state if the child's labels are not known.
 		state := childLabels.States[entry.Child.State].In(c.Lang)
 		outcome := view.Keyword(string(entry.Child.Outcome)).In(c.Lang)
 		return c.say("child case ended: ") + childNumber + ", " + cmp.Or(state, outcome)
@@ -278,6 +285,7 @@ func (c *Case) action(entry *casefile.Entry) string {
 
 // actor names who made an entry, and for whom they acted.
 func (c *Case) actor(e *casefile.Entry) string {
+	// The engine makes the entry of a migration, and records in Migration who ordered it.
 	if e.Migration != nil {
 		return c.migrator(e)
 	}
@@ -320,6 +328,8 @@ func (c *Case) deadline(e *casefile.Entry) string {
 	isStep := c.File.IsStepTimer(e.Deadline.Timer)
 	isReminder := e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder
 
+	// An expired limit is in capitals, so that it stands out from warnings, reminders and the district's own targets.
+	// A step is only "late"; "overdue" is kept for the other limits.
 	switch {
 	case e.Kind == casefile.TargetMissed:
 		return c.say("district's limit missed (") + what + ", " + due + "): " + holder
@@ -329,7 +339,7 @@ func (c *Case) deadline(e *casefile.Entry) string {
 		return c.say("still overdue: ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
 		return c.say("before_title::due soon: ") + what + ", " + due + ": " + holder
-	case e.Deadline.Class == casefile.WaitOver:
+	case e.Deadline.Class == casefile.WaitOver: // nobody is late when a wait runs out, so no holder is named
 		return c.say("waiting period ended, ") + due
 	case isStep:
 		return c.say("STEP LATE") + ", " + due + ": " + holder
@@ -352,7 +362,7 @@ func (c *Case) timerChange(change *casefile.TimerChange) string {
 
 	switch change.Kind {
 	case casefile.TimerStart, casefile.TimerResume:
-		if change.Due.IsZero() {
+		if change.Due.IsZero() { // the clause would have no date to give
 			return ""
 		}
 		return what + c.say(" until ") + due()
@@ -367,6 +377,8 @@ func (c *Case) timerChange(change *casefile.TimerChange) string {
 		}
 		return c.say("%s taken over from the voided case: %s", what, due())
 	case casefile.TimerRecount:
+		// A recount concerns a limit that has ended. For a step or a past limit the wording says so, or the date would
+		// be taken for that of the current one.
 		if change.Timer == procedure.VisitClock {
 			return c.say("a step that had ended late is due %s", due())
 		}
@@ -377,7 +389,7 @@ func (c *Case) timerChange(change *casefile.TimerChange) string {
 	case casefile.TimerExtend, casefile.TimerFollow:
 		return what + c.say(" extended until ") + due()
 	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate, casefile.TimerMigrate:
-		if change.Due.Equal(change.OldDue) {
+		if change.Due.Equal(change.OldDue) { // something else of the timer changed, such as the district's target
 			return ""
 		}
 		return what + c.say(" moved to ") + due()

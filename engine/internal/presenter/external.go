@@ -57,6 +57,7 @@ func (d *ExternalCase) Summary() view.Case {
 		External:      &view.ExternalCase{System: d.System, Code: last.Code, Listed: last.Day},
 	}
 
+	// Lists do not always give these dates. Without either, the case counts from the first list that has it.
 	if received := cmp.Or(last.Received, last.Filed); !received.IsZero() {
 		doc.Opened = received.Time(cal)
 		doc.Received = new(doc.Opened)
@@ -73,7 +74,7 @@ func (d *ExternalCase) Summary() view.Case {
 	case last.Condition == externallist.Settled:
 		doc.Outcome = new(view.OutcomeEnded)
 		until = last.Day
-		if !last.Ended.IsZero() {
+		if !last.Ended.IsZero() { // the list's own day is only an upper bound
 			until = last.Ended.Date
 		}
 		if why := d.WhyUncounted(); why != "" {
@@ -84,7 +85,7 @@ func (d *ExternalCase) Summary() view.Case {
 		until = last.Day
 	}
 
-	doc.AgeDays = max(0, int(until-cal.DateOf(doc.Opened)))
+	doc.AgeDays = max(0, int(until-cal.DateOf(doc.Opened))) // a faulty list may date the end before the receipt
 	if doc.Outcome != nil {
 		doc.Ended = new(doc.At)
 		return doc
@@ -110,7 +111,7 @@ func (d *ExternalCase) Summary() view.Case {
 		}
 	case last.Due.IsZero():
 		doc.Wait = new(d.say("the list gives no due date"))
-	case len(doubts) > 0:
+	case len(doubts) > 0: // nobody should be called late on the word of a doubtful list
 		doc.Wait = new(d.say("the list is in doubt"))
 	default:
 		d.addListedDue(&doc)
@@ -195,6 +196,7 @@ func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
 			overseesHolder = overseesHolder || org.Oversees(officer, unit.ID)
 		}
 	}
+	// If the holder is unknown, no head is known to be above them, and requiring that would let nobody remind.
 	mayRemind := org.HeadsAnyUnit(officer) && (overseesHolder || !isHolderKnown)
 
 	refusal := &casefile.Refusal{
@@ -281,6 +283,8 @@ func (d *ExternalCase) Apology(now time.Time) (slip view.Slip, ok bool) {
 		Before:        d.slipTime(cal, *summary.Due),
 	}
 
+	// slipTime writes a midnight as the date that it ends. A date without a time of day is therefore passed as its
+	// end, which Deadline gives; its start would be printed as the day before.
 	if received := cmp.Or(d.Last().Received, d.Last().Filed); !received.IsZero() {
 		slip.Received = d.slipTime(cal, received.Deadline(cal))
 	}

@@ -104,6 +104,8 @@ func questionCites(e *casefile.Entry) (cites []int64) {
 
 // Finding describes a finding of an indicator about a case of m, without its id and answers.
 func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
+	// Parties go by the names that they had when the finding arose. A finding about an office has no Since, so the
+	// end of its period serves.
 	namer := findingNamer{district: d, machine: m, at: cmp.Or(f.Since, f.To)}
 	doc := newFinding(f)
 	doc.Title = ind.Title.In(d.Lang)
@@ -117,7 +119,7 @@ func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 	doc.Asked = mapSlice(answerable, func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
 	doc.Respondents = mapSlice(answerable, namer.respondent)
 	for _, party := range answerable {
-		if id := d.respondentID(party); id != "" {
+		if id := d.respondentID(party); id != "" { // a unit without a head has nobody to answer for it
 			doc.RespondentIDs = append(doc.RespondentIDs, id)
 		}
 	}

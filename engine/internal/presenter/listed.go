@@ -64,6 +64,8 @@ func (s *Staff) Candidates(holder externallist.Holder) []string {
 		}
 	}
 
+	// The unit tells namesakes apart. It excludes nobody if none of them is in it, because a list may leave the unit
+	// out, or call it by a title that the district does not know.
 	if inUnit := filter(found, func(id string) bool { return s.isInUnit(id, holder.Unit) }); len(inUnit) > 0 {
 		found = inUnit
 	}

@@ -26,7 +26,8 @@ type MigrationResult struct {
 	Refusal *casefile.Refusal
 }
 
-// AddMigration counts a case, as it was before its migration to a version, and names it if isShown.
+// AddMigration counts a case, as it was before its migration to a version. It also lists the case if isShown, which
+// is false for a caller who may migrate cases but not learn their numbers.
 func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result MigrationResult, isShown bool) {
 	summary := c.Summary()
 	row := view.MigrationCase{
@@ -48,6 +49,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result M
 		row.Dues = c.movedDues(result.Entry)
 		c.countMigrated(doc, result.Entry)
 	} else {
+		// Refusals of the migration itself share one code, and the obstacle tells them apart. Others have no obstacle.
 		row.Code = cmp.Or(result.Refusal.Args["obstacle"], string(result.Refusal.Code))
 		row.Reason = new(result.Refusal.Reason.In(c.Lang))
 		c.countStayed(doc, row.Code, *row.Reason)

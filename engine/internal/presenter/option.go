@@ -17,6 +17,7 @@ import (
 func (c *Case) Options(options []casefile.Option) []view.Option {
 	moves := c.Definition.Everywhere
 	states := c.Definition.States
+	// A case that is not opened yet is in no state, and so has no moves of a state.
 	if i := slices.IndexFunc(states, func(s procedure.StateDef) bool { return s.Name == c.File.State }); i >= 0 {
 		moves = slices.Concat(states[i].Moves, moves)
 	}
@@ -39,7 +40,8 @@ func (c *Case) Options(options []casefile.Option) []view.Option {
 		}
 
 		doc := c.option(&option, needs)
-		// If the step's first move issues a refusal, its form gets the reason with which that was proposed, if any.
+		// A step whose first move issues a refusal is taken to carry out what was proposed before it, so that form
+		// starts with the proposed reason, if any. Any other move that refuses is left to give a reason of its own.
 		if option.Move != nil && i == 0 && issuesRefusal(option.Move) {
 			doc.Reason = c.proposedReason(c.Entries)
 		}
@@ -121,6 +123,7 @@ func (c *Case) formField(field casefile.Field) view.FormField {
 		IsAwaited: field.Kind == casefile.DocumentField && slices.Contains(c.File.Lacks, field.Name),
 	}
 
+	// An extra document is called by the words that asked for it. They are private, so package casefile lacks them.
 	if _, isExtra := casefile.ExtraDocumentTitle(field.Name); isExtra {
 		doc.Title = c.DocumentTitle(field.Name)
 	}
@@ -133,6 +136,7 @@ func (c *Case) formField(field casefile.Field) view.FormField {
 		case casefile.OfficerField:
 			title = cmp.Or(c.NameAt(choice.Value, c.present()), title)
 		case casefile.AnswerField:
+			// The choice is the number of an answer's entry. Its author can be named only if that entry was read.
 			if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.Entries) {
 				title = c.actor(&c.Entries[seq-1]) + ", " + title
 			}
@@ -154,6 +158,8 @@ func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 	}
 	doc.IsApology = slices.Contains(move.Issues, procedure.Apology)
 
+	// The national portal counts a second request for documents as late, so the form warns of an earlier one. A case
+	// that is described without its History gets no such warning.
 	if needs(procedure.NeedLacks) && c.History != nil {
 		asksForDocuments := func(e history.Entry) bool { return len(e.Lacks) > 0 && e.Kind != casefile.Erased }
 		if i := slices.IndexFunc(c.History.Entries, asksForDocuments); i >= 0 {
@@ -179,7 +185,7 @@ func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 	}
 
 	// Ends makes the pages warn before the move. That is only for a move that is certain to end the case without a
-	// result, and not for one that records who collected the decision.
+	// result. A move that records who collected the decision needs no warning, because the decision was made before.
 	handsOver := needs(procedure.CollectedBy)
 	if canSucceed || handsOver {
 		doc.Ends = nil
@@ -222,6 +228,8 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 		return c.say("a head of or above a unit that held the case")
 	case by == casefile.ByHead:
 		return c.say("the head of the holding unit")
+	// What remains is the holder. Once the case is locked to an officer, their colleagues cannot work on it, and a
+	// release is about the officer who has the case, so these name the officer and not the unit.
 	case c.File.Holder.IsLocked(), o.Event == casefile.EventRelease:
 		return c.say("the holder: ") + c.officer(c.File.Holder.Officer)
 	}
@@ -238,13 +246,14 @@ func Refusal(refusal *casefile.Refusal, lang i18n.Lang) view.RefusalDetail {
 		Allowed: refusal.Allowed,
 	}
 
+	// The document has each argument that its code declares, even if the refusal has not set it.
 	for _, key := range casefile.RefusalArgs[refusal.Code] {
 		value := refusal.Args[key]
 		switch {
 		case key == "text" && refusal.Args["condition"] == "":
 			value = doc.Reason // the procedure has worded the refusal itself
 		case key == "problem" && value == "":
-			value = "invalid"
+			value = "invalid" // package casefile names only the other problems, such as "missing"
 		}
 		doc.Args[key] = value
 	}

@@ -17,9 +17,10 @@ func (c *Case) Overdue() view.OverdueCase {
 	var missedStep casefile.DeadlineEvent // of the current visit
 	var missedClocks []casefile.DeadlineEvent
 	for _, e := range casefile.WithoutTakenBack(c.Entries) {
+		// The end of a wait is an Expired entry too, but of another class, and makes nobody late.
 		isMissed := e.Kind == casefile.Expired && e.Deadline.Class == casefile.Overdue
 		switch {
-		case e.Kind.ChangesState():
+		case e.Kind.ChangesState(): // a new visit begins with a limit of its own, whereas clocks run across visits
 			missedStep = casefile.DeadlineEvent{}
 		case isMissed && e.Deadline.Timer == procedure.VisitClock:
 			missedStep = e.Deadline
@@ -32,6 +33,7 @@ func (c *Case) Overdue() view.OverdueCase {
 	first := missedStep
 	title := i18n.T("this step")
 	for _, missed := range missedClocks {
+		// The clock may since have stopped, or started again as a new run.
 		isStillOverdue := slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool {
 			return t.Name == missed.Timer && t.Run == missed.Run && t.Active && t.Expired
 		})

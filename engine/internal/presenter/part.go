@@ -70,8 +70,8 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 	slip.Procedure = root.Machine.Title.In(c.Lang)
 	slip.Desk = root.desk()
 
-	// The descendant's list of values is dropped, even if that of the root cannot be read. Its applicant and contact
-	// details stay only where the root has none that can be read.
+	// The slip passes for one of the root, so the descendant's values are dropped even if the root's cannot be read.
+	// Its applicant and contact details stay where the root has none to show, so that the slip still has an addressee.
 	slip.Values = nil
 	if root.IsReadable {
 		address, phone, resultBy := root.contact()
@@ -82,7 +82,8 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 		slip.Values = root.entered()
 	}
 
-	// A request to supplement keeps its own due date, by which the applicant must answer.
+	// A request to supplement keeps its own due date, by which the applicant must answer. Its time of receipt is that
+	// of the application, and so the root's, whereas a receipt keeps the time of what it acknowledges.
 	if slip.Kind == view.SlipSupplement {
 		slip.Received = root.slipTime(root.History.Calendar, root.File.CountsFrom())
 		return

@@ -27,7 +27,8 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 	}
 	c.previewOutcome(doc, preview)
 
-	// The receipt shows the due date of a clock, but not that of a step.
+	// The applicant needs a new receipt if what it shows changes, unless the case ends and nothing is promised any more.
+	// It shows the due date of a clock, but not that of a step.
 	movesClock := slices.ContainsFunc(doc.Dues, func(due view.MovedDue) bool { return due.Clock != procedure.VisitClock })
 	doc.Reprint = !after.Ended() && (movesClock || c.changesValueOnReceipt(after))
 	if doc.Reprint {
@@ -36,7 +37,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 		addEffect(doc, c.say("Receipt"), c.say("Print it again")+when, "")
 	}
 
-	if preview.Event == casefile.EventCorrect {
+	if preview.Event == casefile.EventCorrect { // this is the correction that gives the case new values
 		c.previewReach(doc, after)
 	}
 
@@ -160,6 +161,9 @@ func (c *Case) versionEffect(option *casefile.Option) (outcome, aside i18n.Text)
 	declines := option.Event == casefile.EventDecline
 	isEarlierReceipt := option.Preview.Event == casefile.EventReceivedEarlier
 
+	// A case follows the version that was in force when it was received, so another time of receipt may mean another
+	// version. It may also have been opened on the version of a time that was only stated. Then confirming that time
+	// needs no migration, and declining it needs one, which may be impossible.
 	switch {
 	case migrates && declines:
 		return i18n.T("Migrates to version %d, which applies without the stated time", version), i18n.Text{}
@@ -226,6 +230,7 @@ func (c *Case) reopening(preview *casefile.Preview) (outcome, aside string) {
 	if preview.MovesOn {
 		outcome = c.say("Restored, and moves on at once to «")
 	}
+	// A case that moves on at once may end again, and then has no holder to name.
 	outcome += status.Title.In(c.Lang) + "»" + textIf(!after.Ended(), ", "+c.UnitTitle(after.Holder.Unit))
 	if !status.Limit.IsZero() {
 		outcome += c.say(", due ") + c.FormatDue(status.Limit)

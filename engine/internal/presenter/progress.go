@@ -27,12 +27,14 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 		IsConfidential: c.Machine.Confidential,
 	}
 
+	// Anybody who holds the receipt sees this, so a confidential case shows neither its subject nor why it was refused.
 	if doc.IsConfidential {
 		doc.Subject = ""
 	} else if refusal := c.refusal(); refusal != nil {
 		doc.Why = c.withoutNames(c.reasonForApplicant(refusal))
 	}
 
+	// An ended case promises no date and waits for nothing, so the rest does not apply to it.
 	if c.File.Ended() {
 		doc.IsVoided = slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.Voided })
 		return doc
@@ -95,6 +97,7 @@ func (c *Case) addWait(doc *view.Progress) {
 	if c.File.Wait == procedure.WaitsForApplicant {
 		doc.Awaits = view.Uncapitalise(c.Summary().StateTitle)
 		doc.AwaitedBy = timeOrNull(c.File.Visit.Due)
+		// The national status tells the applicant what to do in standard words; a step's title is written for officers.
 		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
 			doc.Awaits = status.Text().In(c.Lang)
 		}
@@ -152,6 +155,7 @@ func (c *Case) withoutNames(words string) string {
 			names = append(names, value)
 		}
 	}
+	// The words may use an officer's name of that time or their present one.
 	for i := range c.Entries {
 		e := &c.Entries[i]
 		names = append(names, c.NameAt(e.Actor, e.At), c.Names.Officers[e.Actor].Name)
@@ -160,7 +164,7 @@ func (c *Case) withoutNames(words string) string {
 	// Blank the longest names first, because one name may contain another.
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) })
 	for _, name := range slices.Compact(names) {
-		if name == "" {
+		if name == "" { // an erased or unknown name, whose pattern would match between any two separators
 			continue
 		}
 		wholeWord, err := regexp.Compile(`(?i)(^|[^\pL\pN])` + regexp.QuoteMeta(name) + `($|[^\pL\pN])`)
@@ -216,7 +220,7 @@ func (c *Case) desk() view.Desk {
 // it has a role for that, or else the first that is bound to such a role. It returns "" if there is none, or if that
 // district no longer receives for this one.
 func (c *Case) unitOfReceiver() string {
-	if c.Receiver == nil {
+	if c.Receiver == nil { // it is set only to describe a case that another district took in
 		return ""
 	}
 	org := c.Receiver.Organisation()
@@ -225,6 +229,7 @@ func (c *Case) unitOfReceiver() string {
 		return ""
 	}
 
+	// The officer may since have left or changed posts. The applicant still needs a desk to turn to, hence first.
 	_, officer := c.File.TakenInBy()
 	var first string
 	for _, role := range c.Machine.Open.By {

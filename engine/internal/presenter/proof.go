@@ -29,9 +29,10 @@ func Proved(proof *view.CaseProof, state *register.State, entries []casefile.Ent
 	for i := range proved.File.Clocks {
 		timer := &proved.File.Clocks[i]
 		limit := view.ProvedLimit{Clock: proved.clock(timer), Started: timer.Started}
-		if timer.Limit.Unit != 0 {
+		if timer.Limit.Unit != 0 { // a limit that lasts until a date, or is stated only in words, has no length
 			limit.Length = timer.Limit.Text().In(lang)
 		}
+		// The procedure is rebuilt from as much of the proof as could be read, so it may lack the clock.
 		if clock := proved.Machine.Clock(timer.Name); clock != nil {
 			limit.Basis = clock.Basis
 		}
@@ -53,6 +54,8 @@ func caseOfProof(proof *view.CaseProof, state *register.State, entries []casefil
 		_ = casefile.Apply(proved.File, &entries[i]) // the check has applied it
 	}
 
+	// The versions come in the order in which the case ran them, so the last is current. A proof need not have their
+	// texts; names then stand in for titles.
 	for i, definition := range slices.Concat([]string{proof.Definition}, proof.Migrations) {
 		var texts provedTexts
 		if i < len(proof.Texts) {
@@ -88,6 +91,7 @@ func (c *Case) provedSummary() view.Case {
 		Zone:       c.Calendar().Zone(),
 	}
 
+	// The title of its last step would hide that the case was voided.
 	if file.Voided {
 		doc.StateTitle = casefile.VoidedTitle.In(c.Lang)
 	}
@@ -98,6 +102,7 @@ func (c *Case) provedSummary() view.Case {
 
 	doc.Holder = new(c.Holder(file.Holder))
 	doc.Holder.RoleTitle = c.title(c.Labels.Roles, file.Holder.Role)
+	// The procedure is rebuilt from as much of the proof as could be read. If it lacks the state, the title stands in.
 	doc.Duty = &doc.StateTitle
 	if i := slices.IndexFunc(c.Machine.States, func(s *procedure.State) bool { return s.Name == file.State }); i >= 0 {
 		doc.Duty = new(c.Machine.States[i].Duty.In(c.Lang))

@@ -49,7 +49,7 @@ func (d *District) RegisterHistory(
 			After:    rawJSON(change.Body),
 		}
 
-		// A calendar or a framework is shown by its version, in place of its whole content.
+		// The body of a calendar or a framework is a large document, so the row shows its version in place of it.
 		if change.Kind == register.CalendarKind || change.Kind == register.FrameworkKind {
 			version, _ := json.Marshal(change.Key) // cannot fail for a string
 			row.Before = rawJSON(versions[change.Kind])
@@ -144,6 +144,8 @@ func (d *District) newChangeDescriber(
 		}
 	}
 
+	// A change may name a unit before the record that defines it, so each unit starts out with its first title.
+	// changeDescriber.unit replaces that title when it reaches a later one. An empty body dissolves a unit.
 	for _, change := range changes {
 		definesUnit := change.Kind == string(organisation.UnitFact) && change.Body != ""
 		if !definesUnit || describer.units[change.Key] != "" {
@@ -247,6 +249,7 @@ func (r *changeDescriber) describeFact(change *register.Change) (string, error) 
 	case organisation.TighteningFact:
 		return describeAs(change, r.tightening)
 	case organisation.ContinuesFact:
+		// A removal needs no wording, because loading a file keeps the districts that are continued already.
 		return r.Say("continues ") + titleOf(r.units, change.Key), nil
 	case organisation.ContinuedByFact:
 		return r.Say("part of ") + titleOf(r.units, change.Key) + textIf(isRemoved, r.Say(": removed")), nil
@@ -458,8 +461,8 @@ func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string 
 	return r.nowAndBefore(r.Say("indicators"), edition(old), edition(now))
 }
 
-// Renamed describes how the title of a district and the details of some officers differ. It
-// spells out no login or address.
+// Renamed describes how the title of a district and the details of some officers differ. It spells out no login or
+// address: a scheduled plan stores these texts, and erasing an officer removes only their names from them.
 func Renamed(before, after *Names, officers []string) []i18n.Text {
 	var changes []i18n.Text
 	if before.District != after.District {

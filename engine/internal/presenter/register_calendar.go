@@ -29,7 +29,7 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	}
 
 	parts = append(parts, r.changedDays(old, now)...)
-	if len(parts) == 0 {
+	if len(parts) == 0 { // the calendars differ in something that is not compared here
 		parts = append(parts, r.Say("corrected, with the same closures"))
 	}
 

@@ -38,6 +38,8 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		Day:           c.slipDay(hist.Calendar.DateOf(entry.At)),
 	}
 
+	// The control sheet follows the case from unit to unit. No entry issues it and it is not addressed to the
+	// applicant, so it is dated as of the end of the history, and needs none of the details below.
 	if kind == view.SlipControl {
 		slip.Day = c.slipDay(hist.Calendar.DateOf(hist.Until))
 		slip.Due = c.slipDue(hist.Calendar, due)
@@ -81,10 +83,12 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 			slip.Documents = append(slip.Documents, c.DocumentTitle(name))
 		}
 	case view.SlipRefusal:
+		// A refusal that was signed before it was issued is a decision on the case, and bears its signer's name.
 		if signature := hist.SignatureOf(at); signature != nil {
 			c.makeSignedRefusal(&slip, signature)
 		}
 	case view.SlipApology:
+		// An apology states both the date that was promised until then and the new one.
 		before, _ := PromisedDue(entry.Before.Clocks)
 		slip.Before = c.slipTime(hist.Calendar, before)
 	}
@@ -271,9 +275,11 @@ func (c *Case) RegisterRow() view.SlipCase {
 		}
 		row.Notes = []string{ending}
 	} else if c.Ending().IsRefusal {
+		// A refusal that awaits collection leaves the case open, and its date in Decided would pass for a result's.
 		row.Notes = []string{c.say("Refused")}
 	}
 
+	// The register records how the result was handed over and paid for, and none of the case's other values.
 	for _, field := range c.fields(c.Values()) {
 		switch field.Name {
 		case procedure.CollectedBy:
@@ -433,7 +439,7 @@ func (c *Case) handovers() []view.SlipHandover {
 			Note:   c.Labels.Events[entry.Event].In(c.Lang),
 		}
 
-		if entry.ByOfficer() {
+		if entry.ByOfficer() { // no officer hands the case over if the engine or the applicant moves it
 			row.Giver = c.OfficerAt(entry.Actor, entry.At)
 		}
 

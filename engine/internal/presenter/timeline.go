@@ -115,9 +115,11 @@ func (b *timelineBuilder) addPath() {
 			end = next.EffectiveAt()
 		}
 
+		// A segment does not begin before the one that precedes it, even if its entry takes effect earlier.
 		start = calendar.Later(start, entry.EffectiveAt())
 		if entry.Kind.ChangesState() || entry.Kind == casefile.Supplied {
-			// These may take effect before earlier entries.
+			// These entries change where the case is or what it waits for. If one takes effect before earlier entries,
+			// what was drawn after that instant no longer holds.
 			start = entry.EffectiveAt()
 			b.cutPath(start)
 		}
@@ -196,7 +198,7 @@ func (b *timelineBuilder) addGap(entry *history.Entry) {
 	if !entry.StatedSupply().IsZero() {
 		segment.Title = b.c.say("Received, but not yet entered")
 	}
-	if entry.Gap.Wait != "" {
+	if entry.Gap.Wait != "" { // the holder only waited in that time, and is not drawn as working
 		segment.Kind = view.SegmentPaused
 	}
 	b.cutPath(segment.From)
@@ -205,6 +207,7 @@ func (b *timelineBuilder) addGap(entry *history.Entry) {
 
 // addGapAtOtherDesk adds the time for which documents lay at the desk of another district, in a lane of that desk.
 func (b *timelineBuilder) addGapAtOtherDesk(e *history.Entry) {
+	// The desk has no known title if its district no longer receives for this one.
 	desk := b.c.say("The desk that received the case")
 	if b.c.unitOfReceiver() != "" {
 		desk = b.c.desk().Title
@@ -220,7 +223,8 @@ func (b *timelineBuilder) addGapAtOtherDesk(e *history.Entry) {
 	lane := &b.Lanes[segment.Lane]
 	used := b.c.History.Calendar.Between(segment.From, segment.To)
 	lane.Used += used
-	if b.use.IsLate { // in a late case, the whole gap counts as excess
+	// That desk has no allowance of its own, so in a late case all its time counts as excess.
+	if b.use.IsLate {
 		lane.Excess += used
 		segment.OverAt = segment.From
 	}
@@ -317,7 +321,7 @@ func (b *timelineBuilder) requestStatus(id string) (time.Time, string) {
 
 // addLoops adds the findings of loops, and joins those that overlap.
 func (b *timelineBuilder) addLoops() {
-	if len(b.Segments) == 0 {
+	if len(b.Segments) == 0 { // a loop is a frame around segments
 		return
 	}
 
@@ -376,6 +380,7 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 	// That clock stopped when the case was settled, so its due date is the one to compare with.
 	b.Due = hist.Case.Clocks[i].Due
 	b.IsOverdue = b.Due.Before(hist.Settled)
+	// Calling a case early that produced no result would credit the office with work that it did not do.
 	if !b.IsOverdue && endedWithoutResult(hist) {
 		return
 	}
@@ -445,6 +450,7 @@ func (b *timelineBuilder) addCause(cause *finding.StepUse) {
 		b.Cause.Summary = c.say("%s: %s over", unit, view.WorkingSpan(cause.Excess(), day))
 	}
 
+	// A step can overrun while the case as a whole is in time, and then no time is said to be lost.
 	b.Heading = c.say("A step took too long at %s", b.Cause.Summary)
 	if b.use.IsLate {
 		b.Heading = c.say("The time was lost at %s", b.Cause.Summary)
@@ -464,7 +470,7 @@ func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
 	}
 
 	for _, seen := range d.Seen {
-		if !seen.Condition.IsOpen() {
+		if !seen.Condition.IsOpen() { // lists may go on naming a case after its end, when nobody has it
 			continue
 		}
 
@@ -473,6 +479,7 @@ func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
 			builder.Lanes = append(builder.Lanes, view.TimelineLane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
 		}
 
+		// A list stands for its whole day, but today's segment stops at now, and none may end before it begins.
 		from := cal.Midnight(seen.Day)
 		to := calendar.Later(from, calendar.Sooner(cal.Midnight(seen.Day+1), now))
 		if last := len(builder.Segments) - 1; last >= 0 && cal.Between(builder.Segments[last].To, from) == 0 {
@@ -480,6 +487,7 @@ func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
 		}
 
 		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Kind: view.SegmentListed, Title: seen.Status}
+		// The time of a wait or a suspension is not the unit's, so it is drawn but not counted as used.
 		if seen.Condition.IsWaiting() || seen.Condition == externallist.Suspended {
 			segment.Kind = view.SegmentPaused
 		} else {

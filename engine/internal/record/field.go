@@ -30,6 +30,7 @@ func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []sto
 			Name:  store.SearchPrefix + fieldExactMark + name,
 			Value: []byte(FieldSearchText(name, value)),
 		})
+		// A value without letters or digits has no words, and is found only by its exact text.
 		if words := SearchValues(name, value); len(words) > 0 {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldWordsMark + name,

@@ -83,11 +83,12 @@ func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 		Changed:   c.At,
 		Due:       casefile.StatusOf(m, c).Due,
 	}
-	if !c.Ended() {
+	if !c.Ended() { // Late finds the cases in which work is overdue, and none is owed in an ended one
 		summary.Late = lateAfter(m, c)
 	}
 
-	// The marks keep the counts of confidential cases and of children apart from those of other cases.
+	// The marks keep the counts of confidential cases and of children apart from those of other cases. There is one
+	// mark at most, and a confidential child gets the one that keeps it out of shared figures.
 	switch {
 	case m.Confidential:
 		summary.Found = store.ConfidentialMark
@@ -387,7 +388,7 @@ func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.Priv
 // searchValuesOfOne returns the search values for one private value of an entry. Only the applicant, documents, and
 // fields that hold a string or a personal number have any.
 func searchValuesOfOne(m *procedure.Machine, e *casefile.Entry, private store.PrivateValue) []store.PrivateValue {
-	if len(private.Value) == 0 {
+	if len(private.Value) == 0 { // an erasure leaves an empty value, by which the case must not be found
 		return nil
 	}
 	if private.Name == ApplicantName {
@@ -397,7 +398,9 @@ func searchValuesOfOne(m *procedure.Machine, e *casefile.Entry, private store.Pr
 	document := slices.IndexFunc(e.Documents, func(d casefile.Document) bool { return d.Name == private.Name })
 	if document >= 0 {
 		found := fileSearchValues(e.Documents[document])
-		if e.Opening != nil { // for the search for duplicates
+		// A new application is compared with the scans that earlier ones were opened with, to detect a duplicate. A
+		// value that cannot be decoded gives no files, and so nothing to compare with.
+		if e.Opening != nil {
 			files, _, _ := DecodeFiles(private.Value)
 			found = append(found, ScanSearchValues(private.Name, files)...)
 		}

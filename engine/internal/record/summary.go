@@ -36,12 +36,13 @@ func FullSummary(
 ) (store.Summary, error) {
 	summary, err := Summary(m, c)
 
+	// Some findings of a voided case stand only until another case replaces it and counts from its receipt.
 	if replacement != finding.NotReplaced {
 		found = finding.Replaced(slices.Clone(found)) // Replaced reuses the slice, which is the caller's
 	}
 	summary.Found = strings.TrimSpace(summary.Found + " " + indicatorIDs(found))
 	summary.AwaitsAnswerFrom = awaitedParties(state, h, found)
-	if c.Pending != nil {
+	if c.Pending != nil { // the mark lets heads find the corrections that await confirmation
 		summary.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + summary.AwaitsAnswerFrom)
 	}
 
@@ -85,7 +86,7 @@ func awaitedParties(state *register.State, h *history.History, found []finding.F
 	}
 
 	for _, prompt := range h.Case.Prompts {
-		if prompt.Kind == casefile.Asked {
+		if prompt.Kind == casefile.Asked { // a reminder is a prompt too, but asks for no answer
 			parties = append(parties, prompt.Officer)
 		}
 	}

@@ -119,6 +119,7 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 	case ListKind:
 		return s.addList(r)
 	case ListErasureKind:
+		// The key says all that the state needs. The body has only the reason for the erasure, and is not checked.
 		s.evidence = &evidence{code: r.Key, earlier: s.evidence}
 		return i18n.Text{}
 	case ListReminderKind:
@@ -130,6 +131,7 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 	case ScheduleKind:
 		return s.addSchedule(r)
 	case OverridesKind:
+		// The description is kept as text, to be handed back by [State.LatestOverrides], and is not parsed here.
 		s.overrides = r.Body
 		return i18n.Text{}
 	case OmissionKind:

@@ -89,7 +89,7 @@ func (s *State) Metadata() *Metadata {
 		Bound:        boundDistricts(s.Timeline.Facts()),
 		Withdrawals:  s.withdrawals,
 	}
-	if cal := s.LatestCalendar(); cal != nil {
+	if cal := s.LatestCalendar(); cal != nil { // an empty register has none
 		meta.setCalendar(cal)
 	}
 
@@ -156,7 +156,8 @@ func (s *State) runOf(procedure string, began time.Time) Run {
 		return run
 	}
 
-	// The district no longer runs the procedure, so the list of its versions ends with 0.
+	// The district no longer runs the procedure, so the list of its versions ends with 0, and the one before that is
+	// the last that it ran.
 	if versions := s.Timeline.Versions(procedure); len(versions) > 1 {
 		run.Last = versions[len(versions)-2]
 	}

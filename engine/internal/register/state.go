@@ -149,6 +149,7 @@ func (s *State) fold(records []Record) error {
 
 	timeline, err := s.Timeline.With(s.Position, s.At, s.Zone(), facts)
 	if err != nil {
+		// Blame the fact that the error names. An error that names none goes to the first record of the instant.
 		faulty := firstPosition
 		if changeErr, ok := errors.AsType[*organisation.ChangeError](err); ok {
 			faulty = factPositions[changeErr.Index]
@@ -162,6 +163,7 @@ func (s *State) fold(records []Record) error {
 // apply puts the content of a record in force, or returns why it is invalid. It does not apply a fact of the
 // organisation but reports it, because the facts of one instant must be applied together.
 func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
+	// The district's first title is a part of its first record, of whatever kind. Later ones have records of TitleKind.
 	if rec.Title != "" {
 		if reason := s.setTitle(rec.Title); !reason.IsZero() {
 			return false, reason
@@ -428,12 +430,14 @@ func (s *State) RecordsForFile(
 		return nil, fmt.Errorf("%w: district %q, not %q", ErrInvalidFile, f.District, s.District)
 	}
 	for _, fault := range f.Check() {
-		if !fault.Warning {
+		if !fault.Warning { // a warning is advice, and does not keep a file from being recorded
 			return nil, fmt.Errorf("%w: %s: %s", ErrInvalidFile, fault.Path, fault.Text.EN)
 		}
 	}
 
 	changes := s.calendarChange(cal) // WithOverrides expects it first
+	// The register remembers the highest revision, so that an older file can be recognised. A lower one, or the 0 of a
+	// file without revisions, must not replace it.
 	if f.Revision > s.Revision {
 		changes = append(changes, Record{Kind: RevisionKind, Body: strconv.Itoa(f.Revision)})
 	}
@@ -510,6 +514,7 @@ func recordsOf(facts []organisation.Fact) []Record {
 // chain numbers, links and hashes changes, in place, as the next records of the register. The error wraps ErrBackdated
 // or ErrLeft.
 func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, error) {
+	// Recording nothing is no change, so it succeeds even with an earlier time or in a district that has left.
 	if len(changes) == 0 {
 		return changes, nil
 	}
@@ -530,7 +535,7 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 		rec.At = at
 		rec.By = by
 		rec.Prev = prev
-		rec.Virtual = s.Virtual && rec.Position == 1
+		rec.Virtual = s.Virtual && rec.Position == 1 // a fold takes the kind of clock from the first record
 		rec.seal()
 		prev = rec.Hash
 	}
