@@ -120,10 +120,10 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 		doc.Explanation = new(unknownDue.In(c.Lang))
 		return nil
 	}
-	doc.Proof = &proof
 	if err != nil {
 		return err
 	}
+	doc.Proof = &proof
 
 	// A district may have set itself a shorter limit, which gets a proof too. It tightens one of the alternative limits
 	// of a clock or state, and so applies only if that is the one which this run got.
@@ -132,10 +132,10 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 			continue
 		}
 		target, err := count(tightened.Limit)
-		doc.District = new(view.NewDue(target))
 		if err != nil {
 			return err
 		}
+		doc.District = new(view.NewDue(target))
 	}
 	return nil
 }

@@ -161,7 +161,7 @@ func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 	// The national portal counts a second request for documents as late, so the form warns of an earlier one. A case
 	// that is described without its History gets no such warning.
 	if needs(procedure.NeedLacks) && c.History != nil {
-		asksForDocuments := func(e history.Entry) bool { return len(e.Lacks) > 0 && e.Kind != casefile.Erased }
+		asksForDocuments := func(e history.Entry) bool { return len(e.Lacks) > 0 }
 		if i := slices.IndexFunc(c.History.Entries, asksForDocuments); i >= 0 {
 			doc.AskedBefore = c.History.Entries[i].Seq
 		}
