@@ -82,33 +82,33 @@ func (c *Case) handoverClauses(e *casefile.Entry) []string {
 }
 
 // contentClauses says what an entry asks for, records and issues, and which child cases it opens.
-func (c *Case) contentClauses(e *casefile.Entry) []string {
+func (c *Case) contentClauses(entry *casefile.Entry) []string {
 	var clauses []string
-	if len(e.Lacks) > 0 {
-		clauses = append(clauses, c.lacking(e.Lacks))
+	if len(entry.Lacks) > 0 {
+		clauses = append(clauses, c.lacking(entry.Lacks))
 	}
 
 	// The values of the opening are the whole application form, which would swamp the sentence. The action of a
 	// correction lists its own values. Of a personal value, the entry has only a commitment and nothing to show.
-	if e.Kind != casefile.Opened && e.Correction == nil {
-		for i := range e.Data {
-			if datum := &e.Data[i]; datum.Commitment.IsZero() {
+	if entry.Kind != casefile.Opened && entry.Correction == nil {
+		for i := range entry.Data {
+			if datum := &entry.Data[i]; datum.Commitment.IsZero() {
 				clauses = append(clauses, c.title(c.Labels.Data, datum.Name)+": "+c.value(datum))
 			}
 		}
 	}
 	// The case has moved on without this answer, so the answer's values are withheld. Say why it has no effect.
-	if e.Kind == casefile.ChildEnded && e.Child.WasActedOn {
+	if entry.Kind == casefile.ChildEnded && entry.Child.WasActedOn {
 		clauses = append(clauses, c.say("this answer is used only if the case returns to its wait for this request"))
 	}
 
-	for _, issued := range e.Issued {
+	for _, issued := range entry.Issued {
 		clauses = append(clauses, issuedTitles[issued].In(c.Lang))
 	}
-	for _, document := range e.IssuedFiles {
+	for _, document := range entry.IssuedFiles {
 		clauses = append(clauses, c.say("documents::issues: ")+c.DocumentTitle(document.Name))
 	}
-	for _, request := range e.ChildRequests {
+	for _, request := range entry.ChildRequests {
 		title := cmp.Or(c.childTitle(request.Name, request.Procedure), request.Name)
 		clauses = append(clauses, c.say("opens child case: ")+title)
 	}

@@ -204,10 +204,10 @@ func issuesRefusal(move *procedure.Move) bool {
 
 // actorTitle returns the title for an element of Option.By. A role may have the name of one of
 // the actors of built-in commands, of which only a resumption is made by roles.
-func (c *Case) actorTitle(o *casefile.Option, by string) string {
-	switch r := c.Machine.Role(by); {
-	case r != nil && (o.Move != nil || o.Event == casefile.EventResume):
-		return r.Title.In(c.Lang)
+func (c *Case) actorTitle(option *casefile.Option, by string) string {
+	switch role := c.Machine.Role(by); {
+	case role != nil && (option.Move != nil || option.Event == casefile.EventResume):
+		return role.Title.In(c.Lang)
 	case by == procedure.ByApplicant:
 		return c.say("the applicant")
 	case by == procedure.ByParent:
@@ -230,7 +230,7 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 		return c.say("the head of the holding unit")
 	// What remains is the holder. Once the case is locked to an officer, their colleagues cannot work on it, and a
 	// release is about the officer who has the case, so these name the officer and not the unit.
-	case c.File.Holder.IsLocked(), o.Event == casefile.EventRelease:
+	case c.File.Holder.IsLocked(), option.Event == casefile.EventRelease:
 		return c.say("the holder: ") + c.officer(c.File.Holder.Officer)
 	}
 	return c.say("the holding unit")

@@ -71,33 +71,33 @@ func Key(district, id string) (store.Key, error) {
 
 // Summary returns the part of a case's summary that follows from its last entry. The caller adds
 // the fields that depend on the calendar, the findings and the current time.
-func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
+func Summary(machine *procedure.Machine, file *casefile.Case) (store.Summary, error) {
 	summary := store.Summary{
-		Seq:       c.Seq,
-		Procedure: c.Procedure,
-		State:     c.State,
-		Outcome:   string(c.Outcome),
-		Unit:      c.Holder.Unit,
-		Officer:   c.Holder.Officer,
-		Opened:    c.Opened,
-		Changed:   c.At,
-		Due:       casefile.StatusOf(m, c).Due,
+		Seq:       file.Seq,
+		Procedure: file.Procedure,
+		State:     file.State,
+		Outcome:   string(file.Outcome),
+		Unit:      file.Holder.Unit,
+		Officer:   file.Holder.Officer,
+		Opened:    file.Opened,
+		Changed:   file.At,
+		Due:       casefile.StatusOf(machine, file).Due,
 	}
-	if !c.Ended() { // Late finds the cases in which work is overdue, and none is owed in an ended one
-		summary.Late = lateAfter(m, c)
+	if !file.Ended() { // Late finds the cases in which work is overdue, and none is owed in an ended one
+		summary.Late = lateAfter(machine, file)
 	}
 
 	// The marks keep the counts of confidential cases and of children apart from those of other cases. There is one
 	// mark at most, and a confidential child gets the one that keeps it out of shared figures.
 	switch {
-	case m.Confidential:
+	case machine.Confidential:
 		summary.Found = store.ConfidentialMark
-	case c.Parent.Case != "":
+	case file.Parent.Case != "":
 		summary.Found = store.ChildMark
 	}
 
 	var err error
-	summary.Case, err = uuid.Parse(c.ID)
+	summary.Case, err = uuid.Parse(file.ID)
 	return summary, err
 }
 
