@@ -334,8 +334,10 @@ func (a *audit) auditBackupMark() error {
 	return nil
 }
 
-// readClock reads what the store says of its clock and of itself.
+// readClock reads the store's time, the kind of its clock, and whether it is a copy.
 func (a *audit) readClock() error {
+	// Clock reports an invalid stored time as a *store.CorruptError, which is a discrepancy. Copy validates nothing and
+	// has no such error, so its failure just means that the store could not be read.
 	now, isVirtual, err := a.Clock()
 	if err != nil {
 		return a.attribute(err, "", 0)

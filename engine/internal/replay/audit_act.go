@@ -127,7 +127,7 @@ func (ca *caseAudit) liftingActs() []act {
 	var acts []act
 	changes := ca.limitChanges.calendars
 	for _, run := range ca.history.Recounts {
-		if run.Lifted == nil {
+		if run.Lifted == nil { // the new due date has withdrawn no lateness
 			continue
 		}
 
@@ -141,7 +141,7 @@ func (ca *caseAudit) liftingActs() []act {
 		lifting := recordAct(view.CheckClosure, rec, what, nil)
 		if isStep := run.Timer == procedure.VisitClock; isStep {
 			lifting.what = i18n.T("%v, so that a finished step is no longer late", what)
-			lifting.isEvidence = true
+			lifting.isEvidence = true // so that its line does not claim that the cases would be late
 		}
 		acts = append(acts, lifting)
 	}
@@ -212,6 +212,7 @@ func (ca *caseAudit) versionActs() []act {
 
 	// The case may have an earlier version than the one in force at its opening. That is nobody's act if it inherited
 	// the version from a voided case that it replaces, and no earlier receipt was confirmed or declined since.
+	// An opinion has no adoptions to compare with, because it is adopted with the procedure that asks for it.
 	inheritsVersion := choice.entry == opening && !ca.c.Predecessor.Receipt.IsZero()
 	if len(adoptions) > 0 && !inheritsVersion {
 		inForce := adoptions[len(adoptions)-1].machine
@@ -299,6 +300,7 @@ func (ca *caseAudit) migrationActs() []act {
 
 		before := former[0]
 		former = former[1:]
+		// versionActs lists such a migration as the act of whoever stated or declined the earlier receipt.
 		if migration.ForReceipt {
 			continue
 		}
@@ -354,13 +356,15 @@ func (ca *caseAudit) correctionActs() []act {
 		entry := &ca.entries[i]
 		switch entry.Kind {
 		case casefile.Corrected:
+			// A value that no guard or limit reads cannot have moved a due date.
 			if slices.ContainsFunc(entry.Data, isReadByRules) {
 				undo := ca.withoutCorrection(entry)
 				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textCorrected, undo))
 			}
 
 		case casefile.Voided:
-			// A case that is voided as a duplicate no longer counts as late.
+			// A late case that is voided as a duplicate leaves the figures at once. One that is voided for another
+			// reason counts as late until another case replaces it, and refilingActs examines that one.
 			if entry.Correction.DuplicateOf != "" && hasOverdueClock(ca.entries) {
 				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil))
 			}
@@ -463,6 +467,7 @@ func (a *audit) reportActs() {
 
 		origin := a.origin(line.first, key.by, key.record)
 		effect := i18n.T("cases that would be late without that")
+		// Such an act is listed whatever its effect, so the line must not claim that its cases would be late.
 		if key.isEvidence {
 			effect = i18n.T("count::cases")
 		}

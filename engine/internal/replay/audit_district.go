@@ -227,6 +227,7 @@ func (a *audit) auditPage(rows []store.Row) (finish func() error) {
 		return func() error { return inOrder(first, second) }
 	}
 	if err != nil {
+		// If the error is damage, the page has been narrowed down to this one case.
 		return failWith(a.attribute(err, rows[0].Case.String(), rows[0].Seq))
 	}
 
@@ -491,7 +492,7 @@ func (a *audit) auditNames() error {
 		a.names = names
 		return nil
 	}
-	if a.isAuditCopy {
+	if a.isAuditCopy { // names are personal data, which such a copy is made without
 		return nil
 	}
 

@@ -55,7 +55,7 @@ func (ca *caseAudit) noteFindings() {
 		case entry.Channel == casefile.ChannelCommandLine:
 			fromCommandLine++
 		case entry.Service != "" && entry.ByOfficer():
-			if byService == nil {
+			if byService == nil { // made on demand, to spare an allocation for each case without such entries
 				byService = map[string]int64{}
 			}
 			byService[entry.Service]++
@@ -200,6 +200,7 @@ func (a *audit) reportRestore(rec *register.Record, epoch register.Epoch) {
 	if epoch.Cause == register.Promoted || epoch.Cause == register.FailedOver {
 		what = i18n.T("a standby took over: %v", what)
 	}
+	// The number tells the office after which case to look for lost ones. It is empty if none was issued lately.
 	if epoch.LastNumber != "" {
 		what = i18n.T("%v; the last case number that survived is %s", what, epoch.LastNumber)
 	}

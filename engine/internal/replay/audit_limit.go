@@ -61,6 +61,7 @@ func (a *audit) newLimitChanges() limitChanges {
 			}
 
 			if dates := changedDates(before, after); len(dates) > 0 {
+				// Other regular hours change dates throughout the calendar, so a list of those would tell nothing.
 				text := i18n.T("set a calendar with its own working hours and closed days")
 				if hasSameSessions(before, after) {
 					text = describeDates(dates, after.DateOf(rec.At), a.zone, isFirst)

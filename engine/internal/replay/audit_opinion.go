@@ -75,6 +75,7 @@ func (ca *caseAudit) readRequest(child *casefile.Opening) (*casefile.ChildReques
 		}
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
+			// The damage is in the parent's journal, so the discrepancy names the parent and not this case.
 			return nil, ca.audit.discrepancy(parent.Case, rec.Seq, journal.Unreadable(err))
 		}
 

@@ -54,6 +54,7 @@ func (a *audit) damagedPlans() ([]string, error) {
 		district, id, _ := strings.Cut(key, "/")
 		digest := schedule[key].Digest
 		isScheduled := digest != ""
+		// DamagedPlans has checked the district's own plans, and one that is no longer scheduled has no digest.
 		if district == a.district.Name || !isScheduled {
 			continue
 		}

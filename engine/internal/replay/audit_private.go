@@ -48,7 +48,8 @@ func (ca *caseAudit) auditPrivate() error {
 	}
 	ca.collectAbsent(present)
 
-	// If a value is missing, that is the discrepancy, and not the search values that it has left behind.
+	// If a value is missing, that is the discrepancy, and not the search values that it has left behind. notePrivate
+	// follows it up. An audit copy lacks its values by design, so there an absence is no reason to stop.
 	isUnexplained := func(absent absentValue) bool { return !ca.recordsErasure(absent.commitment) }
 	if !ca.isAuditCopy && slices.ContainsFunc(ca.absent, isUnexplained) {
 		return nil
@@ -151,7 +152,7 @@ func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefi
 		return ca.discrepancy(value.Seq, i18n.T("the file of the document %q is not the one that was submitted", value.Name))
 	case lacksFile:
 		ca.goneFiles = append(ca.goneFiles, absentValue{seq: value.Seq, name: value.Name, commitment: commitment})
-	case len(files) > 0:
+	case len(files) > 0: // a document without files must not count as a verified attachment
 		ca.intactFiles++
 	}
 	return nil
@@ -167,6 +168,7 @@ func isForSearch(p store.PrivateValue) bool {
 func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	unmatched := ca.deriveSearchValues(values)
 	for _, stored := range values {
+		// An erased search value keeps its empty row, but the value from which it was derived is gone.
 		isErased := len(stored.Value) == 0
 		if !isForSearch(stored) || isErased {
 			continue

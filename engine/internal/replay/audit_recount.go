@@ -49,11 +49,13 @@ func (r *recount) decisiveActs(versions, others []act) []act {
 			break
 		}
 	}
+	// Without other acts there is nothing to combine, and each version has been tried alone.
 	if len(decisive) > 0 || len(others) == 0 {
 		return decisive
 	}
 
-	// No act matters alone. Try all the others together, and then those with one version at a time.
+	// No act matters alone, but two may each have been enough to save the case, so that undoing one changes nothing.
+	// Try all the others together, unless there is just one, and then those with one version at a time.
 	if len(others) > 1 && r.isWorseWithout(others...) {
 		return others
 	}
@@ -80,6 +82,7 @@ const (
 func (r *recount) isWorseWithout(acts ...act) bool {
 	var premises casefile.Premises
 	for _, undone := range acts {
+		// correctionActs gives no undo to an act whose effect it has already seen in the journal.
 		if undone.undo == nil {
 			return true
 		}

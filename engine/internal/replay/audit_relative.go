@@ -26,7 +26,7 @@ func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 	if opening.Parent.Case != "" {
 		none.Excluded = opening.Predecessor.Excluded
 	}
-	if reflect.DeepEqual(opening.Predecessor, none) {
+	if reflect.DeepEqual(opening.Predecessor, none) { // the opening describes no earlier case
 		return nil
 	}
 
@@ -43,6 +43,7 @@ func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 		ca.earlier = past.Case()
 	}
 
+	// A forged opening may be dated before the district's first calendar. auditEditions has not checked that yet.
 	cal := ca.state.CalendarAt(entry.At)
 	if cal == nil || !past.Matches(entry, cal) {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
@@ -121,6 +122,7 @@ func (ca *caseAudit) auditChildNumbers() error {
 			return row.Number == store.Number{Series: want.Series + epoch.ChildMark(ca.c.Opened), Count: want.Count}
 		})
 		if !isMarked {
+			// The wrong number is in the child's row, so the discrepancy names the child and its district.
 			d := ca.audit.discrepancy(child.ID, 1, journal.Differs("number", row.Number, want))
 			d.District = row.District
 			return d
@@ -171,6 +173,8 @@ func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *casefile.Entry)
 	if err != nil {
 		return nil, err
 	}
+	// The parent's entry names no seq if the child could never be opened. The row is behind that seq if the child is
+	// not in this store, or if a restore has lost its ending.
 	reported := childEnded.Child
 	if reported.Seq == 0 || row.Seq < reported.Seq {
 		return nil, nil

@@ -214,6 +214,7 @@ func (a *audit) auditTree(tree *sealedTree) error {
 		return nil
 	}
 
+	// If the bad seal covers no more than the last good one, min keeps the range from beginning after its end.
 	sealed, _, _ := tree.read(firstBad)
 	hasShrunk := sealed > tree.size
 	what := i18n.T("%v was changed somewhere from position %d to %d", tree.name, min(intact+1, sealed), sealed)
@@ -278,6 +279,7 @@ func (a *audit) addCover() {
 		previous = held
 	}
 
+	// A district without a valid seal is named as such. The figures below qualify what seals prove, so it adds nothing.
 	if previous == nil {
 		a.cover.Unsealed = append(a.cover.Unsealed, a.district.Name)
 		return

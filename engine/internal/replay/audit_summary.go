@@ -91,6 +91,7 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Repl
 		ca.history = past
 	}
 
+	// The replacement is that of the case as it is now, which may have been voided only after the first seq entries.
 	if !folded.Voided {
 		replacement = finding.NotReplaced
 	}
@@ -163,7 +164,8 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	}
 
 	// The case that replaces a voided one may have been opened, dropped or reopened since the summary was written.
-	// That excuses a difference only if the summary is due for renewal within maxSummaryLag.
+	// That excuses a difference only if the summary is due for renewal within maxSummaryLag. A case that has no
+	// replacement now had none before either, so there is nothing else to try for it.
 	replacements := []finding.Replacement{ca.replacement}
 	isRenewedSoon := hasRefresh && got.RefreshAt.Sub(now) <= maxSummaryLag
 	if ca.replacement != finding.NotReplaced && isRenewedSoon {
@@ -276,6 +278,7 @@ func (ca *caseAudit) noteFigures() {
 	isOpen := summary.Outcome == ""
 	isSettled := !summary.Settled.IsZero()
 
+	// As in the overview, a child case is no application, but it does count as overdue when its office is late.
 	figures := &ca.figures
 	countIf(&figures.Cases, isApplication)
 	countIf(&figures.Open, isApplication && isOpen)
@@ -331,10 +334,12 @@ func (a *audit) auditTotals() error {
 		return failed(view.CheckSummary, damage)
 	}
 
+	// An error that is left means that the check could not run. It does not put the recomputed figures in doubt.
 	a.verdict.Figures = append(a.verdict.Figures, a.figures)
 	if err != nil {
 		return err
 	}
+	// In a live store, the cursor and the count also reflect what has been written since the audit began.
 	if a.IsLive() {
 		return nil
 	}

@@ -43,6 +43,8 @@ func (a *audit) newTimeline() timeline {
 
 	for i := range a.seals {
 		held := &a.seals[i]
+		// If a restore has lost the end of a seal, other entries have taken those positions, so its size is no fence.
+		// auditCommandTime uses such a seal only for the entries that are said to have survived.
 		if held.lostLog == 0 {
 			times.fences = append(times.fences, fence{position: held.Log.N, seal: held, at: held.Received})
 		} else {
@@ -166,6 +168,7 @@ func (a *audit) auditTimes() error {
 		return nil
 	}
 
+	// The latest seal that lacks a record gives the narrowest period in which the record was entered, so it goes first.
 	for i := range slices.Backward(a.seals) {
 		held := &a.seals[i]
 		// If a restore has replaced records that a seal covers, the seal's size says nothing about the present ones.

@@ -73,6 +73,7 @@ func Backup(
 			return c.result, err
 		}
 	}
+	// The mark freezes the copy at the time it was made, and must be the last write. Not every kind of store has one.
 	if marker, ok := to.(store.CopyMarker); ok {
 		return c.result, marker.MarkAsCopy(ctx, c.result.Copy)
 	}
@@ -276,6 +277,7 @@ func (c *copier) copyRegister(ctx context.Context, log *copiedLog, after int64) 
 			log.epoch = rec.At
 		}
 	}
+	// The register need not have grown since an earlier round of copyToEnd, or since a returning district left.
 	if len(records) == 0 {
 		return nil
 	}
@@ -559,7 +561,7 @@ func (c *copier) sealCopy(ctx context.Context, district store.District) error {
 	if err != nil {
 		return err
 	}
-	signed, err := trees.Seal(ctx, false)
+	signed, err := trees.Seal(ctx, false) // the original is no audit copy, so it signs with its secret
 	if err != nil {
 		return err
 	}

@@ -83,7 +83,7 @@ func addAskingVersions(ctx context.Context, s store.Store, district string, vers
 		if err != nil {
 			return err
 		}
-		if rec.Seq != 1 {
+		if rec.Seq != 1 { // the opening names the procedure, so the other entries need not be decoded
 			continue
 		}
 
@@ -92,7 +92,7 @@ func addAskingVersions(ctx context.Context, s store.Store, district string, vers
 			continue // copying the log reports a damaged entry
 		}
 		opening := entry.Opening
-		if opening == nil {
+		if opening == nil { // a damaged journal may begin with another kind of entry, which names no version
 			continue
 		}
 

@@ -25,7 +25,7 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 		if err != nil {
 			return err
 		}
-		if rec.Position > log.Log {
+		if rec.Position > log.Log { // written after the end of the copy was fixed
 			break
 		}
 		entry, err := record.DecodeEntry(rec)

@@ -99,7 +99,8 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 	if err := c.run(ctx); err != nil {
 		return nil, err
 	}
-	// Entries from the future would stop the real clock for the other districts too.
+	// Entries from the future would stop the real clock for the other districts too. Without others, the restore holds
+	// up only its own districts, so it is allowed. A virtual clock has simply been advanced by run.
 	isAhead := !owner.Virtual && c.result.At.Sub(now) >= clock.MaxJump
 	if isAhead && hasOthers {
 		return nil, ErrAhead
@@ -114,7 +115,7 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 // beginEpochs begins the epochs of the restore, and returns the registers of the restored districts that are open. A
 // district that is closed in the backup stays closed, unless this restore is a move.
 func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*register.State, err error) {
-	// Any store can be restored from, and only a backup has the item.
+	// Any store can be restored from, and only a backup has the item. The minute is a timeout for reading it.
 	next, err := epoch.ReadRestoreItem(ctx, c.from.Store, time.Minute)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
@@ -276,6 +277,7 @@ func (c *copier) describeRepeat(ctx context.Context, districts []store.District)
 // copyMissingAttachments copies the attachments that an earlier restore did not find, unless the receiving store
 // has erased them.
 func (c *copier) copyMissingAttachments(ctx context.Context) error {
+	// Either node may have been set up without a place for attachments.
 	if c.from.Attachments == nil || c.options.Attachments == nil {
 		return nil
 	}
