@@ -58,6 +58,8 @@ func reviewCase(c *presenter.Case, from, to time.Time) (caseReview, error) {
 		return caseReview{}, err
 	}
 
+	// An undecided case still needs attention for what was found earlier, so the current period lists that too. But
+	// praise is for the period, and an earlier finding does not cost a unit its praise again.
 	keepsEarlierFindings := isCurrentPeriod && row.IsRemaining
 	for _, f := range found {
 		aroseInPeriod := !f.At.Before(from)
@@ -136,7 +138,7 @@ func sumTimeLost(d *presenter.District, reviews []caseReview, last calendar.Date
 	var all []TimeLost
 	for _, review := range reviews {
 		// The unit is empty if the case is not late in the period, if no unit is responsible for the delay, or if its
-		// parent counts it. A case that lost less than a minute is not listed either.
+		// parent counts it. Less than a minute is too little to list a case for, or to cost anybody their praise.
 		if review.unit == "" || review.lost < time.Minute {
 			continue
 		}

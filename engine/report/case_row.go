@@ -54,11 +54,12 @@ func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
 		IsOverdue:  summary.Overdue,
 		IsStepLate: summary.IsStepLate(),
 	}
-	if due, _ := presenter.PromisedDue(own.File.Clocks); !due.IsZero() {
+	if due, _ := presenter.PromisedDue(own.File.Clocks); !due.IsZero() { // zero if no clock has set a date
 		row.Due = cal.DueDate(due)
 	}
 
-	// While a decision awaits collection, the title of the step would read as if the case were done.
+	// While a decision awaits collection, the title of the step would read as if the case were done. Both tests are
+	// needed: a decision may be issued while an office still owes work, and a withdrawal settles a case without one.
 	isDecided := !own.History.Settled.IsZero() && row.Decided != 0
 	waitsForApplicant := deref(summary.WaitsFor) == string(procedure.WaitsForApplicant)
 	if isDecided && waitsForApplicant {
@@ -74,6 +75,7 @@ func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
 	if !counted.IsChild {
 		row.Flow = counted.Flow
 	}
+	// A result is shown under the unit that the figures count it for, which need not be the one that holds the case.
 	if row.IsSettled {
 		row.Unit = unitTitleOn(own.District, counted.Result.Unit, last)
 	}
@@ -126,6 +128,7 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 	from, to := boundsOf(external.District, first, last)
 	settlement := external.Settlement()
 	row.Flow = finding.FlowOf(cal.Midnight(row.Received), endedAt, settlement, from, to)
+	// As in ownRow, a result is shown under the unit that the figures count it for.
 	if row.IsSettled {
 		row.Unit = unitTitleOn(external.District, settlement.Unit, last)
 	}

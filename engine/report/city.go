@@ -254,6 +254,8 @@ func countDistrict(d *presenter.District, counts []store.Count) DistrictCount {
 		if presenter.IsCirculating(group.Group) {
 			doc.Circulating += cases
 		}
+		// A child case can be late or loop, which needs attention. But it is no application, and its outcome would
+		// count the work on its parent's application twice.
 		if group.IsChild() {
 			doc.Children += cases
 			continue

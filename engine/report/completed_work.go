@@ -28,6 +28,7 @@ func completedWorkIn(loaded *presenter.Case, officer string, from, to time.Time)
 			all = append(all, describeWork(loaded, entry, folded, &ledger, arrivals.withOfficer(folded)))
 			visitEndedBy[entry.Seq] = folded.Visit.Run
 		}
+		// A later entry can extend the due date of a step that has ended, so work that was late may no longer be.
 		for j := range all {
 			recountWork(loaded, &all[j], visitEndedBy[all[j].Entry], entry)
 		}
@@ -139,7 +140,7 @@ func describeWork(
 		Done:      entry.At,
 		Zone:      loaded.Calendar().Zone(),
 	}
-	if entry.For == casefile.Applicant {
+	if entry.For == casefile.Applicant { // a keyword and no officer's id, so NameAt has no name for it
 		work.ForName = view.Keyword(entry.For).In(loaded.Lang)
 	}
 

@@ -30,8 +30,9 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 	}
 	from, to := o.bounds(district)
 	surveyed.From = from
-	surveyed.To = calendar.Sooner(to, o.At)
+	surveyed.To = calendar.Sooner(to, o.At) // the current period has not ended yet
 
+	// Even one district's log is too costly to read at every call if the district is busy.
 	const mayLag = true
 	found, err := readOrReuse(o, district, mayLag, func() ([]finding.OfficeFinding, int, error) {
 		return o.findHabits(ctx, surveyed)
@@ -76,6 +77,7 @@ func (c *call) findHabits(ctx context.Context, s *survey) (found []finding.Offic
 		}
 	}
 
+	// The survey also finds single acts of an office, which the overview does not show.
 	for _, f := range s.Offices {
 		if isHabit(f) {
 			found = append(found, f)

@@ -170,6 +170,7 @@ func (s *survey) inspection(query *InspectionQuery, rounds []caseRound, numbers 
 			Entries: f.Entries,
 			Message: f.Message,
 		}
+		// A row has room for one unit and one officer, so it shows the first party, if the finding names any.
 		if len(f.Parties) > 0 {
 			row.Unit = districtOf[f.Case].UnitTitleAt(f.Parties[0].Unit, f.Since)
 			row.Officer = districtOf[f.Case].OfficerAt(f.Parties[0].Officer, f.Since)
@@ -227,6 +228,7 @@ func (r *roundFinder) add(h *history.History, from time.Time) {
 			continue
 		}
 
+		// Handovers before the period still count as sending, because a case that left then may come back in it.
 		if hasSent[receiver] && !period.At.Before(from) {
 			round.returns++
 		}
@@ -238,6 +240,7 @@ func (r *roundFinder) add(h *history.History, from time.Time) {
 		round.to = period.At
 	}
 
+	// A round trip that the procedure prescribes is nobody's fault, so it is listed only on request.
 	if round.returns > 0 && (hasDetour || r.designed) {
 		r.found = append(r.found, round)
 	}

@@ -25,7 +25,8 @@ func (o *overview) addLate(ctx context.Context) error {
 	o.doc.Overdue = []view.OverdueCase{}
 	for i, district := range o.districts {
 		figures := &o.doc.Districts[i]
-		// Among several districts, one without late cases has nothing to divide, so its cases are not read.
+		// Among several districts, one without late cases has nothing to divide, so its cases are not read. A single
+		// district is read anyway: its figure comes from summaries, which may lag, and its late cases decide on praise.
 		if figures.Overdue == 0 && len(o.districts) > 1 {
 			continue
 		}
@@ -101,6 +102,7 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 		}
 	}
 
+	// The list is a short sample, unless the caller has asked for the urgent cases in order to work through them.
 	limit := maxOverdue
 	if o.query.Urgent {
 		limit = maxUrgentOverdue

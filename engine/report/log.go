@@ -148,6 +148,8 @@ func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID
 			if err != nil {
 				return nil, err
 			}
+			// A case that was opened after the period may count from a receipt within it, which only its row shows. An
+			// open one is selected whatever its receipt: see logQuery.withLater.
 			hasEnded := summary.Outcome != ""
 			if hasEnded && summary.Opened.After(r.to) {
 				later = append(later, summary.Case)

@@ -90,6 +90,7 @@ func unranked(doc NetworkLevel) NetworkLevel {
 // percentages and no entropy.
 func newNetworkLevel(traffic *finding.LevelTraffic, minCases int) NetworkLevel {
 	doc := NetworkLevel{Members: []NetworkMember{}, Pairs: []NetworkPair{}, Cycles: [][]string{}}
+	// A share of a few cases says little: one case out of one would be 100%.
 	percent := func(part, whole, cases int) *float64 {
 		if whole == 0 || cases < minCases {
 			return nil
@@ -119,6 +120,7 @@ func newNetworkLevel(traffic *finding.LevelTraffic, minCases int) NetworkLevel {
 			member.Entropy = new(float64(fanOut.Entropy) / 1000)
 		}
 	}
+	// Betweenness follows every edge, even that of a single handover, and is ranked among members of the same role.
 	for _, centrality := range traffic.Network.Centralities(1, traffic.Role) {
 		member := &doc.Members[memberIndex[centrality.Unit]]
 		member.Betweenness = float64(centrality.Betweenness) / 1e6

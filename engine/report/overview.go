@@ -131,7 +131,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if len(logs) == 0 {
+	if len(logs) == 0 { // there is no district to report on, and Progress without names would read all
 		return nil
 	}
 	progress, err := o.Node.Scheduler.Progress(ctx, slices.Concat(logs...)...)
@@ -145,6 +145,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 	for _, log := range progress {
 		shouldRecount := log.End <= budget || o.isOfPast()
 		isObsolete := false
+		// A log that is too long is still recounted after an upgrade, because it has no summaries that may be shown.
 		if !shouldRecount {
 			if isObsolete, err = o.Node.Summaries.HasObsolete(ctx, log); err != nil {
 				return errmap.Wrap(err)
@@ -152,7 +153,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 			shouldRecount = isObsolete && log.End <= budget+maxRecountedAfterUpgrade
 		}
 
-		if shouldRecount && log.End > 0 {
+		if shouldRecount && log.End > 0 { // an empty log has no cases to count
 			budget -= log.End
 			isRecounted, err := o.recount(ctx, log.District)
 			if err != nil {
@@ -182,6 +183,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
 	}
+	// Stored summaries describe the present. There they are enough, unless some case has changed since.
 	if !o.isOfPast() {
 		changed, err := o.Node.Summaries.Unsummarised(ctx, log)
 		if err != nil {
@@ -253,7 +255,7 @@ func (o *overview) addFigures(ctx context.Context) error {
 			return err
 		}
 		o.described[district] = described
-		if i == 0 {
+		if i == 0 { // an overview has one zone, even if its districts differ
 			o.doc.Zone = described.Calendar().Zone()
 		}
 
@@ -262,6 +264,7 @@ func (o *overview) addFigures(ctx context.Context) error {
 		o.settled[district] = figures.Punctuality
 		o.doc.Cases += figures.Cases
 
+		// External cases have no summaries and must be read one by one, which costs too much for many districts.
 		if o.doc.OmitsExternal {
 			continue
 		}
@@ -299,6 +302,7 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 		figures.Overdue += system.Overdue
 		figures.External.Overdue += system.Overdue
 	}
+	// Each district loads its own lists on its own days, so the systems of several cannot be shown as one set.
 	if len(o.districts) == 1 && len(systems) > 0 {
 		o.doc.Systems = systems
 	}
@@ -390,12 +394,15 @@ func (o *overview) addRows(ctx context.Context) error {
 		if row.Field != "" {
 			fieldByProcedure[i18n.Fold(row.Procedure)] = row.Field
 		}
+		// The queries also find cases that the report does not count, such as child cases. Such a case gets a row only
+		// if it is overdue, so that the rows account for the overview's figure of overdue cases.
 		if row.IsCounted() || row.IsOverdue {
 			o.doc.Rows = append(o.doc.Rows, row)
 		}
 		return true
 	}
 
+	// A case that ended before the period cannot count in it, so the ended ones are limited to those changed since.
 	since := view.TimeRange{From: o.described[district].Calendar().Midnight(first)}
 	for _, query := range []engine.Query{{Open: true}, {Ended: true, Changed: since}} {
 		if err := o.List.Each(ctx, district, query, addRow); err != nil {

@@ -84,9 +84,10 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	query.MinCases = max(query.MinCases, 1)
+	query.MinCases = max(query.MinCases, 1) // compareEnoughCases divides by it
 
 	doc := Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, Query: query}
+	// The ranking compares districts by their findings, which is not what a report on time accounts or a network asks.
 	hasRanking := query.Owner == "" && !query.Network
 	// filtersMatch becomes true at the first district that has the unit, the owner and the procedure of the query.
 	filtersMatch := query.Unit == "" && query.Owner == "" && query.Procedure == ""

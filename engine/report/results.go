@@ -56,6 +56,7 @@ func (o *overview) addResults(ctx context.Context) error {
 		return err
 	}
 
+	// The trend of a period that has not ended stops at this month, because later months would be empty.
 	o.doc.Trend = emptyTrend(min(last, today))
 	o.doc.Units = []UnitCount{}
 	for i, district := range o.districts {

@@ -91,7 +91,7 @@ func (o *overview) addFindings(ctx context.Context) error {
 	}
 
 	for _, district := range o.districts {
-		if o.isMissing(district) {
+		if o.isMissing(district) { // it has not answered, and City.Missing says that no figure includes it
 			continue
 		}
 		if err := o.addReviews(ctx, district); err != nil {
@@ -145,6 +145,8 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 		addToFamily(described, &o.doc.Families[i], reviews)
 	}
 
+	// Lost time is compared among the units of a single district, or else among the districts. Titles and the length of
+	// a working day are those of the period's last day, or of today if that has not come.
 	today := described.Calendar().DateOf(o.At)
 	byUnit := len(o.districts) == 1
 	o.doc.Lost = append(o.doc.Lost, sumTimeLost(described, reviews, min(last, today), byUnit)...)

@@ -132,6 +132,8 @@ func (c *call) surveyLog(ctx context.Context, s *survey, district string, progre
 	}
 	isAuditor := reach > auth.ReachNothing
 
+	// A report also counts cases, which habits do not, so it needs the later ones too. Confidential cases stay out of
+	// the general report even for an auditor, who has to ask for their procedure by name.
 	query := logQueryOf(s, district)
 	query.withLater = true
 	query.withConfidential = isAuditor && s.query.Procedure != ""
@@ -196,6 +198,7 @@ func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err erro
 			named[record.CaseKey(f.CasesOf, cited.Case)] = true
 		}
 	}
+	// A time account names its case by number too.
 	for i := range surveyed.Accounts {
 		account := &surveyed.Accounts[i]
 		named[record.CaseKey(account.District, account.Case)] = true

@@ -185,6 +185,7 @@ func (s *survey) isReady(f *view.Finding) bool {
 
 // addCases adds the counts by procedure, the findings about cases, and the time accounts.
 func (s *survey) addCases(doc *DistrictReport) {
+	// A counted procedure may be one that the district no longer runs, so the counts supply titles too.
 	titles := map[string]string{} // by procedure
 	for _, machine := range s.runs {
 		titles[machine.Name] = machine.Title.In(s.Lang)
@@ -256,6 +257,7 @@ func compareIndicators(a, b *view.Finding) int {
 // for which cases wait and that nobody in their unit has now.
 func (s *survey) addBacklogs(doc *DistrictReport) {
 	roleTitles := s.RoleTitles(s.runs)
+	// AnyRole is no role of a procedure, so it needs a title of its own.
 	roleTitles[organisation.AnyRole] = i18n.T("any officer").In(s.Lang)
 
 	for _, queue := range s.Sum.Queues {
@@ -282,6 +284,7 @@ func (s *survey) addBacklogs(doc *DistrictReport) {
 			Awaited:        slices.Compact(awaited),
 		})
 
+		// Cases that wait for a role that nobody has need an appointment, so they are also listed as a vacancy.
 		if !s.isVacant(queue.Unit, queue.Role) {
 			continue
 		}
@@ -320,6 +323,7 @@ func (s *survey) addOffices(doc *DistrictReport) {
 
 // officeFinding describes a finding about an office. If it is about one act, its message lists the cases concerned.
 func (s *survey) officeFinding(found *finding.OfficeFinding) OfficeFinding {
+	// The presenter words only findings about cases, so this one is given that form.
 	asCaseFinding := finding.Finding{
 		Condition:  found.Condition,
 		From:       found.From,
@@ -330,7 +334,8 @@ func (s *survey) officeFinding(found *finding.OfficeFinding) OfficeFinding {
 	}
 	described := s.member(found.District).Finding(&asCaseFinding, s.indicator(found.Framework, found.Indicator), nil)
 
-	// CasesOf is set only for a finding about one act, and not for a habit.
+	// CasesOf is set only for a finding about one act, whose cases the reader will want to look up. A habit is a
+	// pattern over many cases, and its message gives no numbers.
 	if found.CasesOf != "" {
 		numbers := mapSlice(found.Cites, func(c finding.Citation) string { return s.numbers[c.Case] })
 		slices.Sort(numbers)
@@ -403,6 +408,7 @@ func (s *survey) addUnits(doc *DistrictReport) {
 			row.Title += ", " + predecessor.Title()
 		}
 
+		// Districts of a lineage may use the same unit id, so a finding must match the district too.
 		isThisUnit := func(party finding.Party) bool { return party.Unit == workload.Unit }
 		row.Score = s.score(workload.Cases, func(f *finding.CaseFinding) bool {
 			return f.UnitDistrict == workload.District && slices.ContainsFunc(f.Answerable(), isThisUnit)

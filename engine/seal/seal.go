@@ -279,7 +279,8 @@ func (s Seal) Extends(last Seal, proof *Consistency) error {
 			return i18n.NewError("%v has shrunk from %d to %d", tree.name, before.N, after.N)
 		}
 
-		// Any tree extends an empty one. One that has not grown needs no proof: its root must be the same.
+		// Any tree extends an empty one. A caller that has only the two seals passes no proof, and growth then cannot be
+		// told from a rewrite. A tree that has not grown is checked even so: its root must be the same.
 		lacksProof := after.N > before.N && proof == nil
 		if before.N == 0 || lacksProof {
 			continue

@@ -60,12 +60,15 @@ func (a *Access) Alerts(ctx context.Context) ([]view.Alert, error) {
 	for _, tokens := range tokensByHolder(items) {
 		for _, token := range tokens {
 			alert := view.Alert{What: "token", District: token.district, Left: token.Expires.Sub(now) - token.notice()}
+			// An alert about a token that nobody revokes must end some time, and one about a replaced token asks for
+			// what has been done. Left is -notice at the expiry, so the alert outlasts that by one more notice.
 			isLongExpired := alert.Left < -2*token.notice()
 			if isLongExpired || slices.ContainsFunc(tokens, token.isReplacedBy) {
 				continue
 			}
 
-			// Only a due alert is worth reading a register for.
+			// Only a due alert is worth reading a register for. The others are returned without a cause, so that
+			// monitoring can count down to them.
 			if alert.IsDue() {
 				if isRelevant := a.explain(ctx, &alert, &token); !isRelevant {
 					continue
@@ -116,6 +119,8 @@ func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) b
 	if meta := a.host.Node.Registers.LastMetadata(token.district); meta != nil && meta.HasLeft {
 		return false
 	}
+	// A token that is refused already needs no successor. Any other error of checkToken, such as that the district
+	// awaits approval, may pass, so the alert stays.
 	if !token.hasHolder(roster) || errors.Is(a.checkToken(ctx, token), engine.ErrUnauthenticated) {
 		return false
 	}

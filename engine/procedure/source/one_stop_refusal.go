@@ -55,7 +55,8 @@ func (x *expansion) addRefusal() {
 			sign = procedure.MoveDef{Event: sign.Event, Title: sign.Title, To: sealRefusalState}
 		}
 
-		// If the file bars somebody from the signer's step, nobody may sign a refusal that they proposed.
+		// The signer's not_by bars those who made certain moves, but a refusal is proposed by another move. To keep the
+		// duties as separate for a refusal, nobody may then sign one that they proposed.
 		if len(x.steps[signer].move.NotBy) > 0 {
 			sign.NotBy = []string{"propose_refusal"}
 		}

@@ -28,6 +28,7 @@ func (s *shortForm) declaredTitle(name string) i18n.Text {
 // else by its rank and body. addStandardRoles later declares the desk, and any standard role that is still undeclared.
 // Any other name stays undeclared, since it may be misspelt.
 func (s *shortForm) titleRoles() {
+	// The desk keeps its standard title, because the template gives it states of its own, which no row's words describe.
 	declare := func(role string, title i18n.Text) {
 		if role != deskRole && !title.IsZero() && s.declaredTitle(role).IsZero() {
 			s.def.Roles = append(s.def.Roles, procedure.Named{Name: role, Title: title})
@@ -41,7 +42,7 @@ func (s *shortForm) titleRoles() {
 	for _, row := range s.steps {
 		rank, body := procedure.SplitRole(row.state.Owner)
 		i := indexOfNamed(procedure.Ranks, rank)
-		if i < 0 || body == "" {
+		if i < 0 || body == "" { // not written rank@body with a known rank, so there is nothing to make a title of
 			continue
 		}
 
@@ -71,6 +72,7 @@ func (s *shortForm) joinOutsideRows() {
 			continue
 		}
 
+		// A step either pauses the legal clock or does not, so rows that differ in that cannot be joined.
 		last := len(steps) - 1
 		continuesWait := last >= 0 && steps[last].isOutside() && steps[last].pauses == row.pauses
 		if continuesWait {
@@ -79,7 +81,9 @@ func (s *shortForm) joinOutsideRows() {
 		}
 
 		row.waitFor(s.agencyOf(row))
-		if !row.decides { // of the outside rows, only the deciding one may send a case back, as in joinRow
+		// A body that does not decide is only consulted: the desk records its answer, and the case goes on. Its back_to
+		// is dropped without a fault, as in joinRow.
+		if !row.decides {
 			row.backTo = ""
 		}
 		row.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
@@ -156,7 +160,7 @@ func (s *shortForm) countRowTimes() {
 	sharers := map[string]int64{} // the number of rows that use the time of each row
 	var sum int64
 	for _, row := range s.steps {
-		if row.pauses {
+		if row.pauses { // its time is not part of the total
 			continue
 		}
 
@@ -179,6 +183,7 @@ func (s *shortForm) countRowTimes() {
 		// "as legal" asks for the time of the total itself, and so counts like a row without a time.
 		switch {
 		case minutes[timeOf] > 0:
+			// The division must not leave a row with no time at all.
 			share := calendar.Limit{N: max(minutes[timeOf]/sharers[timeOf], 1), Unit: calendar.WorkingMinute}
 			row.state.Within = allowanceOfLimit(procedure.Limit{Limit: share, Of: sum})
 		case timeOf == legalClock || !isStated:

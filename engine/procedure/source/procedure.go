@@ -63,7 +63,7 @@ func Read(b []byte) *Parsed {
 		r.sections = sections
 		parsed.isProcedure = true
 		procedureKeys(parsed.Definition).decode(r, root, "")
-		resolveShared(parsed.Definition)
+		resolveShared(parsed.Definition) // readShort does this itself, after the expansion
 	default:
 		r.expected(root, "", wantProcedure) // one fault for, say, a district file, not one for each key
 	}
@@ -135,8 +135,8 @@ func (r *related) find(name string) *procedure.Definition {
 		return def
 	}
 
-	r.definitions[name] = nil // remember a failure too
-	if !validProcedureName.MatchString(name) {
+	r.definitions[name] = nil                  // remember a failure too
+	if !validProcedureName.MatchString(name) { // lookup may make a file name of it, so "../x" must not reach it
 		return nil
 	}
 
@@ -145,7 +145,7 @@ func (r *related) find(name string) *procedure.Definition {
 		return nil
 	}
 	if parsed.reader.faults.ErrorCount() > 0 {
-		r.broken[name] = true
+		r.broken[name] = true // so that the hint can tell a faulty procedure from an unknown one
 		return nil
 	}
 
@@ -483,7 +483,7 @@ func (r *reader) trigger(n *node, path string) *procedure.Trigger {
 			return &procedure.Trigger{Kind: procedure.TriggerAnyChild}
 		case n.text == "supplied":
 			return &procedure.Trigger{Kind: procedure.TriggerSupplied}
-		case namesClock && len(clock) <= maxName:
+		case namesClock && len(clock) <= maxName: // no clock has a longer name, so that one is reported below
 			return &procedure.Trigger{Kind: procedure.TriggerExpiryOf, Clock: clock}
 		}
 	}

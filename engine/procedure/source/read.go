@@ -79,7 +79,7 @@ func (r *reader) isMap(n *node, path string) bool {
 // the comma as a key without a value. The result maps each such key to the text it was split
 // from, which is marked splitByComma. A key for which isRealKey is true is never taken for such a part.
 func (r *reader) findCommaSplits(n *node, isRealKey func(string) bool) map[*node]*node {
-	if !n.flow {
+	if !n.flow { // outside { }, a comma is part of the text
 		return nil
 	}
 
@@ -94,6 +94,7 @@ func (r *reader) findCommaSplits(n *node, isRealKey func(string) bool) map[*node
 			splitFrom[p.key] = base
 			base.splitByComma = true
 		case (p.value.kind == textNode || p.value.kind == intNode) && p.value.plain:
+			// A number counts too, because it is what remains of a text such as 1,5 days.
 			base = p.value
 		default:
 			base = nil
@@ -209,7 +210,7 @@ func (r *reader) strings(n *node, path string) []string {
 			}
 		}
 
-		if s != "" {
+		if s != "" { // the item is empty, or str could not read it and the fault is recorded
 			list = append(list, s)
 		}
 	})

@@ -271,6 +271,8 @@ func (s *shortForm) checkStepNames(r *reader) {
 		// The template's names are reserved, except that the last step may describe the hand-over.
 		isHandOver := name == collectState && i == len(s.steps)-1
 		hasTime := len(row.state.Within.Limits) > 0 || row.state.Within.As != ""
+		// The template makes the hand-over a wait for the applicant, with no limit and one move. It would silently lose
+		// a time, a back_to or a wait for an agency.
 		switch {
 		case isHandOver && (hasTime || row.backTo != "" || row.isOutside()):
 			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")

@@ -154,6 +154,7 @@ func (t *Table) decidingStep() int {
 
 // fitsTable reports whether a tree is a short file whose parts have the shapes that a table expects.
 func fitsTable(root *node) bool {
+	// An empty value may be the rest of a text that a comma has split. A cell would show only the first part.
 	if !root.hasKey("follows") || root.hasEmptyValue() {
 		return false
 	}
@@ -205,6 +206,8 @@ func rolesOf(root *node) (roles []procedure.Named) {
 
 	for _, step := range root.get("steps").entries() {
 		owner := step.value.get("owner").String()
+		// A role written rank@body is valid without a declaration. Any other undeclared owner is a standard role, which
+		// is added below, or may be misspelt and is not offered as a choice.
 		hasBody := strings.Contains(owner, "@")
 		if hasBody && indexOfNamed(roles, owner) < 0 {
 			roles = append(roles, procedure.Named{Name: owner, Title: i18n.Verbatim(owner)})
@@ -271,7 +274,7 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 		}
 		stepMinutes += minutes
 	}
-	if stepMinutes == 0 {
+	if stepMinutes == 0 { // no step has a limit, and a sum of 0 would read as if the steps fell short of the total
 		return i18n.Text{}, 0, false
 	}
 

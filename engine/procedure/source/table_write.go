@@ -134,7 +134,7 @@ func (t *Table) putSteps(root *node, classify func(string) string) {
 
 	steps := &node{kind: mapNode, flow: old.flow}
 	for i, cells := range t.Steps {
-		if rows[i].key != nil {
+		if rows[i].key != nil { // an empty step has no entry, and is left out
 			putTimeAndDuty(rows[i].value, cells, asRead)
 			steps.pairs = append(steps.pairs, rows[i])
 		}
@@ -342,7 +342,7 @@ func (t *Table) putSection(root *node, key, noun string, items []TableItem, chan
 
 	var kept []string
 	for _, item := range items {
-		if tidy(item.Title) == "" {
+		if tidy(item.Title) == "" { // a blank row of the editor, or an item that was removed by clearing its title
 			continue
 		}
 

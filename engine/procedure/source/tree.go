@@ -165,7 +165,7 @@ func commentsOf(root *node, lines []string) comments {
 			continue
 		}
 
-		line := min(tok.Position.Line, len(lines))
+		line := min(tok.Position.Line, len(lines)) // a safeguard, because the lexer's number is used as an index
 		text := "#" + strings.TrimRight(tok.Value, " \t\n")
 		next, _ := slices.BinarySearchFunc(starts, line+1, compareLine) // the first node below the comment
 		switch {

@@ -166,6 +166,7 @@ func (r *reader) checkBounds(tokens token.Tokens) bool {
 		case token.MappingStartType, token.SequenceStartType:
 			openBrackets++
 		case token.MappingEndType, token.SequenceEndType:
+			// A stray closing bracket must not make room for deeper nesting later.
 			openBrackets = max(openBrackets-1, 0)
 		}
 
@@ -195,16 +196,19 @@ func indentTo(indents []int, column int) []int {
 	return indents
 }
 
-// buildDocument checks that the file has exactly one document and returns its tree. It returns nil if the
-// file is empty or has a directive. Of several documents it returns the first, so that its faults are found too.
+// buildDocument returns the tree of a file's document, or nil if the file is empty or has a directive. It reports each
+// further document that begins with "---", but still returns the first, so that its faults are found too.
 func (r *reader) buildDocument(f *ast.File) *node {
 	var body ast.Node
 	for _, doc := range f.Docs {
 		switch {
 		case doc.Body != nil && doc.Body.Type() == ast.DirectiveType:
+			// A directive such as %YAML can change how the rest is read, so the rest is not checked.
 			r.faultAt(position(doc.Body.GetToken()), "C38 directive", "").Hint = hintDirective
 			return nil
 		case body != nil && doc.Start != nil:
+			// A further document is reported at its "---". One that follows "..." without that mark has no Start: the
+			// next case takes it in place of the first, without a fault.
 			r.faultAt(position(doc.Start), "C38 document", "").Hint = hintDocument
 		case doc.Body != nil:
 			body = doc.Body
@@ -302,7 +306,7 @@ func (r *reader) build(parsed ast.Node, path string) *node {
 			r.buildPair(n, entry, path)
 		}
 		return n
-	case *ast.MappingValueNode:
+	case *ast.MappingValueNode: // a single pair without a map around it
 		n := &node{kind: mapNode, pos: position(parsed.GetToken())}
 		r.buildPair(n, parsed, path)
 		return n
@@ -310,8 +314,9 @@ func (r *reader) build(parsed ast.Node, path string) *node {
 		return r.buildList(parsed, path)
 	case *ast.AnchorNode:
 		r.faultAt(position(parsed.GetToken()), "C38 anchor", path).Hint = hintAnchor
+		// The value under the anchor is still read, so that its own faults are found too.
 		return r.build(parsed.Value, path)
-	case nil:
+	case nil: // no value, and so no token to take the position from
 		return &node{kind: emptyNode, pos: r.positions.At(path)}
 	}
 	return r.buildScalar(parsed, path)
@@ -345,6 +350,7 @@ func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path strin
 		r.faultAt(position(complexKey.GetToken()), "C38 key", path).Hint = hintKey
 		return
 	}
+	// The merge key, <<, serves to copy the pairs of an anchor, so it gets the fault of one.
 	if entry.Key.IsMergeKey() || keyToken.Type == token.MergeKeyType {
 		r.faultAt(position(keyToken), "C38 anchor", path).Hint = hintAnchor
 		return
@@ -384,6 +390,7 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 		value.text = parsed.Value
 		value.plain = tok.Type == token.StringType
 	case *ast.LiteralNode:
+		// A block written with | or > ends in a line break that is not part of the author's text.
 		value.text = strings.TrimRight(parsed.Value.Value, "\n")
 	case *ast.NullNode:
 		if tok.Type == token.ImplicitNullType { // nothing is written, not even null or ~
@@ -391,7 +398,7 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 			value.text = ""
 			return value
 		}
-		value.plain = true
+		value.plain = true // a written null or ~, which classifyScalar rejects as ambiguous
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
 		value.plain = true
 	case *ast.TagNode:
@@ -427,6 +434,7 @@ func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 	case n.plain && (strings.Contains(n.text, ": ") || strings.HasSuffix(n.text, ":")):
 		r.rejectScalar(n, path).Hint = hintColon
 	case strings.ContainsFunc(n.text, isInvisible):
+		// Quotes do not help here: whoever reviews the file would see another text than the engine reads.
 		r.rejectScalar(n, path).Hint = hintHidden
 	case tok.Type == token.DoubleQuoteType: // escapes may have produced text that is not in NFC
 		n.text = norm.NFC.String(n.text)

@@ -42,6 +42,7 @@ func (z zoneName) copyTo(data *calendar.Data) bool {
 
 		// On the last day of a leap year the bound may not lie ahead, so always advance by at least an hour.
 		at = calendar.Later(nextChange, at.Add(time.Hour))
+		// A bound may change only the zone's abbreviation, or nothing. The calendar needs just the changes of offset.
 		if _, seconds := at.Zone(); seconds != offsetSeconds {
 			change := calendar.ClockChange{At: at.UTC(), Offset: calendar.Offset(seconds / 60)}
 			data.Changes = append(data.Changes, change)
