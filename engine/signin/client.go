@@ -86,6 +86,8 @@ func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration
 	roster, err := c.access.roster(ctx, token.district)
 	doc := c.describe(&token, roster)
 	doc.Secret = secret
+	// A new token is suspended while its district awaits approval. The check serves only to tell the caller so, and its
+	// other errors are ignored.
 	doc.IsSuspended = errors.Is(c.access.checkToken(ctx, &token), ErrUnapproved)
 	return doc, err
 }
@@ -170,11 +172,13 @@ func (c *Client) tokens(ctx context.Context, op auth.Operation, district string)
 	var allowed []grant
 	for _, token := range all {
 		needed := op
-		if token.Service != nil { // it is no officer's own token
+		// A service's token belongs to no officer, so listing or revoking it takes the right to issue such tokens.
+		if token.Service != nil {
 			needed = auth.OpTokenService
 		}
 
 		err := client.Can(ctx, needed, token.Officer)
+		// Most officers may act only on their own tokens, so a denial filters the list and does not fail the call.
 		if errors.Is(err, engine.ErrDenied) {
 			continue
 		}
@@ -219,6 +223,7 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 		return view.Invitation{}, err
 	}
 
+	// The earlier invitations end only once the new one is stored, so a failure to issue it leaves them valid.
 	isEarlier := func(other *grant) bool { return other.Officer == officer && other.name != invitation.name }
 	if err := c.access.deleteGrants(ctx, kv.Invitation, district, isEarlier); err != nil {
 		return view.Invitation{}, err

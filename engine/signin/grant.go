@@ -126,7 +126,9 @@ func (a *Access) issueWith(
 	issued.name = hash(secret)
 	issued.Epoch = roster.Epoch
 
-	// The record comes first, so that no token or invitation works that the register does not show.
+	// A token or an invitation can be handed to somebody else, so the register shows who issued it. The record comes
+	// first, so that none works that the register does not show. A session starts with every sign-in, and recording it
+	// would add each sign-in to the register for good.
 	if table != kv.Session {
 		if err := a.recordGrant(ctx, table, &issued, now.Add(life)); err != nil {
 			return "", issued, err
@@ -137,6 +139,7 @@ func (a *Access) issueWith(
 		return "", issued, err
 	}
 
+	// Expired grants stay stored, so each issue clears out those of its table.
 	isExpired := func(old *grant) bool { return !issued.Created.Before(old.Expires) }
 	return secret, issued, a.deleteGrants(ctx, table, district, isExpired)
 }
@@ -235,7 +238,8 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, err
 	}
 
-	// A restore revives no session or invitation. The epoch of a token is left to checkToken.
+	// A restore may bring back grants that had been ended, so sessions and invitations end with their epoch. A token is
+	// kept, so that its program works again once the database is approved; checkToken tests its epoch.
 	isEndedByEpoch := g.Epoch != roster.Epoch && table != kv.Token
 	if !g.hasHolder(roster) || isEndedByEpoch {
 		return grant{}, errUnauthenticated()
@@ -447,6 +451,7 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 		return errUnauthenticated()
 	}
 
+	// A service has no second factor. Its token depends instead on the administrator who issued it and saw its secret.
 	if token.Service != nil {
 		err = a.checkIssuer(ctx, token)
 	} else {

@@ -130,7 +130,8 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 		return engine.Identity{}, account{}, err
 	}
 
-	// Credentials this long are taken to be nobody's. The attempt goes on, and fails like that of any unknown login.
+	// Credentials this long are taken to be nobody's, and are blanked so that they are neither looked up nor hashed.
+	// The attempt goes on, and fails like that of any unknown login.
 	if len(in.Login) > maxLoginBytes || len(in.Password) > maxPasswordBytes {
 		in.Login = ""
 		in.Password = ""
@@ -202,7 +203,7 @@ func (a *Access) checkCredentials(
 		return "wrong login or password", nil
 	}
 
-	// Once a second factor is set up, it is checked even if the post does not require one.
+	// An officer who has set up a second factor relies on it, so it is checked even if their post does not require one.
 	if acc.Factor != nil {
 		return a.checkCode(ctx, who, acc, in, now)
 	}
@@ -397,6 +398,8 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	if err != nil {
 		return engine.Identity{}, err
 	}
+	// The credentials of a district that was merged are honoured only until the officer accepts an invitation to the
+	// continuing one. A token issued since the merger survives a first password, as no password can have earned it.
 	mustEnd := func(token *grant) bool {
 		isFromBeforeMerger := token.district != who.District
 		return token.Officer == who.Officer && (hadPassword || isFromBeforeMerger)
@@ -469,6 +472,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	in.District = who.District
 	in.Login = cmp.Or(roster.People[who.Officer].Login, who.Officer)
 	_, current, err := a.verify(ctx, in)
+	// The caller is still signed in, whereas ErrUnauthenticated would say that their session has ended.
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,

@@ -45,6 +45,8 @@ func (a *Access) withReceipt(
 		return view.Progress{}, errTooManyAttempts()
 	}
 
+	// The attempt is charged in advance, so that simultaneous guesses cannot exceed the limit. It is refunded unless
+	// it was a wrong guess: neither a right receipt nor an outage may lock an applicant out.
 	progress, err := attempt()
 	if !errors.Is(err, engine.ErrUnauthenticated) {
 		a.limiter.refund(now, sources)

@@ -56,6 +56,7 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 	all := Officers{}
 	for _, id := range ids {
 		state, err := host.Districts.Register(ctx, id)
+		// The id may come from a sign-in form or a secret. An empty roster makes it fail like any wrong credential.
 		if errors.Is(err, engine.ErrNotFound) {
 			continue
 		}

@@ -35,12 +35,15 @@ func (c *Client) NewServiceToken(
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
 		return view.Token{}, err
 	}
-	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil { // no token makes another
+	// The right above is open to a caller with a token, but this one is not. Otherwise a stolen token could issue
+	// another that outlives its revocation.
+	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
 		return view.Token{}, err
 	}
 
 	service.Procedures = slices.Compact(slices.Sorted(slices.Values(service.Procedures)))
 	service.Tasks = slices.Compact(slices.Sorted(slices.Values(service.Tasks)))
+	// The right to act for heads includes that to act for officers.
 	service.ForOfficers = service.ForOfficers || service.ForHeads
 	if err := checkService(ctx, client, &service); err != nil {
 		return view.Token{}, err
@@ -78,7 +81,8 @@ func checkService(ctx context.Context, client *engine.Client, service *auth.Serv
 	case !service.ForOfficers && !service.ForApplicants && len(service.Tasks) == 0:
 		return invalid("specify whom the service acts for, or which tasks it does")
 	}
-	if _, err := client.Calendar(ctx, ""); err != nil { // the district must exist
+	// Reading the calendar fails for an unknown district. The procedures cannot show that, as districts share them.
+	if _, err := client.Calendar(ctx, ""); err != nil {
 		return err
 	}
 
@@ -147,6 +151,7 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 			return false
 		}
 		var token struct{ Service view.Service }
+		// A body that does not decode names no service, and so reserves no name.
 		if err := json.Unmarshal(change.After, &token); err != nil {
 			return false
 		}

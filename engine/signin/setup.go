@@ -182,6 +182,7 @@ func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	if err != nil {
 		return release, err
 	}
+	// An expired lease was left by a set-up that was killed or failed to release it, and must not block all later ones.
 	isRival := func(lease grant) bool { return lease.name != own.name && own.Created.Before(lease.Expires) }
 	if slices.ContainsFunc(leases, isRival) {
 		return release, &engine.Error{

@@ -162,7 +162,7 @@ func (a *Access) findOfficer(
 			if !match(id, roster.People[id]) {
 				continue
 			}
-			if found.Officer != "" { // a second match
+			if found.Officer != "" { // the login is ambiguous, and choosing one could sign in the wrong person
 				return engine.Identity{}, errUnauthenticated()
 			}
 			found = engine.Identity{District: district, Officer: id}

@@ -145,6 +145,7 @@ func CheckItems(district string, items []Item) error {
 	seen := make(map[key]bool, len(items))
 	for _, item := range items {
 		k := key{item.Kind, item.Name}
+		// An item may leave its district empty, because the argument names it.
 		namesOtherDistrict := item.District != "" && item.District != district
 		if namesOtherDistrict || item.Kind == "" || seen[k] {
 			return invalid("item %q of kind %q for district %q belongs to another district, has no kind, or appears twice",

@@ -48,7 +48,8 @@ type RefusalDetail struct {
 // WithAlternatives appends a line to the message of a refusal that lists what the user can type instead, if there is
 // anything to offer: the units to choose from, the missing inputs, or the moves that are possible now.
 func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
-	// The move that a condition has just refused must not be offered in its own refusal.
+	// The move that a condition has just refused must not be offered in its own refusal. After another kind of refusal,
+	// such as a missing input, the same move may succeed when it is sent again.
 	others := slices.DeleteFunc(slices.Clone(r.Allowed), func(event string) bool {
 		return event == r.Event && r.Code == casefile.CodeGuard
 	})

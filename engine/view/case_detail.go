@@ -130,6 +130,7 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
 	doc.Next = next
 
+	// Findings and Holders become empty instead of nil, so that their JSON is still an array.
 	doc.Prompts = nil
 	doc.Inherited = nil
 	doc.Pending = nil

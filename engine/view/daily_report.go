@@ -50,6 +50,7 @@ func (m DailyReport) Worklists() []Worklist {
 	var lists []Worklist
 	index := map[holder]int{}
 	for _, item := range m.workItems() {
+		// The list may be wrong about a doubted case, so it is kept apart from those that its holder has to answer for.
 		key := holder{item.Officer, item.Unit, item.Doubted}
 		i, ok := index[key]
 		if !ok {
@@ -105,8 +106,9 @@ func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
 		place = inherited.From.Officer
 	}
 
-	// For a case that was not in progress, its status is named instead of a place. The place is empty if that day's
-	// list did not name one.
+	// A case that was not in progress was nobody's work, so its status is named instead of a place. The place is empty
+	// if that day's list did not name one. Without WasLate the case changed hands around its due date, and the lists
+	// do not show whether before or after, so the wording does not call the former holder late.
 	switch {
 	case inherited.From.Condition != externallist.InProgress:
 		return i18n.T("%s, the due date passed while it was «%s»", received, inherited.From.Status)
@@ -181,11 +183,14 @@ func (r WorkItem) Deadline(m DailyReport) i18n.Text {
 
 	hour := fmt.Sprintf("%02d:%02d", r.Due.Clock/60, r.Due.Clock%60)
 	day := NearDay(m.Today(), r.Due.Date)
-	if r.Due.Date < m.NextWorkingDay() { // a day off is named, even if it is tomorrow
+	// A case that is due on a day off must be finished before that day. "Tomorrow" would suggest that a working day is
+	// left, so the day is named.
+	if r.Due.Date < m.NextWorkingDay() {
 		day = i18n.Weekday(r.Due.Date.Weekday())
 	}
 
-	// A Clock of 0 means that the list gives no time of day.
+	// An overdue case has no deadline left to meet, and When says how late it is. A Clock of 0 means that the list
+	// gives no time of day.
 	switch {
 	case r.Urgency == Overdue, r.Due.Date == listed && r.Due.Clock == 0:
 		return i18n.Text{}
@@ -232,7 +237,7 @@ type DailyReportChanges struct {
 func (m DailyReport) Changes() DailyReportChanges {
 	changes := DailyReportChanges{New: len(m.New), Signs: m.Signs}
 	for _, code := range m.Closed {
-		if m.Latest(code) == nil {
+		if m.Latest(code) == nil { // it is no longer listed, which does not prove that it has ended
 			changes.Gone++
 		} else {
 			changes.Ended++
@@ -262,6 +267,7 @@ func (m DailyReport) Changes() DailyReportChanges {
 	m.sortMoves(changes.Moved, urgent)
 
 	for _, stalled := range m.Stalled {
+		// A case that the digest already shows, in a worklist or among the signs, is counted instead of repeated.
 		if urgent[stalled.Code] || flagged[stalled.Code] {
 			changes.StalledAbove++
 		} else {
@@ -337,7 +343,7 @@ func (m DailyReport) Headline() []i18n.Text {
 	late := i18n.T("Nothing is overdue")
 	if n := len(m.Overdue); n > 0 {
 		late = i18n.T("%s overdue", i18n.T("%d {case|cases}", n))
-	} else if len(m.Doubts) > 0 {
+	} else if len(m.Doubts) > 0 { // the list may be wrong, so the headline must not give an all-clear
 		late = i18n.T("Nothing is known to be overdue")
 	}
 
@@ -348,7 +354,7 @@ func (m DailyReport) Headline() []i18n.Text {
 	if n := len(m.FinishNext); n > 0 {
 		parts = append(parts, i18n.T("%d due %s", n, m.NextWorkingDayName()))
 	}
-	if len(parts) == 1 {
+	if len(parts) == 1 { // say so, or the reader could not tell a free day from a report that omits it
 		parts = append(parts, i18n.T("nothing is due today"))
 	}
 	return parts

@@ -66,7 +66,9 @@ func translate(v reflect.Value) {
 		for f := range encodedFields(v.Type()) {
 			translate(v.FieldByIndex(f.Index))
 		}
-	case !IsBilingual(v.Type()): // not copied; IsBilingual does not look into interfaces or arrays
+	case !IsBilingual(v.Type()):
+		// Nothing in it will be changed, so it can stay shared. IsBilingual does not look into interfaces or arrays,
+		// so a Text inside one keeps both languages.
 	case kind == reflect.Pointer:
 		v.Set(translated(v.Elem()).Addr())
 	case kind == reflect.Slice:

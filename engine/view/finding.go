@@ -84,13 +84,14 @@ func ItemOf(findings []Finding) *Item {
 		f := &findings[i]
 		item.Findings = append(item.Findings, f.ID)
 		item.Answers = append(item.Answers, f.Answers...)
+		// Nobody is asked again about a finding that has been answered.
 		if !f.IsAnswered {
 			item.Asked = appendNew(item.Asked, f.Asked...)
 			item.Respondents = appendNew(item.Respondents, f.Respondents...)
 		}
 
-		// A finding that asks more than the gravest is shown with its whole message, and any other only by its title.
-		// The gravest finding is the item's heading, so its title is not repeated in Also.
+		// The gravest finding's message heads the item. One that asks more needs its own message, or the reader would
+		// not know what else to answer. For any other the title is enough, unless it repeats the heading.
 		if f.asksMoreThan(gravest) {
 			item.Further = appendNew(item.Further, f.Message)
 		} else if f.Title != gravest.Title {

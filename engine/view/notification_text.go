@@ -32,6 +32,7 @@ About your case %s (%s):
 	}
 
 	summary := c.writeTopic(body, topic, site)
+	// An applicant who believes that there is a result may come to collect it, so the subject itself warns them.
 	if replaces == TopicResult {
 		summary += body.Say(" (correction)")
 	}
@@ -49,7 +50,8 @@ About your case %s (%s):
 func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary string) {
 	due := func(at *time.Time) string { return LongDue(c.Calendar, *at, c.Now).In(body.Lang) }
 
-	// A voided case gets the same message whatever the topic. The last two branches are those of TopicResult.
+	// A voided case has no status, date or result to report, so it gets the same message whatever the topic. The last
+	// two branches are those of TopicResult.
 	switch {
 	case c.IsVoided:
 		body.Line("%s", body.Say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application."))
@@ -57,6 +59,7 @@ func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary 
 
 	case topic == TopicStatus:
 		body.Line("%s", body.Say("The case is being processed."))
+		// The applicant cannot rely on the promised date while the case waits for them, or once that date has passed.
 		if c.Awaits != "" {
 			body.Line("%s", body.Say("It is waiting for you: %s.", c.Awaits))
 		} else if c.Promised != nil && !c.IsLate {

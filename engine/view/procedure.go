@@ -381,6 +381,7 @@ func newMove(machine *procedure.Machine, move *procedure.Move) Move {
 		doc.Extends[extension.Clock] = extension.Limit.String()
 	}
 	if suspension := move.Suspends; suspension != nil {
+		// A suspension has either a reason or a time limit.
 		doc.Suspends = orNull(cmp.Or(suspension.Reason, suspension.Limit.Text()))
 	}
 

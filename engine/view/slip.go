@@ -82,12 +82,13 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	row("Case", s.Case)
 	row("slip::Number", s.ResultNumber)
 	row("Corrected on", s.Corrected)
-	row("Issued by", strings.TrimPrefix(s.Office+", "+s.DistrictTitle, ", "))
+	row("Issued by", strings.TrimPrefix(s.Office+", "+s.DistrictTitle, ", ")) // no comma if the slip names no office
 	row("Procedure", s.Procedure)
 
 	row("Applicant", s.Applicant)
 	row("Address", s.Address)
 	row("Telephone", s.Phone)
+	// These titles come from the procedure and are not messages to translate, so they do not go through row.
 	for _, v := range s.Values {
 		rows = append(rows, []string{v.Title + ":", v.Value})
 	}

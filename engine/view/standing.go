@@ -69,6 +69,8 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 	// A list gives an external case only one date, which is the applicant's. Missing it is never just a late step.
 	isExternalAndLate := c.External != nil && hasPassed
 
+	// The first match wins: a suspension does not hide a result that is already overdue, but it does hide a late step,
+	// on which nobody can work meanwhile.
 	switch {
 	case c.ResultOverdue || isExternalAndLate:
 		standing.Urgency = Overdue
@@ -82,7 +84,9 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 		standing.Headline = i18n.T("Waiting")
 	case deadline.IsZero():
 		standing.Headline = i18n.T("No due date")
-	case hasPassed: // no office is recorded as late, as when the time of somebody outside the office has run out
+	case hasPassed:
+		// No office is recorded as late, as when the time of somebody outside the office has run out. So the case ranks
+		// with today's work, and not with the delays.
 		standing.Urgency = DueToday
 		standing.Headline = i18n.T("Time is up")
 	default:
@@ -120,6 +124,7 @@ func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Tex
 		return i18n.T("Result due today, %s", date)
 	}
 
+	// Within half a year either way, a reader takes a day and a month to mean the nearest such date.
 	const halfYear = 182
 	if day > today+halfYear || day < today-halfYear {
 		date = cal.Zone().FormatDate(day)

@@ -104,6 +104,7 @@ func WorkdayFrom(cal *calendar.Calendar, first calendar.Date) time.Duration {
 // WorkingSpan describes working time in minutes, or to a tenth of an hour or of a working day: "3.5 days".
 func WorkingSpan(d, day time.Duration) i18n.Text {
 	if d < time.Hour {
+		// Minutes are rounded up, so that a few seconds do not read as no time at all.
 		return i18n.T("%d min", int((d+time.Minute-1)/time.Minute))
 	}
 
@@ -114,6 +115,7 @@ func WorkingSpan(d, day time.Duration) i18n.Text {
 	tenths := int((d + unit/20) / (unit / 10)) // rounded to the nearest
 	number := i18n.T("number::%d.%d", tenths/10, tenths%10)
 
+	// A whole number drops its ".0", and has a message of its own because it may need the singular.
 	switch {
 	case d < day && tenths%10 == 0:
 		return i18n.T("%d {hour|hours}", tenths/10)

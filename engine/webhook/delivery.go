@@ -44,6 +44,7 @@ func (p *poster) scan(ctx context.Context) error {
 			}
 		}
 
+		// After an error, a webhook that is missing from the list may only have been unreadable.
 		if err == nil {
 			maps.DeleteFunc(all, func(name string, _ *subscription.Subscription) bool {
 				return strings.HasPrefix(name, subscriptionPrefix) && !isStored[name]
@@ -76,6 +77,7 @@ type envelope struct {
 // post sends an entry or an epoch to a webhook. It skips what the webhook does not get, and everything once the webhook
 // has been removed.
 func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscription.Delivery) error {
+	// Events carry no personal data, so they are described without the names of officers.
 	event, err := p.EventOf(ctx, delivery, false)
 	if err != nil {
 		return err
@@ -97,7 +99,8 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscri
 		return err
 	}
 
-	// Another engine may have removed the webhook since the last scan.
+	// Another engine may have removed the webhook since the last scan. send checks that too, but is not called while
+	// the webhook is paused, and the entry would then be postponed for a webhook that is gone.
 	isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id)
 	if err != nil {
 		return errmap.Wrap(err)

@@ -116,6 +116,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 	}
 	_ = call.AnnounceSubscriptions(ctx) // a failure must not lose the secret; the next scan finds the webhook
 
+	// The webhook is stored by now, so its secret is returned even beside an error.
 	doc, err = call.describeWebhook(ctx, hook)
 	doc.Secret = hook.Secret
 	return doc, err
@@ -269,6 +270,7 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 		return 0, errmap.Wrap(err)
 	}
 
+	// The record comes first, so that a failure cannot leave a removal that the register does not show.
 	if err := call.recordWebhook(ctx, hook, register.Webhook{IsRemoved: true}); err != nil {
 		return 0, err
 	}
@@ -276,7 +278,7 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 		return 0, errmap.Wrap(err)
 	}
 
-	// Clean up what its subscription has stored.
+	// No subscription will read the webhook's delivery state or its pause again, so they would stay stored for good.
 	for _, log := range hook.Logs {
 		if err := call.Node.Subscriptions.Purge(ctx, log, hook.subscription()); err != nil {
 			return 0, errmap.Wrap(err)
@@ -307,6 +309,7 @@ func (c Client) Retry(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+	// A retry would post nothing and only pause the webhook again, so the caller is told what does help.
 	if suspended {
 		return &errs.Error{
 			Kind:    errs.ErrConflict,
@@ -379,6 +382,7 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	if hook.URL, err = c.checkAddress(endpoint.URL); err != nil {
 		return hook, err
 	}
+	// If the district has been merged, the webhook goes to the one that continues it.
 	if hook.district, _, err = c.Districts.LineageOf(ctx, district); err != nil {
 		return hook, err
 	}
@@ -386,7 +390,7 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	for _, typed := range endpoint.Procedures {
 		name, err := c.client.Resolve(ctx, errs.NounProcedure, engine.Scope{}, typed)
 		if err != nil {
-			return hook, errmap.AsInvalid(err)
+			return hook, errmap.AsInvalid(err) // an unknown procedure is a bad argument, not a missing resource
 		}
 		hook.Procedures = append(hook.Procedures, name)
 	}
@@ -455,6 +459,7 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (Webhook
 		address += "?…"
 	}
 
+	// hook.Logs were fixed when the webhook was added, so a lineage with more logs has had a merger since.
 	logs, err := c.Districts.LineageLogs(ctx, hook.district)
 	return Webhook{
 		ID:            hook.id,
@@ -541,6 +546,7 @@ func (c *call) firstUndelivered(ctx context.Context, hook storedWebhook) (map[st
 		if id == uuid.Nil { // an epoch, which belongs to no case
 			return
 		}
+		// Sequence numbers start at 1, so 0 means that the case has not been noted yet.
 		if key := (store.Key{District: log, Case: id}); first[key] == 0 || seq < first[key] {
 			first[key] = seq
 		}

@@ -275,7 +275,7 @@ func checkPoison(t testing.TB, s store.Store) {
 			cases++
 			batch = append(batch, change("d1", id(cases), 0, 2, cmd(cases)))
 		}
-		poisoned := cases % 64
+		poisoned := cases % 64 // cases is a multiple of 64 here, so this is the first change of the batch
 		spoil(&batch[poisoned])
 
 		outcomes := commit(t, s, batch...)

@@ -107,7 +107,8 @@ func (t target) enter(op string) (Fault, bool) {
 	}
 
 	if faulty.fault.District != "" {
-		// A call about all districts, or about several, fails too.
+		// This imitates one machine being down. A call about all districts ("") or about several is taken to need that
+		// machine too.
 		isHit := slices.ContainsFunc(t.districts, func(name string) bool {
 			return name == faulty.fault.District || name == "" || name != t.districts[0]
 		})

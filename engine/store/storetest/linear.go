@@ -249,6 +249,8 @@ func (c *caller) readCommand() error {
 	key := changedKey(&ch)
 	called := c.now()
 	entry, err := c.shared.s.Command(ctx, key.District, command)
+	// A change that is still in flight, or that lost, has no entry. That is observed as the zero entry, for the model
+	// to judge.
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("command: %w", err)
 	}
@@ -284,6 +286,7 @@ func (c *caller) commit() error {
 	returned := c.now()
 
 	for i, outcome := range outcomes {
+		// The workload sends only well-formed changes and injects no faults, so the model has no failed outcome.
 		if outcome.Kind == store.Failed {
 			return fmt.Errorf("failed: %w", outcome.Err)
 		}
@@ -291,7 +294,9 @@ func (c *caller) commit() error {
 		c.observe(opInput{key: changedKey(ch), change: ch}, called, opOutput{outcome: outcome}, returned)
 	}
 
-	if outcomes[0].Kind == store.Conflict { // refresh the stale row
+	// A caller whose row stayed stale would keep losing, so it reads the row again. One read for a batch is enough to
+	// keep the workload moving; the other stale rows cause further conflicts to check.
+	if outcomes[0].Kind == store.Conflict {
 		return c.readRow(changedKey(&batch[0]))
 	}
 	return nil
@@ -316,6 +321,7 @@ func (c *caller) recentChange() (store.Change, bool) {
 // draw returns a change based on what the caller knows, or sometimes an earlier change again. Every
 // new change has a unique Doc.
 func (c *caller) draw() store.Change {
+	// A change that is sent again imitates a retry, which may race with the first attempt.
 	if c.rnd.Intn(5) == 0 {
 		if ch, found := c.recentChange(); found {
 			return ch
@@ -327,7 +333,7 @@ func (c *caller) draw() store.Change {
 
 	key := c.key()
 	command := cmd(1 + len(c.shared.sent))
-	if c.rnd.Intn(8) == 0 {
+	if c.rnd.Intn(8) == 0 { // a change without a command id cannot be replayed, so its retry must conflict
 		command = uuid.Nil
 	}
 
@@ -402,7 +408,7 @@ func (s caseState) step(in opInput, out opOutput) (bool, caseState) {
 
 // stepCommit is step for a commit.
 func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.Outcome) (bool, caseState) {
-	// A replay takes precedence over a conflict.
+	// A replay takes precedence over a conflict, because the retry of a change that has won is stale as well.
 	last := lastEntry(c)
 	if last.Command != uuid.Nil {
 		if first := s.last.find(last.Command); first != nil {
@@ -417,7 +423,7 @@ func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.O
 	}
 
 	next := caseState{row: c.Row, position: outcome.Position + int64(len(c.Entries)) - 1, last: s.last}
-	if last.Command != uuid.Nil {
+	if last.Command != uuid.Nil { // remember the entry, which a retry of this command must get back
 		last.Case = caseID
 		last.Position = next.position
 		next.last = &accepted{entry: last, before: s.last}

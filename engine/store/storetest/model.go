@@ -123,6 +123,7 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 
 	ch := change(name, caseID, expect, rapid.IntRange(1, 3).Draw(rt, "entries"), command)
 	ch.Row.At = district.last.Add(time.Duration(rapid.IntRange(-3, 5).Draw(rt, "minutes")) * time.Minute)
+	// A draw of 8 or 9 leaves the change one record behind the register. A negative wake sets no timer.
 	ch.Register = int64(len(district.register) - rapid.IntRange(0, 9).Draw(rt, "behind the register")/8)
 	if wake := rapid.IntRange(-2, 20).Draw(rt, "wake"); wake >= 0 {
 		ch.Row.Wake = ch.Row.At.Add(time.Duration(wake) * time.Minute)
@@ -194,6 +195,7 @@ func (d *modelDistrict) apply(ch *store.Change) int64 {
 	stored.row = ch.Row
 	stored.private = append(stored.private, ch.Private...)
 
+	// draw picks times on either side of d.last, so a change can win with an earlier time, which must not move it back.
 	if ch.Row.At.After(d.last) {
 		d.last = ch.Row.At
 	}
@@ -277,13 +279,13 @@ func (m *model) compare(r *rapid.T) {
 		ok(t, err)
 		same(t, "rows", got, want)
 
-		// The next sweep may come early, but not after both the wake time and the last entry of a case.
+		// A store keeps a bound instead of the exact wake time, so the next sweep may come early.
 		next := nextSweep(t, m.s, name, store.PageKey{})
 		for _, row := range want {
 			if row.Wake.IsZero() {
 				continue
 			}
-			isTooLate := next.After(row.Wake) && next.After(row.At)
+			isTooLate := next.After(row.Wake) && next.After(row.At) // a commit sets no bound before its own time
 			if next.IsZero() || isTooLate {
 				t.Fatalf("next bound %v, after the wake %v of %s", next, row.Wake, row.Case)
 			}

@@ -125,6 +125,8 @@ func Run(t *testing.T, open Open, can Capabilities) {
 
 	if can.Reopen != nil {
 		t.Run("what was acknowledged is there after reopening", func(t *testing.T) {
+			// The clock is virtual because checkReopen advances it. Reopen replaces this store, and checkReopen closes
+			// the new one.
 			checkReopen(t, open(t, true), can.Reopen)
 		})
 	}
@@ -201,7 +203,7 @@ func cmd(n int) uuid.UUID {
 //i18n:keep sample
 func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID) store.Change {
 	ch := store.Change{Expect: expect, Register: 1}
-	if expect > 0 {
+	if expect > 0 { // an opening has no previous entry, so its Since must be zero
 		ch.Since = hour(expect)
 	}
 

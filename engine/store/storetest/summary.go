@@ -380,6 +380,7 @@ func randomSummaries(rnd *rand.Rand) []store.Summary {
 		if rnd.IntN(3) == 0 {
 			endSummary(&row, oneOf(rnd, "granted", "refused"))
 		}
+		// Some open cases are settled too, as when their result is ready, and Count must include them.
 		if row.Outcome != "" || rnd.IntN(3) == 0 {
 			row.Settled = hour(7)
 			row.SettledLate = rnd.IntN(2) == 0
