@@ -242,7 +242,6 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		Machine:      machine,
 		Definition:   def,
 	}
-	doc.Open.Title = machine.Open.Title
 	if policy := machine.LoopPolicy; policy != nil {
 		doc.LoopPolicy = &LoopPolicy{AtMost: policy.AtMost, Refuse: policy.Refuse}
 	}

@@ -168,7 +168,7 @@ func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
 	// A change must have known the latest state of its case, and every register record before its own time.
 	was := d.row(ch.Row.Case)
 	isStale := was.Seq != ch.Expect || !was.At.Equal(ch.Since)
-	unknownRecords := d.register[min(int(ch.Register), len(d.register)):]
+	unknownRecords := d.register[ch.Register:]
 	missesRecord := slices.ContainsFunc(unknownRecords, func(at time.Time) bool { return at.Before(ch.Row.At) })
 	if isStale || missesRecord {
 		return store.Outcome{Kind: store.Conflict, Seq: was.Seq, Register: int64(len(d.register))}
