@@ -39,7 +39,8 @@ func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]by
 	return sha256.Sum256(data)
 }
 
-// read adds the register and the log of a district, up to the given ends.
+// read adds the register and the log of a district, up to the given ends. The store may hold more than that, as when a
+// restore sums only the part of a backup that the target has already.
 func (s logSum) read(ctx context.Context, from store.Store, end store.District) error {
 	for rec, err := range from.Register(ctx, end.Name, 0) {
 		if err != nil {

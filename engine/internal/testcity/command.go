@@ -154,6 +154,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 		at = at.Add(time.Duration(random.IntN(2)*random.IntN(500)+1) * time.Minute)
 		Must(c.T, c.Advance(ctx, at))
 
+		// A new case every eight commands replaces those that end, and the first gives the commands a case to go to.
 		if i%8 == 0 {
 			opening := PermitOpening("")
 			opening.At = at
@@ -164,11 +165,12 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 		}
 
 		cmd := moves[random.IntN(len(moves))]
-		if cmd.Event == "more" || cmd.Event == "back" {
+		if cmd.Event == "more" || cmd.Event == "back" { // these need a reason
 			cmd.Values = map[string]string{engine.Reason: "so"}
 		}
 
-		// The command goes to one of the last 5 or, every other time, the last 15 cases.
+		// Recent cases get the commands, so that some advance far while the older ones are left lying. The moves are
+		// drawn without regard to the case's state, so refusals are expected.
 		recent := min(len(ids), 5+i%2*10)
 		id := ids[len(ids)-1-random.IntN(recent)]
 		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, engine.ErrRefused) {
