@@ -128,8 +128,9 @@ func (nf *notifier) alertsOfNames(
 }
 
 // alertOfErasure sends an officer who still has a post their waiting alerts, and one about the erasure of their login.
-// It cannot store that alert, which would keep the address. If an alert has to be tried again, it refuses the erasure
-// to anybody but the operator, because an administrator could otherwise hide the takeover of an account.
+// It cannot store that alert, which would keep the address. If an alert has to be tried again, it refuses the erasure,
+// because an administrator could otherwise hide the takeover of an account. The operator may go ahead: they can write
+// to the database anyway, and an erasure must remain possible while nothing can be sent.
 func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by string) error {
 	sending := &round{notifier: nf, districtID: district}
 	ctx, err := sending.begin(ctx)
@@ -181,7 +182,8 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 
 // alertOfPowers stores the alerts about records that by has added to a register: about substitutes named for others,
 // and about powers that by has gained. It does not judge the change, because an administrator may give any post.
-// Changes by the operator cause no alert.
+// Changes by the operator cause no alert: the alerts guard against an administrator's misuse of their account, and the
+// operator can write to the database anyway.
 func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
 	// If both views are the same, the records have not touched the organisation. A new district has no earlier staff
 	// to warn, and one that has merged into another leaves the alerts to its successor.
@@ -326,7 +328,7 @@ func (r *round) describeAlert(a alert, lang i18n.Lang) accountNotification {
 		about.to = leave.To
 	}
 	for _, id := range a.Units {
-		title := id
+		title := id // the fallback if the unit cannot be found
 		if unit := r.district.Unit(id); unit != nil {
 			title = unit.Title.In(lang)
 		}

@@ -117,7 +117,7 @@ func (nf *notifier) handleApplicant(ctx context.Context, delivery subscription.D
 			return nf.requeueRoot(ctx, delivery, loaded.Case)
 		})
 	}
-	if !mayBeTold(loaded) {
+	if !mayBeTold(loaded) { // tested before the slot is taken, so that such a case does not wait for it
 		return nil
 	}
 
@@ -380,7 +380,8 @@ func (nf *notifier) requeueOpenCases(ctx context.Context, delivery subscription.
 	if err != nil {
 		return err
 	}
-	// Only an epoch that needs approval is treated as having lost the record of what was sent.
+	// An epoch needs no approval if nothing is known to be missing, as after the promotion of a standby. The record of
+	// what was sent then still holds.
 	if !delivery.Epoch.NeedsApproval {
 		return nil
 	}
@@ -472,6 +473,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 
 	cases := map[uuid.UUID]bool{}
 	for _, p := range parked {
+		// A parked epoch has the nil id, and is not a case.
 		if p.Subscription == applicantSubscription && p.Case != uuid.Nil {
 			cases[p.Case] = true
 		}
@@ -487,6 +489,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 		}
 	}
 
+	// The approval will make requeueOpenCases queue these, so they are not parked yet.
 	if !state.IsApproved(state.LastRestore()) {
 		open := store.Query{District: district, Status: store.Open, Limit: requeuePage}
 		for row, err := range store.All(ctx, nf.Store, open) {
@@ -503,7 +506,9 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 // nothing to say: for a child, for example, or if a message is owed that no engine has tried or is known to send.
 func (nf *notifier) applicantNotification(ctx context.Context, d *presenter.Case) (*view.ApplicantNotification, error) {
 	isSending := nf.plugin.hasSender()
-	if !isSending { // the command line leaves the sending to the server
+	// An engine without a sender, such as that of the command line, may share the store with a server that has one.
+	// Such a server shows in the progress of the subscription.
+	if !isSending {
 		handled, err := nf.Node.Subscriptions.Handled(ctx, applicantSubscription, d.File.District)
 		if err != nil {
 			return nil, errmap.Wrap(err)
@@ -511,9 +516,11 @@ func (nf *notifier) applicantNotification(ctx context.Context, d *presenter.Case
 		isSending = handled > 0
 	}
 
-	if isChild := d.File.Parent.Case != ""; isChild {
+	if isChild := d.File.Parent.Case != ""; isChild { // the applicant is notified through the root case
 		return nil, nil
 	}
+	// Where notifications are sent, a case without a contact goes on, so that officers see that its applicant is not
+	// informed. Where none are sent, there is no need to read what such an applicant was told.
 	if !isSending && contactOf(d.File) == "" {
 		return nil, nil
 	}
@@ -532,7 +539,8 @@ func (a *applicant) describe(isSending bool) *view.ApplicantNotification {
 	wasTold := told.Topic != ""
 	wasRejected := !told.RejectedAt.IsZero()
 
-	// Only the last notification is recorded, so a query as of an earlier time has no answer.
+	// Only the last notification is recorded, so a query as of an earlier time has no answer. Nor is there one while
+	// a part cannot be read, because what the applicant is owed may depend on that part.
 	isAboutPast := told.At.After(a.Now) || told.RejectedAt.After(a.Now)
 	if a.isInDoubt() || isAboutPast {
 		return nil
@@ -544,7 +552,9 @@ func (a *applicant) describe(isSending bool) *view.ApplicantNotification {
 		}
 		return &view.ApplicantNotification{Topic: told.Topic, Sent: &told.At}
 	}
-	if !isSending && !wasTold && !wasRejected { // no engine will send the message, so it is not shown as owed
+	// With no sign that any engine sends, the message is not shown as owed. After an earlier attempt it is, because the
+	// applicant may be relying on an outdated message, or waiting for one that was rejected.
+	if !isSending && !wasTold && !wasRejected {
 		return nil
 	}
 

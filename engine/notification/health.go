@@ -36,10 +36,12 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) ([]view.Alert, e
 	for _, item := range pauses {
 		pause := item.Value
 		cause, isSender := causes[item.Name]
+		// The table also has the pauses of webhooks, and keeps a pause that nothing has tried to end for a long time.
 		if !isSender || !pause.IsCurrent(now) {
 			continue
 		}
 
+		// The time after Until does not count, because the sender has not been tried since and may have recovered.
 		pausedFor := min(now.Sub(pause.Since), pause.Until.Sub(pause.Since))
 		alerts = append(alerts, view.Alert{
 			What:   "notifications",

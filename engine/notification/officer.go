@@ -352,8 +352,10 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 		}
 
 		item := workItem{Topic: view.TopicLate, Case: c}
+		// An external case has no journal in which to look for a finding. Its item has no key, so that the head is
+		// reminded each morning until a list shows that the case is no longer overdue.
 		if c.External != nil {
-			items = append(items, keyedItem{workItem: item}) // without a key, so that it is repeated
+			items = append(items, keyedItem{workItem: item})
 			continue
 		}
 
@@ -400,7 +402,7 @@ func (r *round) casesToTell(ctx context.Context, officer officerClient, query en
 			continue
 		}
 
-		if c.External != nil {
+		if c.External != nil { // it runs in another system, so there is no procedure to look up
 			if !r.onlySeemsOverdue(&c, found.AsOf.At) {
 				cases = append(cases, c)
 			}
@@ -427,13 +429,13 @@ func (r *round) onlySeemsOverdue(c *view.ListedCase, at time.Time) bool {
 }
 
 // promptsIn returns the reminders and questions that concern an officer in a case on the officer's work list. It omits
-// the officer's own, except in an external case.
+// those that the officer wrote, and so knows of.
 func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer string) (items []keyedItem, err error) {
 	if len(c.Prompts) == 0 {
 		return nil, nil
 	}
 
-	// The stored case has the id of each prompt's author. An external case cannot be loaded.
+	// Only the stored case has the ids of the authors. An external case cannot be loaded, so isOwn is false there.
 	var stored []casefile.Prompt
 	if c.External == nil {
 		loaded, err := r.LoadCase(ctx, record.CaseKey(c.District, c.ID))
@@ -483,8 +485,9 @@ func (r *round) pendingIn(ctx context.Context, listed *view.ListedCase, officer 
 		var isTrue bool
 		if pending.Topic == view.TopicReturned {
 			// A pending notification is recorded for every possible return. Only the history shows whether it was one.
+			// An officer who made the return themselves knows of it.
 			isTrue = entry.Route.IsDetour() && entry.Actor != officer.id
-			if entry.ByOfficer() {
+			if entry.ByOfficer() { // the engine, a program, the parent case or the applicant has no name to show
 				item.Remark = i18n.T("sent back by %s", d.OfficerAt(entry.Actor, entry.At)).In(officer.lang)
 			}
 		} else {
@@ -528,6 +531,7 @@ func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*
 // staysLateUnder reports whether a case has been overdue for so long that an officer must be told of it, as a head or
 // as a head's substitute.
 func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool {
+	// An official list may name no holder, and then there is no unit whose head could be told.
 	if c.Holder == nil || !c.IsLateAt(now) {
 		return false
 	}
@@ -535,7 +539,8 @@ func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool
 	org := r.district.Organisation()
 	unit := c.Holder.Unit
 	due := c.DueAt(now)
-	daysLate, _ := r.district.Calendar().OpenDays(due.Add(-calendar.Tick), now) // beyond the calendar nothing is late
+	// A due time at midnight belongs to the day that it ends, hence the tick. Beyond the calendar nothing is late.
+	daysLate, _ := r.district.Calendar().OpenDays(due.Add(-calendar.Tick), now)
 
 	// The head in charge is told first. The delay goes to the others who oversee the unit only after escalationDays.
 	for _, head := range append(org.StandsInFor(officer, now), officer) {

@@ -69,7 +69,7 @@ func (r *round) run(ctx context.Context) error {
 		return errmap.Wrap(err)
 	}
 	if isPaused {
-		if !r.district.Register.HasLeft() {
+		if !r.district.Register.HasLeft() { // a district that has left awaits no approval here
 			r.comeBack(time.Time{}) // at the next poll, because another process may record the approval
 		}
 		return nil
@@ -244,6 +244,7 @@ func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
 	}
 
 	for _, letter := range letters {
+		// The table also has the letters of other subscriptions, such as webhooks, which are theirs to delete.
 		isForOfficer := letter.Officer != ""
 		canExpire := letter.Subscription == applicantSubscription || (isForOfficer && letter.Address == "")
 		hasExpired := canExpire && now.Sub(letter.Since) > subscription.DeadLetterAge

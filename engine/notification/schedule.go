@@ -65,7 +65,7 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 			defer func() { <-nf.roundSlots }()
 			r := &round{notifier: nf, districtID: district, next: *regular}
 			if err := r.run(ctx); err != nil {
-				r.next = now.Add(time.Minute)
+				r.next = now.Add(time.Minute) // sooner than the regular round, but not at every poll
 				failures[i] = fmt.Errorf("%s: %w", district, err)
 			}
 
@@ -83,8 +83,9 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 
 // quietAmong returns the districts that cannot have anything to tell, so that their registers need not be read. Those
 // are the districts without alerts that have merged into another, have moved to another database, or have no entry,
-// official list or predecessor. It returns none if there are only a few districts. In doubt, a district is not quiet.
+// official list or predecessor. In doubt, a district is not quiet, which costs only a needless round.
 func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[string]bool {
+	// The search reads the alerts of the whole store, which does not pay for a few districts.
 	if len(districts) <= directory.FewDistricts {
 		return nil
 	}
@@ -104,7 +105,7 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 			quiet[meta.District] = true
 		}
 	}
-	if len(quiet) == 0 {
+	if len(quiet) == 0 { // the alerts could only remove districts, so they need not be read
 		return nil
 	}
 

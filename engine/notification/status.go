@@ -166,18 +166,21 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	// If nothing has been sent to the current address, the recorded status does not count.
 	told := i.Status
 	if i.Topic == "" || !isSameContact(presented, i.Contact) {
+		// At this address there is no earlier message to correct, and such an ending asks nothing of the applicant.
 		if current.isNotWorthTelling(presented) {
 			return difference{}
 		}
 
-		// The applicant of a replacement may know only the number of the voided case.
+		// The status is sent to a corrected address, which may have missed messages, and when it asks for documents or
+		// gives a result. So is that of a replacement, whose applicant may know only the number of the voided case.
 		isReplacement := !presented.File.Predecessor.Receipt.IsZero()
 		isNewAddress := i.Topic != ""
 		if isNewAddress || !current.isInProgress() || isReplacement {
 			return owed
 		}
 
-		// Otherwise they know what their receipt says.
+		// Otherwise they know what their receipt says. Without a receipt no date was promised to them, so there is none
+		// to correct.
 		onReceipt, hasReceipt := statusOnReceipt(presented)
 		if !hasReceipt {
 			return difference{}

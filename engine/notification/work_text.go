@@ -34,8 +34,9 @@ type workItem struct {
 	Finding *view.Finding // what a head is told of the case, or nil
 }
 
-// notification returns the topics, the subject and the text. A case is listed under the first of its topics in
-// [view.OfficerTopics]. It is listed again only for an item with a finding.
+// notification returns the topics, the subject and the text. To keep the text short, a case is listed only under the
+// first of its topics in [view.OfficerTopics]. An item with a finding is listed in any case, because a finding is told
+// only once and would otherwise be lost.
 func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 	doc := view.Notification{Language: lang}
 	printer := &view.Printer{Lang: lang}
@@ -74,7 +75,7 @@ func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 	doc.Text = printer.String()
 
 	subject := view.Capitalise(strings.Join(summaries, "; "))
-	if len(listed) == 1 {
+	if len(listed) == 1 { // the officer can then find the case without opening the message
 		subject += " (" + n.items[0].Case.Number + ")"
 	}
 	doc.Subject = view.OneLine(subject)
@@ -132,7 +133,7 @@ func (n *workNotification) summary(p *view.Printer, items []workItem) string {
 		return p.Say("%s due soon", count)
 	case view.TopicLate:
 		return p.Say("%s to follow up in your units", count)
-	default:
+	default: // the digest; the other topics already say why their cases are urgent
 		return p.Say("%s to work on", count) +
 			textIf(counts[view.Overdue] > 0, p.Say(", %d overdue", counts[view.Overdue])) +
 			textIf(counts[view.StepLate] > 0, p.Say(", %d step late", counts[view.StepLate])) +
@@ -161,14 +162,14 @@ func (n *workNotification) sentencesAbout(p *view.Printer, item workItem) []stri
 	sentences := []string{item.Remark, deref(item.Finding).Message}
 	switch {
 	case c.Outcome != nil: // the case has ended, so nothing is left to do
-	case item.Topic == view.TopicLate && c.Holder != nil:
+	case item.Topic == view.TopicLate && c.Holder != nil: // a head needs to know whom to ask, not what the step is
 		sentences = append(sentences, p.Say("now with ")+c.Holder.Label())
 	case c.Duty != nil || c.StateTitle != "":
 		sentences = append(sentences, p.Say("to do: ")+view.Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
 	}
 
 	sentences = append(sentences, n.dueSentences(p, c)...)
-	if c.External != nil {
+	if c.External != nil { // what is known of it is only as recent as its last list
 		listedOn := view.ShortDate(c.External.Listed).In(p.Lang)
 		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+listedOn)
 	}
