@@ -52,7 +52,7 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 		}
 	}
 
-	if counts[UnitFact] > 0 {
+	if counts[UnitFact] > 0 { // otherwise the resolved units of v still hold, and are shared
 		next.resolveDivisions()
 	}
 	return &next, nil
@@ -84,7 +84,7 @@ func (v *View) apply(change Fact) (err error) {
 		err = v.bindings.apply(owner, name, body)
 	case ProcedureFact:
 		err = v.procedures.apply("", key, body)
-	case AdoptionFact: // no decision reads it
+	case AdoptionFact: // a view has no table for it; it is checked here, because the timeline later parses it unchecked
 		_, err = ParseBody[Adoption](body)
 	case TighteningFact:
 		err = v.tightenings.apply(owner, name, body)

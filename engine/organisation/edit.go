@@ -30,7 +30,7 @@ func (f *File) SetPerson(officer string, p Person) {
 
 // SetPost lists an officer in a unit with exactly these roles. It calls [File.Bind] for each role that the officer
 // gains. For a role that the officer loses, the district's binding drops the units in which nobody has it, if somebody
-// has it in another bound unit. The bindings of built-in roles are left alone. It does nothing for an unknown unit.
+// has it in another bound unit. It does nothing for an unknown unit.
 func (f *File) SetPost(unit, officer string, roles []string) {
 	u := f.Unit(unit)
 	if u == nil {
@@ -49,7 +49,7 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 		had := slices.Contains(old, role)
 		has := slices.Contains(roles, role)
 		switch {
-		case IsBuiltInRole(role): // it counts wherever its holder is
+		case IsBuiltInRole(role): // it counts wherever its holder is, so its binding need not follow the posts
 		case has && !had:
 			f.Bind(role, unit)
 		case had && !has:
@@ -158,6 +158,7 @@ func withoutRepeats(list []string) (first []string) {
 // true.
 func NewID(name string, isTaken func(id string) bool) string {
 	const maxStem = 24
+	// Fold keeps the letters of scripts such as Chinese. Dropping them makes it safe to cut the id by bytes.
 	keepASCII := func(c rune) rune {
 		if c > 'z' {
 			return -1

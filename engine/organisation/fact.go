@@ -58,11 +58,14 @@ func (f *File) Facts() []Fact {
 	if f.Province != "" {
 		add(ProvinceFact, "", f.Province)
 	}
+	// A repeat in Answers is no error, but would give two facts one key. A repeat in Continues is an error that package
+	// source reports.
 	for _, name := range withoutRepeats(f.Answers) {
 		add(AnswersFact, name, true)
 	}
 
 	for _, unit := range f.Units {
+		// The same units are recorded in each continued district, which must get only the predecessors that it had.
 		unit.Succeeds = f.ownUnits(unit.Succeeds)
 		add(UnitFact, unit.ID, unit)
 	}

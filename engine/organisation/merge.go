@@ -37,6 +37,8 @@ func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
 		editedPerson, inEdited := editedPeople[id]
 		currentPerson, inCurrent := currentPeople[id]
 
+		// Two editors may have chosen the same new id. Only the names show whether they meant the same person, and
+		// merging two people would give each the posts of the other.
 		isAddedByBoth := !inBase && inEdited && inCurrent
 		if isAddedByBoth && i18n.Fold(editedPerson.Name) != i18n.Fold(currentPerson.Name) {
 			return nil, i18n.NewError("the id «%s» has been given to somebody else; choose another", id)
@@ -56,7 +58,7 @@ func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
 }
 
 // mergeFileFields merges three files field by field. It leaves the officers' personal details to the caller. The result
-// has no Revision, Base, ContinuedBy or Inherited.
+// has no Revision or Base, which describe one edition of a file, and no ContinuedBy or Inherited, which no file states.
 func mergeFileFields(yields bool, base, edited, current *File) *File {
 	closureDate := func(c calendar.Closure) calendar.Date { return c.Date }
 	workedDate := func(d calendar.WorkedDay) calendar.Date { return d.Date }
@@ -118,12 +120,13 @@ func pick[T any](yields bool, base, edited, current T) T {
 	return edited
 }
 
-// mergeList merges lists whose items have keys. An item that both added is merged from the zero value.
+// mergeList merges lists whose items have keys. An item that both added is merged from the zero value. If one list
+// removes an item that the other changes, edited wins whatever yields says; yields is only passed on to merge.
 func mergeList[T any, K comparable](
 	yields bool, base, edited, current []T, key func(T) K, merge func(yields bool, base, edited, current T) T,
 ) (merged []T) {
-	if reflect.DeepEqual(base, current) {
-		return edited // in its order
+	if reflect.DeepEqual(base, current) { // nothing to merge, and the loops below would undo a reordering in edited
+		return edited
 	}
 	find := func(list []T, like T) (item T, found bool) {
 		if i := slices.IndexFunc(list, func(x T) bool { return key(x) == key(like) }); i >= 0 {

@@ -16,6 +16,7 @@ import (
 func UnitsTitled(units []Unit, title string) []string {
 	var exact []string
 	for _, unit := range units {
+		// An empty title would otherwise match each unit that lacks a title in one language.
 		if title != "" && (strings.EqualFold(unit.Title.VI, title) || strings.EqualFold(unit.Title.EN, title)) {
 			exact = append(exact, unit.ID)
 		}
@@ -37,7 +38,8 @@ func UnitsTitled(units []Unit, title string) []string {
 		}
 	}
 
-	// An inexact match counts only if it is the only one of its kind.
+	// An inexact match is a guess, so it counts only if it is the only one of its kind. Otherwise the cases of an
+	// official list could be attributed to the wrong unit.
 	matches := wholly
 	if matches == nil {
 		matches = partly
