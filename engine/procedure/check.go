@@ -59,7 +59,7 @@ func (c *compiler) checkHeader() {
 	if def.Version < 1 {
 		c.fault("C04", "version", "version", wantCount)
 	}
-	if def.Level != "" {
+	if def.Level != "" { // the key is optional
 		checkOneOf(c, "level", def.Level, []string{"commune", "ministry", "province"})
 	}
 	c.checkTitle("title", def.Title)
@@ -109,9 +109,9 @@ func (c *compiler) checkResultOf(path string, names []string) {
 func (c *compiler) checkFieldDef(path string, field Field) {
 	c.checkTitle(path+".title", field.Title)
 	if !checkOneOf(c, path+".type", field.Type, fieldTypes) {
-		return
+		return // without a valid type there is no telling whether the field should have values
 	}
-	if field.Search && field.Personal {
+	if field.Search && field.Personal { // personal values can be searched without this key
 		c.fault("C04", path+".search", "search", wantPublic)
 	}
 
@@ -313,6 +313,7 @@ func (c *compiler) checkEventTitles() {
 		}
 	}
 
+	// The opening is not among the moves, and has no namesake whose title it could share.
 	if c.def.Open != nil {
 		c.checkTitle("open.title", c.def.Open.Title)
 	}

@@ -331,7 +331,7 @@ func (ps *pathSearch) bestText() string {
 // path does not convert exactly to that unit, as working days do not to plain days.
 func (ps *pathSearch) lengthText() string {
 	unit := ps.limit.Unit
-	if unit == calendar.SameDay {
+	if unit == calendar.SameDay { // "same day" has no count in which to state a length
 		unit = calendar.WorkingDay
 	}
 	unitLength := unitLengths[unit]
@@ -342,6 +342,7 @@ func (ps *pathSearch) lengthText() string {
 		return i18n.T("about %s", text).String()
 	}
 
+	// Rounding up to whole days would exaggerate a path that is only a few hours too long. Other units stay rounded.
 	countsDays := unit == calendar.WorkingDay || unit == calendar.Day
 	if !countsDays || ps.longest%unitLength == 0 {
 		return text.String()
@@ -449,6 +450,8 @@ func (c *compiler) checkWarnings(path string, warnings []Warning, allowance Allo
 	for i, warning := range warnings {
 		at := itemPath(path, i, len(warnings))
 		switch {
+		// A warning is either a percentage or an amount of time. A percentage needs limits of a fixed length, which a
+		// month, "same day" and an until do not have.
 		case warning.Percent != 0:
 			isInRange := 1 <= warning.Percent && warning.Percent <= 100
 			hasLimitToo := warning.Limit != calendar.Limit{}
@@ -491,7 +494,8 @@ func (c *compiler) checkClocks() {
 		c.checkSet(path+".paused_in", clock.PausedIn, func(at, name string) {
 			c.checkStateName(at, name)
 
-			// A clock that runs until a date cannot pause at all, because a pause would not move the date.
+			// A clock that runs until a date cannot pause at all, because a pause would not move the date. Nor may a
+			// clock pause where the office works, which would hide the office's own time.
 			state := c.def.State(name)
 			doesNotWait := state != nil && state.WaitsFor == ""
 			if clock.Within.hasUntil() || doesNotWait {
@@ -534,7 +538,7 @@ func (c *compiler) checkExtensions(state *StateDef, move *Move) {
 		path := move.path + ".extends." + extension.Clock
 		switch {
 		case extended.isUnreadable(): // reported at the limit itself
-		case extended.hasUntil():
+		case extended.hasUntil(): // it follows its date field, so its message advises changing that field instead
 			c.fault("C26 until", path)
 		case extension.Limit.Until != "" || isStatedWait || slices.ContainsFunc(extended.Limits, isOtherKind):
 			c.fault("C26", path)

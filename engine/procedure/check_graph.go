@@ -78,6 +78,8 @@ func (c *compiler) checkSupplements(g *graph) {
 	for s := range g.states {
 		for _, e := range g.out[s] {
 			if slices.Contains(e.move.Issues, SupplementRequest) || slices.Contains(e.branch.Issues, SupplementRequest) {
+				// A request from an unreachable state does not count. It also clears the mark of an earlier state's
+				// request, but such a procedure is refused anyway (C08).
 				requested[e.to] = g.reached[s]
 			}
 		}
@@ -85,6 +87,7 @@ func (c *compiler) checkSupplements(g *graph) {
 
 	for s, state := range g.states {
 		hasTrigger := slices.ContainsFunc(state.Moves, func(m *Move) bool { return m.triggeredBy(TriggerSupplied) })
+		// A state may also wait for the applicant without a request, as when a result is to be collected.
 		waitsForDocuments := requested[s] && state.WaitsFor == WaitsForApplicant
 		if !hasTrigger && !waitsForDocuments {
 			continue

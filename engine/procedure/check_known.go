@@ -204,7 +204,7 @@ func (g *graph) knownNames() []nameSet {
 	for changed := true; changed; {
 		changed = false
 		for s := range g.states {
-			if !seen[s] {
+			if !seen[s] { // its empty set means "no path yet", and passing that on would empty the others for good
 				continue
 			}
 			for _, e := range g.out[s] {

@@ -91,6 +91,7 @@ func (m *Machine) lateApology() []Fault {
 		}
 	}
 
+	// The warning serves to prompt an apology, so a procedure that issues none does not need it.
 	if len(lateClocks) == 0 || len(m.movesIssuing(Apology)) == 0 {
 		return nil
 	}
