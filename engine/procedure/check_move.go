@@ -41,6 +41,7 @@ func (c *compiler) checkMoves() {
 
 // checkMove runs the checks of a move that do not depend on its state.
 func (c *compiler) checkMove(path string, move *MoveDef) {
+	// A stay names no destination, and a move with choose names them in its branches.
 	if move.To != "" {
 		c.checkStateName(path+".to", move.To)
 	}
@@ -52,6 +53,7 @@ func (c *compiler) checkMove(path string, move *MoveDef) {
 	})
 	c.checkSet(path+".not_by", move.NotBy, c.checkEventName)
 	c.checkNeedsAndIssues(path, move.Needs, move.Issues)
+	// Zero stands for an absent at_most, which sets no bound.
 	if move.AtMost < 0 {
 		c.fault("C04", path+".at_most", "at_most", wantCount)
 	}
@@ -153,6 +155,7 @@ func (c *compiler) checkChoose(path string, move *MoveDef) {
 		c.checkNeedsAndIssues(at, branch.Needs, branch.Issues)
 	}
 
+	// These faults share a path and a code, so only the most basic one is reported.
 	switch {
 	case move.To != "":
 		c.fault("C13 to", path+".choose")
@@ -261,6 +264,7 @@ func (c *compiler) checkGrounds(move *Move) {
 		asksForMore := slices.Contains(issues, SupplementRequest)
 		apologises := slices.Contains(issues, Apology)
 		content := c.slipContentOf(slices.Concat(move.Needs, branch.Needs))
+		// Each branch gets at most one C33, for the first thing that its slips would lack.
 		switch {
 		case (refuses || asksForMore || apologises) && !content.hasGrounds:
 			c.fault("C33", branch.path)

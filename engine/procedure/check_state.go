@@ -63,7 +63,7 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 	switch {
 	case isWaitTarget && findNamed(c.def.Roles, state.Owner) == nil:
 		c.fault("C03 owner", path+".owner", state.Owner)
-	case state.Owner != "":
+	case state.Owner != "": // checkRequiredKeys deals with a missing owner
 		c.checkRoleName(path+".owner", state.Owner)
 	}
 
@@ -101,6 +101,7 @@ func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
 		c.fault("C06", path)
 	}
 
+	// The rest concerns a state without a limit, which is valid only for a wait that gives its reason.
 	if len(state.Within.Limits) > 0 {
 		return
 	}
@@ -192,6 +193,8 @@ func (c *compiler) coversOpening(child *ChildDef, childDef *Definition) bool {
 		}
 	}
 
+	// The branch that the opening takes is known only when a case opens, so the needs of a branch may be passed but
+	// are not required.
 	accepted := slices.Clone(childDef.Open.Needs)
 	for _, branch := range childDef.Open.Choose {
 		accepted = append(accepted, branch.Needs...)

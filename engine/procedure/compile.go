@@ -132,6 +132,7 @@ func indexPath(path string, i int) string { return path + "." + strconv.Itoa(i+1
 // unknown names as they are.
 func (c *compiler) build() {
 	def := c.def
+	// Declarations and sets are sorted, so that their order in the file does not affect the hashes.
 	machine := &Machine{
 		Language:     def.Language,
 		Name:         def.Name,
@@ -164,6 +165,7 @@ func (c *compiler) build() {
 		machine.Open = c.buildMove("open", def.Open)
 		machine.Open.Event = OpenEvent
 		machine.Open.Title = def.Open.Title
+		// checkMoveInState does this for the other moves, but the opening belongs to no state.
 		c.checkGrounds(machine.Open)
 	}
 
@@ -226,6 +228,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 		Outcome:        def.Outcome,
 		NationalStatus: def.NationalStatus,
 	}
+	// A file states only the task. As a wait, the state is treated like others in which the office does not work.
 	if state.Task != "" {
 		state.WaitsFor = WaitsForProgram
 	}
@@ -273,6 +276,7 @@ func (c *compiler) buildStateMoves(path string, state *StateDef) []*Move {
 	isFinal := state.Outcome != ""
 	for i := range c.def.Everywhere {
 		shared := &c.def.Everywhere[i]
+		// Everywhere means every open state, because no move leaves a final one.
 		if isFinal || slices.Contains(shared.Except, state.Name) {
 			continue
 		}
@@ -285,6 +289,7 @@ func (c *compiler) buildStateMoves(path string, state *StateDef) []*Move {
 		moves = append(moves, move)
 	}
 
+	// The bound includes the moves of everywhere, so it can be checked only here.
 	if len(moves) > maxMoves {
 		c.fault("C04", path+".moves", "moves", wantMoves)
 	}
@@ -310,6 +315,7 @@ func (c *compiler) buildMove(path string, def *MoveDef) *Move {
 		move.By = []string{ByHolder}
 	}
 
+	// A limit may have several forms, which must all give the same hash.
 	for i := range move.Extends {
 		move.Extends[i].Limit = normaliseLimit(move.Extends[i].Limit)
 	}

@@ -64,6 +64,7 @@ func (gc *guardCheck) checkDecimals(e ast.Expr) bool {
 	}
 	other := args[1-decimalSide]
 	isLiteral := other.Kind() == ast.LiteralKind
+	// For any other operand, such as a whole number field or a sum, walk goes on to the Decimal and reports it.
 	if !isLiteral && !gc.isDecimal(other) {
 		return false
 	}
@@ -93,13 +94,13 @@ func (gc *guardCheck) rewriteInMillionths(literal ast.Expr, field *Field) {
 
 	// A float may be printed with an exponent, which big.Rat reads and toMillionths does not.
 	exact, isNumber := new(big.Rat).SetString(written)
-	if !isNumber {
+	if !isNumber { // such as true or null
 		gc.fault("C22", written, field.Name)
 		return
 	}
 	places, _ := exact.FloatPrec()
 	millionths, fits := toMillionths(exact.FloatString(places))
-	if !fits {
+	if !fits { // it has more digits or decimals than a Decimal may have
 		gc.fault("C22", written, field.Name)
 		return
 	}

@@ -34,6 +34,7 @@ func (c DependencyCycle) Text() i18n.Text {
 // The search runs in rounds, each assuming that the cycles found so far are fixed. The result
 // is sorted by round, then by document.
 func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []DependencyCycle {
+	// A procedure that needs no other's result is in no cycle, so nothing has to be looked up.
 	if !slices.ContainsFunc(m.Documents, func(d Document) bool { return len(d.ResultOf) > 0 }) {
 		return nil
 	}
@@ -56,6 +57,7 @@ func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []Dependen
 			return found
 		}
 
+		// A deadlock among other procedures is not a cycle of m, even if m waits behind it.
 		if slices.Contains(deadlocked, self) {
 			for _, doc := range self.blockers {
 				path, titledPath := self.shortestCycle(doc)
@@ -139,6 +141,7 @@ func (s *supplier) needsResultOf(other *supplier) bool {
 // markObtainable computes obtainable and blockers. It marks each procedure that nothing blocks, given the results
 // of those marked so far, and repeats that until a pass marks none.
 func (all suppliers) markObtainable() {
+	// DependencyCycles removes sources between its rounds, which outdates what the last round computed.
 	for _, s := range all {
 		s.obtainable = false
 		s.dependencies = nil
@@ -186,6 +189,7 @@ func (s *supplier) findBlockers() []string {
 	}
 	reached := s.graph.reach(starts, isPossible)
 
+	// A case that ends in any other way than done, such as by a refusal, gives the applicant no result.
 	results := make([]bool, len(reached))
 	for i, state := range s.graph.states {
 		results[i] = state.Outcome == Done

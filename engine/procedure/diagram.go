@@ -14,6 +14,7 @@ import (
 // label returns the lines written in the box of s: title, owner, allowance, wait and children.
 func (s *State) label(m *Machine, lang i18n.Lang) []string {
 	lines := []string{s.Title.In(lang)}
+	// A final state has neither an owner nor a limit.
 	if !s.Final() {
 		owner := m.Role(s.Owner).Title
 		limit := i18n.T("limit: %s", s.Within.Text())
@@ -25,6 +26,7 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 
 	for _, child := range s.Opens {
 		line := i18n.T("child %s: %s", child.Name, child.Procedure).In(lang)
+		// The name of an opinion's procedure is generated, so the office and its time tell the reader more.
 		if child.IsOpinion() {
 			line = i18n.T("asks %s for an opinion within %s", m.Role(child.At).Title, child.Within.Text()).In(lang)
 		}
@@ -55,6 +57,7 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 			lines = append(lines, "["+guard.Text().In(lang)+"]")
 		}
 	}
+	// Among several branches, the one without a guard is the default.
 	if len(move.Branches) > 1 && branch.When == nil {
 		lines = append(lines, i18n.T("[otherwise]").In(lang))
 	}
@@ -92,7 +95,7 @@ func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 		case slices.Contains(clock.Starts, to), startsAtOpening && from == "":
 			change = i18n.T("starts unless already active (%s)", clock.Within.Text())
 		default:
-			continue
+			continue // the move does not affect this clock
 		}
 
 		lines = append(lines, clock.Title.In(lang)+": "+change.In(lang))

@@ -31,7 +31,8 @@ func newGraph(m *Machine) *graph {
 		for i := range move.Branches {
 			branch := &move.Branches[i]
 
-			// A stay or a refusal names no state, and so gets no edge. Nor does a branch that names its own state.
+			// A stay or a refusal names no state, and so gets no edge. Nor does a branch that names its own state,
+			// which is a fault (C11) and would also show as a cycle.
 			to := slices.IndexFunc(m.States, func(s *State) bool { return s.Name == branch.To })
 			if to >= 0 && to != from {
 				edges = append(edges, edge{from: from, to: to, move: move, branch: branch})
@@ -177,6 +178,7 @@ func (g *graph) cycles(use func(edge) bool) []cycle {
 		roots = append(roots, s)
 	}
 	for _, s := range roots {
+		// No case can run into a cycle among unreachable states, and checkReachable reports those states.
 		if g.reached[s] && !done[s] {
 			visit(s)
 		}

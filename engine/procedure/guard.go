@@ -156,6 +156,7 @@ func (c *compiler) buildGuard(path, source string) *Guard {
 // compileGuard completes a guard that has only its source. If the source is faulty, it reports that at path and
 // leaves the guard as it is.
 func (c *compiler) compileGuard(path string, guard *Guard) {
+	// The bound keeps a guard readable, and is checked first so that CEL never parses a huge text.
 	if utf8.RuneCountInString(guard.Source) > maxGuardLength {
 		c.fault("C19", path)
 		return
@@ -174,6 +175,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	// walk must precede the type check, because it also rewrites decimal literals as integers.
 	check := &guardCheck{c: c, path: path}
 	check.walk(parsed.NativeRep().Expr(), nil)
+	// The type check would report the same mistakes again, and less clearly.
 	if check.faulty {
 		return
 	}
@@ -199,6 +201,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	guard.expr = checked.NativeRep().Expr()
 	guard.fields = mentionedFields(guard.expr)
 
+	// A guard that cannot be put into words is still valid. Guard.Text shows its source instead.
 	words := describer{guardEnv: c.guards}
 	text := words.clause(guard.expr)
 	if !words.failed {

@@ -43,11 +43,12 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 	case ast.LiteralKind:
 		switch value := expr.AsLiteral().(type) {
 		case types.String, types.Int, types.Bool:
-		default:
+		default: // no fact is a float, an unsigned number, bytes or null; checkDecimals takes a Decimal's literal
 			gc.unsupported(value.Type().TypeName())
 		}
 
 	case ast.IdentKind:
+		// A bare root, such as data, has no value of its own. CEL's type check reports unknown identifiers.
 		if isRoot(expr) {
 			gc.unsupported(expr.AsIdent())
 		}
@@ -70,6 +71,7 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 		gc.checkComparison(expr.AsCall(), loop)
 
 	case ast.ComprehensionKind:
+		// Nested loops would multiply the cost of a guard, so that even a short one could be slow.
 		if loop != nil {
 			gc.fault("C19 nested")
 		}
@@ -159,6 +161,7 @@ func (gc *guardCheck) childValues(name, field string) []string {
 		return nil
 	}
 	childDef := gc.c.def.definitionOf(child, gc.c.children)
+	// checkChild reports an unknown procedure. Without values, Field.accepts lets any literal pass.
 	if childDef == nil {
 		return nil
 	}

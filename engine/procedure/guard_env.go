@@ -75,6 +75,7 @@ func newCELEnv(def *Definition) *cel.Env {
 		root("data"), root("visits"), root("count"), root("children"), root("clocks"),
 		cel.Variable("outcomes", types.NewListType(types.StringType)),
 	)
+	// The options name nothing from the definition, so an error is a bug here and not a fault of the file.
 	if err != nil {
 		panic("procedure: cannot build the guard environment: " + err.Error())
 	}
@@ -180,7 +181,7 @@ func dataField(name string, t Type) *types.FieldType {
 		IsSet: func(target any) bool { return target.(Facts).Has(name) },
 		GetFrom: func(target any) (any, error) {
 			switch v := target.(Facts).Value(name); v.Type {
-			case "":
+			case "": // the zero Value: the case has no value for the field
 				return nil, unknownFactError(name)
 			case Integer, Money:
 				return v.Int, nil

@@ -129,6 +129,7 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 	case slices.Contains(comparisons, op):
 		return d.comparison(args[0], op, args[1])
 	}
+	// The conditional operator, functions on strings and "in" with a list have no phrase.
 	return d.fail()
 }
 
@@ -149,6 +150,7 @@ func connective(e ast.Expr) string {
 	args := operands(e)
 
 	if isAndOr(op) {
+		// The description leaves the has() test out, and this operator with it.
 		if isPresenceTest(args[0], args[1]) {
 			return connective(args[1])
 		}
@@ -185,6 +187,7 @@ func isPresenceTest(e, next ast.Expr) bool {
 // fact affirms or denies one fact: a boolean field, the presence of a field, a visit, an event
 // or an overdue clock.
 func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
+	// The negation of a compound, such as !(a && b), has no phrase.
 	if e.Kind() != ast.SelectKind {
 		return d.fail()
 	}
@@ -204,7 +207,7 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	formats, hasFormats := factFormats[kind]
 
 	switch {
-	case !hasTitle || !hasFormats:
+	case !hasTitle || !hasFormats: // such as a test of a child with has()
 		return d.fail()
 	case !affirm:
 		return i18n.T(formats[1], title)
@@ -325,8 +328,10 @@ func (d *describer) literal(e, other ast.Expr) i18n.Text {
 
 	field := d.def.field(name)
 	number, isNumber := value.(int64)
+	// The value of an Enum is shown by its title, and a decimal or an amount of money with the separators of the
+	// reader's language. Other values read as the guard has them.
 	switch {
-	case field == nil:
+	case field == nil: // only a safeguard, because the type check has rejected undeclared fields
 	case field.Type == Enum:
 		return lowerFirst(field.ValueTitle(written))
 	case field.Type == Decimal && isNumber: // checkDecimals has rewritten it in millionths

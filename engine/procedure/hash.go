@@ -54,6 +54,7 @@ func (m *Machine) Canonical() []byte {
 	if m.Confidential {
 		form["confidential"] = true
 	}
+	// The policy's message is wording, so it goes into Texts instead.
 	if m.LoopPolicy != nil {
 		form["loop_policy"] = object{"at_most": m.LoopPolicy.AtMost}
 	}
@@ -131,6 +132,7 @@ func (m *Move) form() object {
 	if m.After != nil {
 		form["after"] = m.After.form()
 	}
+	// Unlike the other flags, take_back is true by default, so it is false that must be written.
 	if m.NoTakeBack {
 		form["take_back"] = false
 	}
@@ -240,6 +242,7 @@ func (m *Machine) Texts() []byte {
 	}
 	for _, doc := range m.Documents {
 		texts.setText("documents."+doc.Name, doc.Title)
+		// No decision reads result_of, so it is hashed with the texts and not with the rules.
 		texts.setItems("documents."+doc.Name+".result_of", doc.ResultOf)
 	}
 	for _, field := range m.Fields {

@@ -115,9 +115,11 @@ type GuardedLimit struct {
 // Text describes the allowance for people: each limit with its condition, or the reason why
 // there is none.
 func (a Allowance) Text() i18n.Text {
+	// A stated wait has no limits, so its reason is the whole text.
 	text := a.Reason
 	for i, guarded := range a.Limits {
 		item := guarded.Limit.Text()
+		// Limit.Text knows only the name of an until limit's field, and people know its title.
 		if !guarded.UntilTitle.IsZero() {
 			item = i18n.T("until “%s”", guarded.UntilTitle)
 		}
@@ -125,7 +127,7 @@ func (a Allowance) Text() i18n.Text {
 		switch {
 		case guarded.When != nil:
 			item = i18n.T("%s if %s", item, guarded.When.Text())
-		case i > 0:
+		case i > 0: // the default after guarded limits; a single limit needs no such word
 			item = i18n.T("otherwise: %s", item)
 		}
 

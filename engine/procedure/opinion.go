@@ -125,7 +125,8 @@ func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
 		opinion.declarePassed(d, pair)
 	}
 
-	// The opinion keeps the template's national statuses only if its parent has some.
+	// The template's statuses are codes of Viet Nam's national portal. A parent that gives its own states none has no
+	// use for them in its opinions.
 	parentHasStatuses := slices.ContainsFunc(d.States, func(s StateDef) bool { return s.NationalStatus != 0 })
 	if !parentHasStatuses {
 		for i := range opinion.States {
@@ -136,6 +137,7 @@ func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
 }
 
 // opinionStates returns the states of the template: one in which the office is asked, and one for each way to end.
+// Their national statuses are 4 (being handled), 8 (handling stopped) and 10 (result handed over).
 //
 //i18n:keep stored
 func opinionStates(child *ChildDef, within AllowanceDef) []StateDef {
@@ -174,6 +176,8 @@ func opinionStates(child *ChildDef, within AllowanceDef) []StateDef {
 		{Name: "recalled", Title: i18n.Text{VI: "Đã thu hồi", EN: "Recalled"}, Outcome: Cancelled, NationalStatus: 8},
 	}
 
+	// Silence ends in a state of its own, so that it can be told from an agreement that somebody gave. Without the
+	// key silence, an unanswered opinion stays open past its limit.
 	if child.Silence == silenceAgrees {
 		asked.Moves = append(asked.Moves, MoveDef{
 			Event: "silence",
@@ -223,6 +227,8 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		c.fault("C34 differs", path, child.Name)
 	}
 
+	// An until limit would be read in the opinion's own case, which has at most optional copies of the parent's
+	// fields. A missing limit has been reported above.
 	if child.Within.Until != "" {
 		c.fault("C04", path+".within", child.Within.String(), wantLimit)
 	} else if hasLimit {
@@ -268,11 +274,12 @@ func (c *compiler) buildOpinions() {
 
 			derived := &compiler{def: c.def.Opinion(child.Name), children: c.children, isDerived: true}
 			opinion, faults := derived.compile()
+			// The paths of a derived procedure are in no file, so the author is pointed at the declaration.
 			for _, fault := range faults {
 				fault.Path = "states." + state.Name + ".opens." + child.Name
 				c.add(fault)
 			}
-			if opinion != nil {
+			if opinion != nil { // nil after an error, which fails the parent too
 				c.m.Opinions = append(c.m.Opinions, opinion)
 			}
 		}

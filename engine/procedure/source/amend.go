@@ -51,6 +51,7 @@ func Amend(published, draft []byte, version int) Amendment {
 	publishedReader, root := parseYAML("", published)
 	draftReader, table := parseYAML("", draft)
 	isTable := table != nil && fitsTable(table) && table.get("within") != nil
+	// There is nothing to merge or to compare then, so the draft replaces the file and counts as a change.
 	if root == nil || !isTable {
 		return Amendment{File: draft, IsChanged: true}
 	}
@@ -60,6 +61,7 @@ func Amend(published, draft []byte, version int) Amendment {
 	before := root.inline()
 	if !fitsTable(root) { // the long form, or a malformed short file
 		root = keepOpening(root)
+		// The file's comments would describe steps that are gone, so the draft's take their place.
 		notes = commentsOf(table, draftReader.lines)
 		result.Lost = append(result.Lost, i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
 	}
@@ -197,7 +199,8 @@ func keepOpening(long *node) *node {
 		short.put(key, long.get(key))
 	}
 
-	// Keep the documents and fields under the opening's own key needs, except those that a parent case supplies.
+	// Keep the documents and fields under the opening's own key needs. Each name is declared in at most one of the two
+	// sections. A field that a parent case sets is dropped: no form asks for it, and the rules that read it are lost.
 	var needs []string
 	for _, section := range []string{"documents", "data"} {
 		kept := &node{kind: mapNode}
@@ -242,6 +245,7 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 	}
 	amendDecision(steps, table, continued)
 
+	// An old step that no row continues is dropped. What refers to it must go too, or the file could fail to compile.
 	var dropped []pair
 	for _, step := range old.pairs {
 		if steps.hasKey(step.key.text) {
@@ -276,8 +280,8 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 
 	presentTime := step.value.get("within").String()
 	switch {
-	case within == nil || isSameLimit(within.String(), presentTime): // nothing to amend
-	case timeIsUnchanged:
+	case within == nil || isSameLimit(within.String(), presentTime): // the row states no time, or the same
+	case timeIsUnchanged: // so the step was corrected by hand
 		a.Kept = append(a.Kept, i18n.T("the time of the step «%s» (%s)", duty, cmp.Or(presentTime, "–")))
 	default:
 		step.value.put("within", within)
@@ -285,14 +289,16 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 
 	switch {
 	case isSameText(step.value, row, "duty"): // nothing to amend
-	case dutyIsUnchanged:
+	case dutyIsUnchanged: // so the step was corrected by hand
 		a.Kept = append(a.Kept, i18n.T("the duty «%v»", bothLanguages(step.value.get("duty"))))
 	default:
+		// The old title would describe the old duty.
 		step.value.put("title", row.get("title"))
 		step.value.put("duty", row.get("duty"))
 	}
 
-	// The owner, too, changes only if the table has other words for who acts.
+	// The key written holds the table's words for who acts, from which the import derives the owner. While those words
+	// stay the same, so does the owner, which somebody may have corrected.
 	if !isSameText(step.value, row, "written") {
 		for _, key := range []string{"owner", "written", "waits_for"} {
 			step.value.put(key, row.get(key))
@@ -311,12 +317,14 @@ func (a *Amendment) reportDropped(dropped pair, old, steps *node) {
 		a.Lost = append(a.Lost, i18n.T("the step «%v», which was added by hand", duty))
 	}
 
+	// A table cannot express these keys, so no later import would bring them back.
 	var rules []string
 	for _, key := range []string{"needs", "not_by", "back_to"} {
 		if value := dropped.value.get(key); value != nil {
 			rules = append(rules, key+": "+value.String())
 		}
 	}
+	// The steps that bar whoever did this one lose that rule too, in dropReferences.
 	for _, other := range steps.pairs {
 		if slices.Contains(other.value.get("not_by").texts(), eventOfStep(dropped)) {
 			rules = append(rules, other.key.text+".not_by")
@@ -411,6 +419,7 @@ func alignRows(old, rows []pair) []int {
 	var i, j int
 	for i < len(rows) && j < len(old) {
 		likeness := rowLikeness(old[j], rows[i])
+		// Two rows with no likeness can tie with the best score too, but must not be paired.
 		switch {
 		case likeness > 0 && best[j][i] == best[j+1][i+1]+likeness:
 			continued[i] = j

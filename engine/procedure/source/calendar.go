@@ -47,6 +47,7 @@ func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 
 	cal, err := calendar.New(stated.Data)
 	if err != nil {
+		// An InputError explains itself in the reader's language. Any other error keeps the general message of C04.
 		fault := r.fault("C04", "calendar")
 		if refused, ok := errors.AsType[*calendar.InputError](err); ok {
 			fault.Message = refused.Text()

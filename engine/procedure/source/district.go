@@ -27,32 +27,34 @@ type DistrictFile struct {
 // against its procedures.
 func District(file string, b []byte) DistrictFile {
 	district := &organisation.File{}
-	r, parsed := decodeFile(file, b, districtKeys(district))
-	result := DistrictFile{File: district, reader: r}
-	if !parsed {
+	fileReader, parsed := decodeFile(file, b, districtKeys(district))
+	result := DistrictFile{File: district, reader: fileReader}
+	if !parsed { // the checks below would find everything missing
 		return result
 	}
 
 	// An unknown key in a unit may be a failed declaration, which would explain unknown names.
-	hasUnknownKey := slices.ContainsFunc(r.faults, func(f Fault) bool {
+	hasUnknownKey := slices.ContainsFunc(fileReader.faults, func(f Fault) bool {
 		return f.Code == "C01" && strings.HasPrefix(f.Path, "units.")
 	})
 
 	for _, found := range district.Check() {
 		path := countFromOne(found.Path)
 		isUnknownName := found.Unknown != ""
-		followsFromEarlier := r.hasFault(path, path) || (isUnknownName && hasUnknownKey)
+		// A value that could not be read is empty or incomplete in district, and Check would report it a second time.
+		followsFromEarlier := fileReader.hasFault(path, path) || (isUnknownName && hasUnknownKey)
 		if followsFromEarlier {
 			continue
 		}
 
+		// An undeclared name is probably misspelt, so it gets the fault that suggests a declared one.
 		if isUnknownName {
-			fault := r.fault("C03", path, excerpt(found.Unknown))
+			fault := fileReader.fault("C03", path, excerpt(found.Unknown))
 			fault.Hint = didYouMean(found.Unknown, districtNames(district, path))
 			continue
 		}
 
-		fault := r.fault("C04", path)
+		fault := fileReader.fault("C04", path)
 		fault.Message = found.Text
 		fault.Warning = found.Warning
 	}
@@ -215,6 +217,7 @@ func closureKeys(c *calendar.Closure, last *calendar.Date) mapping {
 
 // closures reads a list of closures and expands each range into one closure per date.
 func (r *reader) closures(n *node, path string) []calendar.Closure {
+	// Each date becomes a closure, so without a bound a mistyped year would close the office for years.
 	const maxRangeDays = 366
 	var all []calendar.Closure
 	r.list(n, path, func(item *node, at string) {

@@ -35,6 +35,7 @@ func CheckAdoption(org *organisation.View, machine *procedure.Machine, def *proc
 	// Rebuild the entry that the district's file would have for this version.
 	entry := &organisation.Procedure{Name: machine.Name, Version: machine.Version}
 	for _, name := range org.TightenedNames(machine.Name) {
+		// checkTightened would take such a name for a misspelling, although it may be right for another version.
 		if _, _, known := allowanceOf(machine, name); !known {
 			check.report(name, "the district shortens the limit of «%s», which this version does not have; remove that", name)
 			continue
@@ -44,6 +45,7 @@ func CheckAdoption(org *organisation.View, machine *procedure.Machine, def *proc
 	}
 	check.checkTightened(entry, machine, def)
 
+	// A warning would not keep the district's file from loading, so it does not hinder an adoption either.
 	for _, fault := range check.faults {
 		if !fault.Warning {
 			obstacles.Others = append(obstacles.Others, fault.Text())

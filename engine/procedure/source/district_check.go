@@ -92,6 +92,7 @@ func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machi
 	r.faults = slices.Clone(r.faults)
 
 	current, _ := inForce(d.District)
+	// A new district has nothing in force. An empty view spares the checks their tests for nil.
 	if current == nil {
 		current = new(organisation.View)
 	}
@@ -191,6 +192,7 @@ func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *pr
 		}
 	}
 
+	// Ask before the loop, because reportUnbound adds faults at this path, and the first would hide the others.
 	entryHasFault := c.hasFault(path, path)
 	for _, role := range machine.Roles {
 		at, units := c.boundUnits(entry, role.Name)
@@ -362,6 +364,7 @@ func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path
 		if i := indexOfBinding(scope.bindings, role); i >= 0 {
 			return scope.prefix + role, scope.bindings[i].Units
 		}
+		// A role that is not written rank@body has no body.
 		if i := indexOfBinding(scope.bindings, body); i >= 0 && body != "" {
 			return scope.prefix + body, organisation.UnitsOfBody(scope.bindings[i].Units, role, c.unit)
 		}

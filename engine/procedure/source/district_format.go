@@ -29,6 +29,8 @@ func FormatDistrict(file *organisation.File) []byte {
 	top.nest("closures", itemsOf(file.Closures, formatClosure))
 	top.nest("worked", itemsOf(file.Worked, formatWorkedDay))
 
+	// District requires units and roles, so they are written even if empty. The key procedures is optional, and
+	// reads back the same whether it is empty or absent.
 	var units form
 	for i := range file.Units {
 		units.nestOrEmpty(file.Units[i].ID, formatUnit(&file.Units[i]))
@@ -39,6 +41,7 @@ func FormatDistrict(file *organisation.File) []byte {
 
 	var procedures form
 	for _, p := range file.Procedures {
+		// form.set would leave out a procedure for which the district sets nothing.
 		procedures.set(p.Name, cmp.Or(formatDistrictProcedure(p).flow(), "{}"))
 	}
 	top.nestOrEmpty("procedures", procedures)

@@ -99,6 +99,8 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 			}
 
 			officers := c.officersForMove(p, state, move)
+			// With several officers, another can step in. With none, the trouble is a vacancy or a move that no officer
+			// makes, and not the separation of duties.
 			if len(officers) != 1 {
 				continue
 			}
@@ -183,6 +185,7 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 			continue
 		}
 
+		// The message names a unit of a continued district in full, to show whose unit it was.
 		id := unit.ID
 		if district != c.file.District {
 			id = qualifiedID
@@ -199,6 +202,7 @@ type DistrictLookup func(district string) (*organisation.View, map[string]organi
 // it must be continued by this one too. Each of its units needs a successor, and no two people may share an ID.
 func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 	alreadyContinued := c.current.Continues()
+	// Begin with this district's officers in force, so that each continued district is compared with them too.
 	posts := map[string]post{}
 	_, ownPeople := inForce(c.file.District)
 	c.checkSharedIDs(posts, c.file.District, c.current, ownPeople)
@@ -225,7 +229,8 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		}
 
 		c.checkSuccessors(name, before)
-		// The IDs of a district are checked only by the load that merges it, not by later ones.
+		// The IDs of a district are checked only by the load that merges it. After that its file cannot be loaded any
+		// more, so a later change to a person's name or login here would cause a clash that could not be mended there.
 		if !slices.Contains(alreadyContinued, name) {
 			c.checkSharedIDs(posts, name, before, people)
 			c.checkReusedIDs(at, name, people)
@@ -250,13 +255,14 @@ func (c *districtCheck) checkSharedIDs(
 			here := post{district, people[officer.ID]}
 			earlier := posts[officer.ID]
 
+			// An ID that comes up again within one district is the same person.
 			isShared := earlier.district != "" && earlier.district != district
 			hasNameAndLogin := here.Name != "" && here.Login != ""
 			isSamePerson := hasNameAndLogin && earlier.Name == here.Name && earlier.Login == here.Login
 			if isShared && !isSamePerson {
 				c.report("continues", "«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both files; if not, reload one of them with a different id; then load this file",
 					officer.ID, earlier.district, district)
-				return
+				return // one such long message explains the remedy for the other IDs too
 			}
 			posts[officer.ID] = here
 		}

@@ -41,6 +41,7 @@ func (c *districtCheck) checkTightening(at string, t organisation.Tightening, m 
 		c.fault("C03", at, excerpt(t.Name)).Hint = didYouMean(t.Name, tightenableNames(m))
 		return false
 	}
+	// The time of a wait is not the office's own, and the other fixed allowances have no amount to shorten.
 	if fixed {
 		c.report(at, "a district cannot tighten the limit of «%s» (it is a wait, an until limit or a text); remove it", t.Name)
 		return false
@@ -51,6 +52,8 @@ func (c *districtCheck) checkTightening(at string, t organisation.Tightening, m 
 	}
 
 	fault := c.report(at, "allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
+	// "4 hours" looks shorter than "1 day", so the message must say why it was refused. The hint is a best effort, and
+	// compares only the first limits.
 	inOtherUnit := len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind()
 	if inOtherUnit {
 		fault.Message = i18n.Rewordable("%v, in the same unit as the procedure: days and hours are never converted", fault.Message)
@@ -171,6 +174,7 @@ func withTightenings(def *procedure.Definition, tightenings []organisation.Tight
 
 	for _, t := range tightenings {
 		within := tightenedAllowance(t.Items)
+		// A tightening names either a clock or a state. They share one namespace, so at most one of them matches.
 		for i := range tightened.Clocks {
 			if tightened.Clocks[i].Name == t.Name {
 				tightened.Clocks[i].Within = within

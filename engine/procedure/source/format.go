@@ -40,6 +40,7 @@ func Format(def *procedure.Definition) []byte {
 	top.nest("data", data)
 	top.nest("clocks", clocks)
 
+	// Only a faulty definition has no opening. It is written without one, for the compiler to report.
 	if def.Open != nil {
 		top.set("open", formatMove(*def.Open))
 	}
@@ -301,6 +302,7 @@ func formatMove(move procedure.MoveDef) string {
 
 	keys.set("issues", set(move.Issues))
 	keys.set("sends_back", truth(move.SendsBack))
+	// Unlike sends_back, take_back is true by default, so it is false that must be written.
 	if move.NoTakeBack {
 		keys.set("take_back", "false")
 	}

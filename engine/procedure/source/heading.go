@@ -59,7 +59,7 @@ func headingLines(b []byte) (lines []byte) {
 		if startsKey {
 			key, _, _ := bytes.Cut(line, []byte(":"))
 			if bytes.ContainsFunc(key, isForeignToKey) {
-				return nil
+				return nil // ReadHeading then parses the whole file
 			}
 			isWanted = slices.Contains(headingKeys, string(key))
 		}

@@ -63,6 +63,7 @@ func (r *reader) textHint(n *node) i18n.Text {
 	withPlainSpaces := strings.ReplaceAll(n.text, "\u00a0", " ")
 	hasNoBreakSpaceAtBar := strings.Contains(withPlainSpaces, " | ") && !strings.Contains(n.text, " | ")
 
+	// Only one hint is shown. The last two look at the bars alone, so the more specific causes come before them.
 	switch {
 	case n.splitByComma:
 		return hintComma
@@ -72,7 +73,7 @@ func (r *reader) textHint(n *node) i18n.Text {
 		return hintLines
 	case hasNoBreakSpaceAtBar:
 		return hintBarNoBreak
-	case n.plain && r.trailingComment(n) != "":
+	case n.plain && r.trailingComment(n) != "": // outside quotes, YAML takes " #" for the start of a comment
 		return hintHash
 	case strings.Count(n.text, " | ") > 1:
 		return hintBars
@@ -194,6 +195,7 @@ func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
 		for _, role := range def.Roles {
 			names = append(names, role.Name)
 		}
+		// These keywords are valid under by, but not in the other places of a role, such as owner.
 		if slices.Contains(keys, "by") {
 			names = append(names, procedure.ByHolder, procedure.ByApplicant, procedure.ByParent, procedure.ByProgram)
 		}
@@ -214,6 +216,7 @@ func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
 		for _, document := range def.Documents {
 			names = append(names, document.Name)
 		}
+		// These keywords are valid under needs, but not among the values that are passed to a child.
 		if slices.Contains(keys, "needs") {
 			names = append(names, procedure.NeedReason, procedure.NeedLacks)
 		}
@@ -239,6 +242,7 @@ func didYouMean(name string, candidates []string) i18n.Text {
 // alphabetical order.
 func nearest(name string, candidates []string) string {
 	length := utf8.RuneCountInString(name)
+	// The cost of a distance grows with the length of the name, which comes from the file.
 	if length > maxName {
 		return ""
 	}
@@ -252,6 +256,7 @@ func nearest(name string, candidates []string) string {
 		}
 
 		distance := i18n.Distance(name, candidate)
+		// Until there is a best, bestDistance is the distance that is too far, and equalling it wins nothing.
 		winsTie := distance == bestDistance && best != "" && candidate < best
 		if distance < bestDistance || winsTie {
 			best = candidate

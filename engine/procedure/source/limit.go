@@ -22,6 +22,7 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	isOfState := want == wantReason
 	if isOfState {
 		name, isShared := strings.CutPrefix(n.text, "as ")
+		// "as" with an impossible name is read below, as a reason or as an invalid limit.
 		isValidName := name != "" && len(name) <= maxName
 		// A reason for having no limit may begin with "as" too.
 		if isShared && isValidName && !isProse(n) {
@@ -37,7 +38,7 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	}
 
 	limit, ok := r.limit(n, path, want)
-	if !ok {
+	if !ok { // r.limit has reported it
 		return procedure.AllowanceDef{}
 	}
 	return allowanceOfLimit(limit)
@@ -50,11 +51,13 @@ func allowanceOfLimit(limit procedure.Limit) procedure.AllowanceDef {
 
 // limits reads a list whose items are limits or maps {when, within}.
 func (r *reader) limits(n *node, path string) []procedure.LimitDef {
+	// An empty list would otherwise pass for an absent key.
 	if len(n.items) == 0 {
 		r.expected(n, path, wantLimit)
 	}
 
 	var list []procedure.LimitDef
+	// n is a list, but oneOrList gives a single item the path of the list, as the compiler's faults do.
 	r.oneOrList(n, path, func(item *node, at string) {
 		if item.kind != mapNode {
 			if limit, ok := r.limit(item, at, wantLimit); ok {

@@ -124,10 +124,13 @@ func (s *shortForm) expand() {
 	s.titleRoles()
 	s.countRowTimes()
 	s.joinOutsideRows()
+	// A body or an outside office is declared only for its title. As a role, every district would have to bind it.
 	s.def.Roles = slices.DeleteFunc(s.def.Roles, func(r procedure.Named) bool { return s.isOnlyWritten(r.Name) })
+	// The hand-over is still among the steps here, so that its owner and its needs count like theirs.
 	s.addDeclarations()
 	handOver := s.takeHandOver()
 
+	// Compile requires a legal basis. A table may cite only the decision that published it, which then serves as one.
 	if legal := &s.def.Legal; len(legal.Basis) == 0 && legal.Decision != "" {
 		legal.Basis = []string{legal.Decision}
 	}
@@ -248,6 +251,7 @@ func (x *expansion) addOpening() {
 	needs := withOptional(x.needs, procedure.IsPart)
 	receipt := []procedure.IssuedDocument{procedure.Receipt}
 
+	// At the desk, filing and receiving are one act, so the opening issues the receipt and needs no state of its own.
 	if !x.online {
 		def.Open = &procedure.MoveDef{
 			Title:  i18n.Text{VI: "Tiếp nhận", EN: "Receive"},
@@ -259,6 +263,7 @@ func (x *expansion) addOpening() {
 		return
 	}
 
+	// Here the receipt comes with the acceptance. A part skips that, and so gets no receipt of its own.
 	def.Open = &procedure.MoveDef{
 		Title:  i18n.Text{VI: "Nộp hồ sơ", EN: "File"},
 		By:     []string{procedure.ByApplicant, deskRole, procedure.ByParent},
@@ -299,7 +304,8 @@ func (x *expansion) addRow(i int) {
 	state := row.state
 	state.NationalStatus = statusBeingHandled
 
-	// A step that pauses the clock is a wait, and needs either a limit or a reason for having none.
+	// A step that pauses the clock is a wait, for an agency unless the file says otherwise. Compile requires of a wait
+	// either a limit or a reason for having none.
 	if row.pauses {
 		state.WaitsFor = cmp.Or(state.WaitsFor, procedure.WaitsForAgency)
 		if len(state.Within.Limits) == 0 {
@@ -312,6 +318,7 @@ func (x *expansion) addRow(i int) {
 		next = x.steps[i+1].state.Name
 	}
 
+	// The issuing step takes the signed result. The last officer before a signature may attach a draft for it.
 	forward := x.forward(i, next)
 	if i == x.issuing {
 		forward = decide(forward, procedure.Result, "done")
@@ -424,6 +431,7 @@ func (x *expansion) addHandOvers(described step) {
 	duty := cmp.Or(described.state.Duty, i18n.Text{VI: "Trả kết quả", EN: "Hand over the result"})
 	x.addStep(waitForCollection(collectState, duty, giveResult))
 
+	// Compile would reject a state that no move leads to. No step describes this one, so addStep does not apply.
 	if x.leadsTo(collectRefusalState) {
 		giveRefusal := procedure.MoveDef{
 			Event: "give_refusal",
@@ -437,6 +445,7 @@ func (x *expansion) addHandOvers(described step) {
 
 // addSupplements adds the wait of each step that may ask for a supplement.
 func (x *expansion) addSupplements() {
+	// The applicant may hand in any document of the opening again. Each is optional, since what is missing varies.
 	var openingDocuments []string
 	for _, document := range x.def.Documents {
 		if hasNeed(x.needs, document.Name) {
@@ -473,7 +482,7 @@ func (x *expansion) addSupplements() {
 	}
 }
 
-// addFinalStates adds those final states that a move leads to.
+// addFinalStates adds those final states that a move leads to. Compile would reject the others as unreachable.
 func (x *expansion) addFinalStates() {
 	finals := []procedure.StateDef{
 		{
@@ -521,6 +530,7 @@ func (x *expansion) existing(names ...string) []string {
 // addEverywhere adds the withdrawal, until the result or the refusal is signed, and the apology, except where the clock
 // has not started or has stopped.
 func (x *expansion) addEverywhere() {
+	// Once the decision is signed, it can only be issued and handed over, and there is no application left to withdraw.
 	signed := x.existing(sealRefusalState, collectState, collectRefusalState)
 	for _, row := range x.steps[x.deciding+1:] {
 		signed = append(signed, row.state.Name)
@@ -534,7 +544,8 @@ func (x *expansion) addEverywhere() {
 		To:     "withdrawn",
 	}
 
-	// The clock starts only at the first counted step. shortForm.check has made sure that there is one.
+	// An apology is for a due date that will be missed, and there is none before the clock starts or after it stops. It
+	// starts only at the first counted step. shortForm.check has made sure that there is one.
 	clockOff := slices.Concat(x.def.Clocks[0].Stops, x.existing(arrivedState))
 	for i := 0; x.steps[i].pauses; i++ {
 		clockOff = append(clockOff, x.steps[i].state.Name)

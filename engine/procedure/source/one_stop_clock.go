@@ -21,6 +21,7 @@ func (x *expansion) addClock() {
 		Title:  i18n.Text{VI: "Thời hạn giải quyết", EN: "Time limit to resolve"},
 		Basis:  x.def.Legal.Basis,
 		Within: x.within,
+		// The office owes no time while the applicant is to supply something or to collect the answer.
 		Stops:  slices.Concat(x.supplementWaits, x.existing(collectState, collectRefusalState)),
 		WarnAt: x.warnAt,
 	}
@@ -49,6 +50,7 @@ func (x *expansion) addClock() {
 func defaultWarning(limits []procedure.LimitDef) []procedure.Warning {
 	byAmount := func(a, b procedure.LimitDef) int { return cmp.Compare(a.Limit.N, b.Limit.N) }
 	shortest := slices.MinFunc(limits, byAmount).Limit
+	// One warning serves all the limits. Amounts in different units cannot be compared, and an until limit has none.
 	for _, def := range limits {
 		if def.Limit.Unit != shortest.Unit || def.Limit.Until != "" {
 			return nil
@@ -69,5 +71,6 @@ func defaultWarning(limits []procedure.LimitDef) []procedure.Warning {
 	case lead.N > 1: // a day or less, in hours
 		return []procedure.Warning{{Percent: 50}}
 	}
+	// A warning one day or month before the end of a limit that is no longer would come as soon as the clock starts.
 	return nil
 }

@@ -20,6 +20,8 @@ func (s *shortForm) addDeclarations() {
 		s.needs = s.defaultOpeningNeeds()
 	}
 
+	// A published table often lists only its steps. The two defaults still let the desk attach the application and
+	// record who filed it.
 	def := s.def
 	if len(def.Documents) == 0 {
 		def.Documents = []procedure.Document{{
@@ -39,6 +41,7 @@ func (s *shortForm) addDeclarations() {
 		s.needs = withOptional(s.needs, "applicant_name")
 	}
 
+	// The apology that addEverywhere adds must promise a date.
 	def.Data = append(def.Data, procedure.Field{
 		Name:  "promised",
 		Type:  procedure.Date,
