@@ -51,9 +51,7 @@ func (m *Machine) Canonical() []byte {
 		"states":    objectOf(m.States, func(s *State) (string, any) { return s.Name, s.form() }),
 	})
 
-	if m.Confidential {
-		form["confidential"] = true
-	}
+	form.set("confidential", m.Confidential)
 	// The policy's message is wording, so it goes into Texts instead.
 	if m.LoopPolicy != nil {
 		form["loop_policy"] = object{"at_most": m.LoopPolicy.AtMost}
