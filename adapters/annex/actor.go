@@ -275,7 +275,8 @@ func (p phrase) name(kind string) (body, phrase) {
 			}
 			parts = append(parts, word)
 
-			// In a text that is all in capitals, only the lack of a vowel marks an abbreviation.
+			// An abbreviation enters the initials whole, so that "VHXH" has those of "Văn hóa - Xã hội" and spellOut
+			// can join the two. In a text that is all in capitals, only the lack of a vowel marks an abbreviation.
 			isInCapitals := len(word) > 1 && written == strings.ToUpper(written)
 			if isInCapitals && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")) {
 				named.initials += word
@@ -368,6 +369,7 @@ func readActor(text string) mention {
 
 	syllables := syllablesOf(text)
 	actor.readBodies(syllables)
+	// A leader may lead a body of a kind that is not listed. Without it, they would pass for the table's own signer.
 	if actor.rank == procedure.RankSigner && actor.hasNoBody() {
 		actor.agency = syllables.ledBody()
 	}
@@ -389,7 +391,7 @@ func readActor(text string) mention {
 		// Nothing was recognised, so the words themselves name the body: see unknownKind.
 		firstWords := phrase(strings.Fields(shorten(plain, maxName+1)))
 		actor.agency, _ = firstWords.name(unknownKind)
-		// The words give no usable name if none is left, or if it begins with a digit.
+		// If no word is left, or the first is a number, the actor joins the consulted bodies, which are outside.
 		if actor.agency.name == "" || actor.agency.name[0] <= '9' {
 			actor.agency = consulted
 		}
@@ -456,6 +458,7 @@ func (m *mention) place(plain string) {
 
 // placeAgency gives one form to each agency that can be written in several ways.
 func (m *mention) placeAgency(plain string) {
+	// A committee ("Ủy ban") without a name of its own is short for the People's Committee.
 	if m.agency.is(body{kind: "uy_ban"}) {
 		m.agency.kind = "ubnd"
 	}
@@ -478,7 +481,8 @@ func (m *mention) placeAgency(plain string) {
 		m.division = body{}
 		m.agency = consulted
 	case kind == provinceOffice.kind && (m.isOfCommune || (namesCouncil && !m.isOfProvince)):
-		// In a commune, the office is a division of the committee.
+		// In a commune, the office is a division of the committee. A name that includes the council, as in "Văn phòng
+		// HĐND và UBND", is taken for a commune's unless the words name the province.
 		m.division = body{kind: "van_phong"}
 		m.agency = communeCommittee
 	case m.isOfCommune && (m.agency.isZero() || isCommittee):
@@ -493,6 +497,7 @@ func (m *mention) placeAgency(plain string) {
 	case kind == "van_phong_dang_ky": // a province has one, whichever way it is written
 		m.agency = body{kind: kind}
 	case kind == "chi_nhanh" && (m.agency.name == "" || hasPrefix(m.agency.name, "vpdk", "dang_ky", "dk")):
+		// A branch without a name, or with any spelling of "đăng ký" (registration), is that of the land registry.
 		m.agency = body{kind: kind, name: "dang_ky_dat_dai"}
 	case kind == "cong_an" && m.agency.name == "" && m.isOfCommune != m.isOfProvince:
 		// The police are named by their level, if the words give exactly one.
@@ -500,9 +505,10 @@ func (m *mention) placeAgency(plain string) {
 		if m.isOfCommune {
 			m.agency.name = "xa"
 		}
-	case m.agency.isZero() && has(plain, "giam doc", "thu truong"): // a commune has neither
+	case m.agency.isZero() && has(plain, "giam doc", "thu truong"):
+		// A commune has no director or chief, so this is some other agency, which hints at the province's level.
 		m.agency = anyAgency
-	case m.agency.isZero() && has(plain, "hieu truong"):
+	case m.agency.isZero() && has(plain, "hieu truong"): // a principal implies a school
 		m.agency = body{kind: "truong"}
 	}
 }

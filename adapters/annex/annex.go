@@ -222,6 +222,7 @@ func (r *Report) addActors(t *table, unconfirmed []Actor, index map[string]int) 
 	// to be an outside body, so those are listed with it.
 	for _, s := range t.steps {
 		i, isListed := index[s.proposedActor().Key]
+		// A confirmed actor is not in the report, and the entry of one that names its body already says if it is outside.
 		if !isListed || !s.IsOutside || s.namesBody() {
 			continue
 		}
@@ -367,7 +368,7 @@ func (out *reportPrinter) add(line string) { out.lines = append(out.lines, line)
 // say translates a message and adds it as a line.
 func (out *reportPrinter) say(msg i18n.Msg, args ...any) { out.add(i18n.T(msg, args...).In(out.lang)) }
 
-// procedure adds the lines about one procedure. For an unchanged one it omits the file, the figures and the level.
+// procedure adds the lines about one procedure. An unchanged one gets no new version, so there is little to review.
 func (out *reportPrinter) procedure(p *Procedure) {
 	if p.IsUnchanged {
 		out.say("line %d: %s is unchanged", p.Line, p.Name)
@@ -386,6 +387,7 @@ func (out *reportPrinter) procedure(p *Procedure) {
 	if p.Amends > 0 {
 		out.say("  amends %s, version %d", p.Name, p.Amends)
 	}
+	// A commune's level is the default, so only the exception is pointed out.
 	if p.Level == province {
 		out.say("  a procedure of the province")
 	}

@@ -43,6 +43,8 @@ func LoadCatalogue(
 			return v.Districts > 0 || slices.ContainsFunc(coverage.Scheduled, schedulesIt)
 		}
 
+		// An amendment should not inherit from a later version that was withdrawn or was only a draft. A version that
+		// names a decision is official even if no district runs it, as may be so for one of the province.
 		last := p.Versions[len(p.Versions)-1]
 		base := last
 		for _, v := range p.Versions {
@@ -170,10 +172,12 @@ func (c Catalogue) candidates(t *table) (sameCode, sameTitle []*published) {
 		case own.HasCodeOf(p.Heading):
 			sameCode = append(sameCode, p)
 		case atItsLevel.HasCodeOf(p.Heading):
+			// One national code may have a procedure at each level, and neither amends the other.
 			title := shorten(p.Title.VI, 80)
 			t.note("«%s» has the same code but belongs to %v, so this table is a procedure of its own", title, levelText(p.Level))
 			continue
 		case bothHaveCodes || !p.hasLevelOf(t):
+			// Different codes or levels mean different procedures, even under the same title.
 			continue
 		}
 
@@ -238,7 +242,7 @@ func (c Catalogue) checkTitles(tables []*table) {
 
 // nearTitles returns the procedures of the table's level that the table may be meant to amend, judging by its title.
 // If the table's level is a guess, it also notes a procedure of another level with the same title. It ignores the
-// procedures that a table amends already.
+// procedures that a table amends already, because only one table can become the next version.
 func (c Catalogue) nearTitles(t *table, titles map[*published]wordSet, isAmended map[*published]bool) []*published {
 	own := titleWords(t.fullTitle())
 	hasCode := len(t.codes()) > 0

@@ -63,7 +63,8 @@ type omission struct {
 
 var errFormat = i18n.NewError("this kind of file cannot be read; save it as .docx, .xlsx or .csv, without a password")
 
-// readSheets returns the rows of each sheet of a file. It skips hidden sheets and rows, and lists them.
+// readSheets returns the rows of each sheet of a file. It skips hidden sheets and rows, so that nothing is published
+// which the person who imports the file cannot see in it. It lists them, in case they were hidden by mistake.
 func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) {
 	book, err := readBook(content)
 	if err != nil {
@@ -139,6 +140,7 @@ func readBook(b []byte) (*officefile.Book, error) {
 
 // readText splits text at the separator that yields the most rows of headings.
 func readText(text string) (*officefile.Book, error) {
+	// The text is split once for each separator, so its size is checked before that work is done.
 	if strings.Count(text, "\n") > maxRows {
 		return nil, officefile.ErrLarge
 	}
@@ -148,7 +150,7 @@ func readText(text string) (*officefile.Book, error) {
 		}
 	}
 
-	best := &officefile.Book{}
+	best := &officefile.Book{} // text without any separator has no table, which Read reports
 	bestScore := -1
 	for _, separator := range "\t|,;" {
 		if !strings.ContainsRune(text, separator) {

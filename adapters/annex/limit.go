@@ -99,7 +99,8 @@ func oneAmount(text, unit string) amount {
 		return list[0]
 	}
 
-	// Two amounts are one limit if they add up, as in "01 ngày 04 giờ", or if they are one length in two units.
+	// Two amounts are one limit if they add up, as in "01 ngày 04 giờ", or if they are one length in two units. The
+	// same amount twice in one unit is no conversion, and may be the times of two tasks.
 	first, second := list[0], list[1]
 	if compound().MatchString(inDigits(text)) {
 		inHours := hasPrefix(first.unit, "giờ")
@@ -125,6 +126,7 @@ func amountsIn(text, unit string) (list []amount, ok bool) {
 	for _, match := range amountForm().FindAllStringSubmatch(text, 20) {
 		before := strings.TrimSpace(match[1])
 		found := amount{number: match[2], unit: match[3]}
+		// Tables have other words for an hour, which the procedure language writes as "giờ".
 		if found.unit == "h" || found.unit == "tiếng" {
 			found.unit = "giờ"
 		}
@@ -191,7 +193,7 @@ func unitOfHeading(heading string) string {
 }
 
 // amountOfMinutes returns a sum in the largest unit that fits: days and their quarters, whole hours, or minutes. With
-// inHours it does not use days.
+// inHours it does not use days, so that a sum of hours reads as the table's own numbers do.
 func amountOfMinutes(minutes int64, inHours, isWorking bool) amount {
 	const (
 		day     = 8 * 60
@@ -233,6 +235,7 @@ func (t *table) readTotal(closing *row) amount {
 	var total amount
 	if closing != nil {
 		cell := closing.own(t.columns.time)
+		// A same-day limit has no number, so the comparisons and conversions below do not apply to it.
 		if limit := sameDayLimit(cell); limit != "" {
 			t.note("line %d: «%s» was read as %s", closing.line, shorten(cell, 200), limit)
 			return amount{unit: limit}
@@ -250,7 +253,8 @@ func (t *table) readTotal(closing *row) amount {
 		total = above
 	}
 
-	// A total in hours always becomes office hours, with a note unless the table itself implies that.
+	// Tables count a day as 8 hours, so a total in hours becomes office hours, with a note unless the table itself
+	// implies that. Plain days are a limit that laws do set, so they stay as published and a doubt is only noted.
 	switch {
 	case total.unit == "giờ" && (strings.HasSuffix(t.columns.unit, working) || t.countsEightHours(closing)):
 		total = total.inWorkingTime()
@@ -279,7 +283,8 @@ func (t *table) readTotalAbove() amount {
 
 		amounts, _ := amountsIn(text, "")
 		isTitle := r.line == t.line
-		// A stated total that was not taken is always noted. Any other amount is noted only outside the title.
+		// A stated total that was not taken is always noted. Any other amount is noted only outside the title, where
+		// it cannot be part of the procedure's name.
 		if stated != nil || (len(amounts) > 0 && !isTitle) {
 			t.note("line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(text, 200))
 		}
@@ -301,7 +306,8 @@ func (t *table) readTotalAbove() amount {
 
 // readTotalRow returns the amount in the row of the total, or zero. A number alone is in the given unit.
 func (t *table) readTotalRow(closing *row, unit string) amount {
-	// If the time column has no amount, look in a last cell that is a number, or else in the whole row.
+	// If the time column has no amount, as when the row's cells are merged, look in a last cell that is a number, or
+	// else in the whole row. "ngày" only lets a bare number count as an amount in this test.
 	text := closing.own(t.columns.time)
 	if amounts, _ := mainAmounts(text, "ngày"); len(amounts) == 0 {
 		text = closing.text()

@@ -36,9 +36,12 @@ func (t *table) readActors() {
 			t.note("line %d is the applicant's; the one-stop desk holds the case there", s.line)
 		case s.Role != "":
 			// The cases below are for a row that names nobody.
-		case s.name == collect: // the hand-over of the result
+		case s.name == collect:
+			// Handing over the result is the desk's usual work, so this reading needs no note.
 			s.rank = desk
 		case t.isSigned(i) && s.awaitsCommittee():
+			// After a leader has signed, the row above would give the committee's approval to the agency that asks
+			// for it.
 			s.written = provinceCommittee
 			s.mention = readActor(s.written)
 			t.note("line %d does not say who acts; it was given to the province's committee, which its duty names", s.line)
@@ -52,8 +55,8 @@ func (t *table) readActors() {
 	}
 }
 
-// spellOut replaces each abbreviated body by the one body of its kind, among all tables, that has its initials. If
-// there are several, the abbreviation stays as it is. If there is none, its initials become its name.
+// spellOut replaces each abbreviated body by the one body of its kind, among all tables, that has its initials, so that
+// both spellings get one role. If there are several, the abbreviation stays, because a guess could merge two bodies.
 func spellOut(tables []*table) {
 	var all []*body
 	for _, t := range tables {
@@ -73,7 +76,7 @@ func spellOut(tables []*table) {
 		if found := long[[2]string{b.kind, b.initials}]; b.isShort && len(found) == 1 {
 			*b = found[0]
 		} else if b.isShort && len(found) == 0 {
-			b.name = b.initials // "VH-XH" is "VHXH"
+			b.name = b.initials // with no full name to take, at least "VH-XH" and "VHXH" become one body
 		}
 	}
 }
@@ -98,12 +101,14 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 		case decides.is(communeCommittee), level == commune && decides.is(body{kind: "ubnd"}):
 			// The commune decides, so a body such as the land registry is only asked.
 			level = commune
-		// The province's own offices, its departments and the land registry settle the level. Its police do not.
+		// The province's own offices, its departments and the land registry settle the level. Its police do not: a
+		// procedure of either level may ask them.
 		case s.agency.name == "tinh" && kind != "cong_an",
 			slices.Contains([]string{"so", "chi_cuc", "van_phong_dang_ky", "chi_nhanh"}, kind):
 			return province, true
 		// The remaining cases are only hints, of which the first counts: a division that communes have, and then any
-		// other division or a kind of agency that suggests the province.
+		// other division or a kind of agency that suggests the province. A station, a centre or a hospital may merely
+		// be asked, so the kinds in the second list count only if their leader signs.
 		case isInCommune:
 			level = cmp.Or(level, commune)
 		case !s.division.isZero(), slices.Contains([]string{"co_so", "truong", "ban"}, kind), s.agency.is(anyAgency),
@@ -174,8 +179,8 @@ func (t *table) complete(agency body, own mention) body {
 		return body{kind: agency.kind, name: "tinh"}
 	}
 
-	// An actor without a kind means the first agency, other than a committee, that a row names with a leader, a clerk,
-	// a desk or a division.
+	// An actor without a kind means the first agency that a row names with a leader, a clerk, a desk or a division. An
+	// agency with a mere officer may only be consulted, and a committee may only receive the table's submission.
 	for _, s := range t.steps {
 		other := s.agency
 		isOwn := (s.isLeaderOrClerk() || s.rank == desk || !s.division.isZero()) && !other.isCommittee()
@@ -203,8 +208,8 @@ func (t *table) agencyOf(i int, own mention) body {
 	s := &t.steps[i]
 	_, isInCommune := s.division.inCommune()
 	isInCommune = isInCommune && t.isOfCommune()
-	// A row that names an agency needs no search. Nor does a division that communes have, in a commune's table: it is
-	// taken for the commune's own until a leader has signed.
+	// A row that names an agency needs no search. Nor does a division that communes have, in a commune's table, until a
+	// leader has signed. After that, the case may have gone to another agency with a division of the same name.
 	if !s.agency.isZero() || (isInCommune && !t.isSigned(i)) {
 		return t.complete(s.agency, own)
 	}
@@ -275,7 +280,7 @@ func (t *table) proposeFor(i int, own mention) {
 	}
 
 	// A consulted body is outside. So is the commune's committee in a table of the province, and in a commune's table
-	// every agency but that committee and the service centre.
+	// any other agency. The service centre is exempt, because both levels have one, which runs their desk.
 	isOfOtherLevel := s.home.is(communeCommittee) != t.isOfCommune()
 	s.IsOutside = s.home.is(consulted) || (isOfOtherLevel && !s.home.is(serviceCentre))
 	// isOwn marks an officer or a head of the table's own agency whose row names no division.
@@ -323,8 +328,9 @@ func (t *table) roleIn(s *step, division body) string {
 		names = []string{division.id(), cmp.Or(s.home, anyAgency).id()}
 	}
 
-	// Without a division, the agency names the body. In a commune's own table, its committee needs no name. If the
-	// agency is vague, is not outside and is not in the row's own words, only a signer's role includes it.
+	// Without a division, the agency names the body. In a commune's own table, its committee needs no name. A vague
+	// agency that was only inferred, and is not outside, is left out until the table is told its body. A signer gets it
+	// even then, as in "signer@so", because a bare "signer" is the role of a commune's leader.
 	switch {
 	case names != nil, isInCommune && t.isOfCommune():
 	case !s.home.needsName(), s.IsOutside, !s.agency.isZero():
@@ -363,6 +369,7 @@ func (t *table) isDivisionInDoubt(agency body) bool {
 		case s.isConsulted():
 			hasConsulted = true
 		case hasBareOfficer && len(named) == 0 && s.rank == procedure.RankOfficer:
+			// A head here would be the earlier officer's own. Another officer may have taken over from elsewhere.
 			return true
 		default:
 			named[division.id()] = true
@@ -413,7 +420,8 @@ func (t *table) checkOwners() (needsBody bool) {
 
 		written := shorten(current.written, 80)
 		isBareClerk := current.rank == procedure.RankClerk && current.agency.isZero()
-		// Such a clerk's agency was only inferred, so somebody should check it.
+		// In a commune's table, a bare "Văn thư" usually means the commune's own clerk. If other rows have put them in
+		// an outside body instead, somebody should check it.
 		if current.IsOutside && isBareClerk && !current.isSettled && t.isOfCommune() {
 			t.note("line %d: «%s» was taken to belong to an outside body, as %s", current.line, written, current.Owner)
 		}
@@ -455,9 +463,12 @@ func (t *table) checkPeople(i int) {
 		ranks[rankOf(part)] = true
 	}
 	delete(ranks, "")
-	if ranks[desk] && !has(words(s.Role), "phong") { // as in "Công chức, viên chức tại Trung tâm"
+	// In "Công chức, viên chức tại Trung tâm…", the officer is the person at the desk. An officer of a division
+	// ("phòng") is somebody else.
+	if ranks[desk] && !has(words(s.Role), "phong") {
 		delete(ranks, procedure.RankOfficer)
 	}
+	// "Phối hợp" (together with) brings in another person, even one of the same rank.
 	if len(ranks) > 1 || (len(ranks) == 1 && has(words(s.Role), "phoi hop")) {
 		t.note("line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
 	}
@@ -474,6 +485,7 @@ func (t *table) checkPeople(i int) {
 }
 
 // checkSigning notes a signature that step i gives to somebody who is no leader, or asks of a leader who has no step.
+// A signer is the right person already, and how an outside body signs is not part of the procedure.
 func (t *table) checkSigning(i int) {
 	s, duty := &t.steps[i], unnumbered(t.steps[i].duty)
 	rank, _ := procedure.SplitRole(s.Owner)
@@ -481,9 +493,9 @@ func (t *table) checkSigning(i int) {
 		return
 	}
 
-	// Of the remaining ranks, only a head may approve without a note, and only an officer is noted for a mere signature
-	// or decision. Initialling ("ký nháy", "ký tắt"), signing for receipt ("ký nhận") and "kỹ thuật" (technical) only
-	// begin like a signature.
+	// A head may approve within their division. A head, a clerk or the desk may also sign routine papers, so a mere
+	// signature or decision is noted only for an officer. Initialling ("ký nháy", "ký tắt"), signing for receipt
+	// ("ký nhận") and "kỹ thuật" (technical) only begin like a signature.
 	approves := begins(duty, "ky duyet", "phe duyet", "xem xet ky", "xem xet phe duyet")
 	signs := begins(duty, "ky", "quyet dinh") && !begins(duty, "ky nhay", "ky tat", "ky nhan", "ky thuat")
 	if (approves && rank != procedure.RankHead) || (signs && rank == procedure.RankOfficer) {
@@ -605,6 +617,7 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 
 	// Propose again, because the steps that have only a rank may take their body from those now settled.
 	t.propose(own)
+	// No district binds an outside body to its officers, so none of them could record the hand-over.
 	if last := &t.steps[len(t.steps)-1]; last.name == collect && last.IsOutside {
 		t.note("line %d: «%s» is an outside body, so the desk hands over the result", last.line, shorten(last.Role, 80))
 		last.Answer = Answer{Owner: desk}

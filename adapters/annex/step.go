@@ -55,8 +55,8 @@ func (t *table) readSteps() (steps []step, closing *row) {
 		endsWithTime := len(steps) > 0 && isLastRow && tableRow.text() == next.Time && tableRow.merged == 0
 		switch {
 		case isTotal(tableRow), endsWithTime:
-			// Once there are steps, a total that follows another with no step in between replaces it only if it calls
-			// itself a total ("tổng").
+			// isTotal also accepts a remark such as "Thời gian giải quyết: …". One that stands right under the table's
+			// total must not replace it, so a row in that place has to call itself a total ("tổng").
 			followsTotal := closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line
 			if followsTotal && !begins(unnumbered(tableRow.text()), "tong") {
 				t.note("line %d, after the table, was not used: «%s»", tableRow.line, shorten(tableRow.text(), 200))
@@ -269,11 +269,13 @@ func (t *table) setLimits(steps []step) {
 			}
 			continue
 		case i == len(steps)-1 && current.isHandOver():
+			// The hand-over comes after the case is settled. A last row with an amount of its own stays a timed step.
 			current.name = collect
 			if !isFree && !isUncounted {
 				t.note("line %d: «%s» was read as the hand-over, whose time is not counted", current.line, shorten(cmp.Or(cell, current.duty), 200))
 			}
 		case cell == "" && shared != "":
+			// An empty cell under a limit usually means that one merged cell covers both rows.
 			current.within = "as " + shared
 			t.note("line %d has no time of its own; it shares the limit of the row above", current.line)
 			continue

@@ -70,7 +70,7 @@ func readHeadings(headings row) (columns, bool) {
 type columnCandidates struct{ labels, duties, roles, others []int }
 
 // classifyHeadings sorts the headings by their first words, and sets the columns for the time and the name. It reports
-// false if a cell is the label of a step.
+// false if a cell is the label of a step, such as "Bước 1", since the row then is a step and has no headings.
 func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 	for column, text := range c.headings.cells {
 		switch plain := words(text); {
@@ -79,7 +79,7 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 		case plain == "" || len(plain) > 110: // too long for a heading
 		case begins(plain, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian",
 			"dinh muc thoi gian", "tg"):
-			// The first such column counts, unless a later one gives the time after a reduction.
+			// The first such column counts, unless a later one gives the time after a reduction, which is in force.
 			if c.time < 0 || has(plain, "sau cat giam", "sau khi cat giam") {
 				c.time = column
 				c.unit = unitOfHeading(text)
@@ -100,7 +100,8 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 		case begins(plain, "don vi", "co quan", "bo phan", "chu the", "doi tuong thuc hien", "tham quyen") &&
 			!has(plain, "phoi hop", "tinh"):
 			found.roles = append(found.roles, column)
-		// The rest go to searchOtherHeadings, except texts with a number and columns like results, forms or remarks.
+		// The rest go to searchOtherHeadings, which matches words anywhere. A text with a number, or a column such as
+		// results, forms or remarks, could match there by chance, so it is kept out.
 		case !strings.ContainsAny(plain, "0123456789") &&
 			!begins(plain, "khong", "ket qua", "san pham", "bieu mau", "ho so", "ghi chu", "cach"):
 			found.others = append(found.others, column)
@@ -119,6 +120,8 @@ func (c *columns) searchOtherHeadings(found *columnCandidates) {
 		return
 	}
 
+	// The words overlap. "Trách nhiệm" (responsibility) or "người" (person) with "công việc" heads who acts, not the
+	// duty. "Thực hiện" (doing) may also head a second time column, or a body that only cooperates ("phối hợp").
 	for _, i := range found.others {
 		switch w := words(c.headings.cells[i]); {
 		case c.time < 0 && has(w, "thoi gian", "thoi han"):
@@ -201,8 +204,10 @@ func findTables(rows []row) []*table {
 			f.add(r)
 			continue
 		}
+		// Earlier headings with rows under them are a table, although no step was recognised in it. Earlier headings
+		// with nothing under them are simply replaced.
 		if f.headings != nil && f.split < len(f.pending) {
-			f.begin() // a table in which no step was recognised
+			f.begin()
 		}
 		f.headings = &c
 		f.split = len(f.pending)

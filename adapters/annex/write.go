@@ -96,6 +96,7 @@ func (t *table) procedure(name string, opts *Options) (Procedure, error) {
 	result.Text = t.format(name, total, opts)
 	if t.amends != nil {
 		t.makeAmendment(&result, opts)
+		// No new version is made, so there is nothing to compile, and no note of the table needs to be verified.
 		if result.IsUnchanged {
 			return result, nil
 		}
@@ -190,6 +191,7 @@ func (t *table) checkColumns() {
 			amounts, _ := amountsIn(cell, "")
 			// A very short cell, or one that begins with "không" (none), names nobody.
 			namesActor := isForActors && len(words(cell)) > 2 && !begins(words(cell), "khong")
+			// The row of a total belongs to no step, and readTotalRow may find its amount in any column.
 			if !isTotal(r) && (len(amounts) > 0 || namesActor) {
 				t.note("line %d, in the column «%s», was not used: «%s»", r.line, shorten(heading, 60), shorten(cell, 200))
 			}
@@ -364,6 +366,7 @@ func (f *procedureFile) legal(problems []i18n.Text, opts *Options) {
 	if opts.Decision != "" {
 		f.line("  decision: %s", quote(opts.Decision))
 	} else {
+		// A procedure without a legal source does not compile, so a placeholder stands in for the decision.
 		f.line("  basis: [%s]", quote(source.UnnamedDecision))
 	}
 	if opts.From != 0 {
@@ -413,6 +416,7 @@ func (f *procedureFile) step(s *step) {
 	f.line("  %s%s", source.RowComment, strings.Join(strings.Fields(s.within+" | "+duty), " "))
 
 	f.line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
+	// From the actor as written, a later import learns which role has been confirmed for it: see Catalogue.confirmed.
 	if s.written != "" {
 		f.line("    written: %s", quote(s.written))
 	}

@@ -73,6 +73,7 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 	region := cmp.Or(query.Get("region"), getenv("AWS_REGION"))
 	query.Del("endpoint")
 	query.Del("region")
+	// Keys in the address, or a mistyped parameter, are refused so that nobody believes that they have taken effect.
 	if location.User != nil || len(query) > 0 {
 		return nil, i18n.NewError("the address takes only endpoint and region; give the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	}
@@ -83,6 +84,7 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 		return nil, errNoServer
 	}
 
+	// The client connects to nothing yet, but checks the host name. Its own error would quote that part of the address.
 	client, err := newClient(server, region, getenv, attempts, answerTimeout)
 	if err != nil {
 		return nil, errNoServer
@@ -153,7 +155,7 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 
 	name, err := write(file)
 	if err != nil {
-		return err
+		return err // it may be the uploader's fault, so it is not reported as an outage
 	}
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
@@ -262,6 +264,7 @@ func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []stri
 		}
 		names = append(names, name)
 	}
+	// The listing ends without an error if ctx is cancelled, and a partial list must not pass for a complete one.
 	return names, unavailable(ctx.Err())
 }
 

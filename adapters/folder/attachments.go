@@ -55,6 +55,7 @@ func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, er
 		if err != nil {
 			return translate(err)
 		}
+		// writeErr may be the uploader's fault, so it is not translated into an outage.
 		name, writeErr := writeDraft(file, write)
 		closeErr := translate(file.Close())
 		if err := errors.Join(writeErr, closeErr); err != nil {
@@ -153,7 +154,7 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 				if err := root.Remove(path.Join(incoming, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 					return translate(err)
 				}
-			} else if store.CheckAttachmentName(name) == nil {
+			} else if store.CheckAttachmentName(name) == nil { // Put wrote no other file, so those are left alone
 				names = append(names, name)
 			}
 		}

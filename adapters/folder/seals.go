@@ -38,6 +38,7 @@ func (f Seals) Districts() (districts []string, err error) {
 		return nil, err
 	}
 
+	// The folder may hold other things too. A stray file, or a subfolder without seals, is no district.
 	for _, e := range entries {
 		if !e.IsDir() {
 			continue
@@ -87,8 +88,8 @@ func (f Seals) last(district string, names []string) (seal.Kept, error) {
 	return seal.Kept{}, nil
 }
 
-// Keep verifies a seal against [Seals.Last] and stores it, whatever the outcome. proof is nil if
-// the seal came without one.
+// Keep verifies a seal against [Seals.Last] and stores it whatever the outcome, because a contradicting seal is
+// evidence. proof is nil if the seal came without one.
 //
 // After a contradiction, later seals are still verified against the earlier one, so the alarm recurs. The exception is
 // a contradicting seal that declares a restore: later seals are verified against that.
@@ -112,8 +113,8 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 	suffix := ending
 	if last.Text != "" { // otherwise this is the district's first seal
 		doc.Earlier = &last.Received
-		// A restore begins a new epoch. Only the key of the earlier seal can declare one, or anybody could replace the
-		// seal that later ones are verified against.
+		// A restore begins a new epoch, and an empty one claims an unbroken history. Only the key of the earlier seal
+		// can declare a restore, or anybody could replace the seal that later ones are verified against.
 		declaresRestore := next.Epoch != last.Epoch && next.Epoch != "" && next.Key == last.Key
 		contradiction := next.Extends(last.Seal, proof)
 		switch {

@@ -33,6 +33,7 @@ func (c *call) createToken(
 		return account.NewServiceToken(c.ctx(), in.Body.District, auth.Service(*s), life)
 	}
 
+	// The token of the caller belongs to their own district. Ignoring the field would let them expect another.
 	if in.Body.District != "" {
 		return doc, c.invalid("body.district", "goes only with service")
 	}

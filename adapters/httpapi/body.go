@@ -35,6 +35,7 @@ const (
 // ambiguous input gets a precise problem. It also records the body's strings for
 // redaction.
 func (c *call) readBody(isJSON bool) error {
+	// The body is held in memory, so a caller whom nobody knows may send far less.
 	limit := int64(maxBodyBytes)
 	if isAnonymous := c.caller.District == ""; isAnonymous {
 		limit = maxAnonymousBytes
@@ -139,6 +140,7 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 // scanContainer reads the rest of an object or an array, after its opening bracket, and reports whether it is
 // acceptable.
 func (sc *jsonScanner) scanContainer(opening json.Delim, place string, depth int) bool {
+	// Each level is a recursive call and lengthens the place of every string in it, so the depth must be bounded.
 	if depth > maxJSONDepth {
 		return sc.fail("body", "nested too deeply")
 	}
@@ -171,6 +173,7 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}
 	name, _ := token.(string)
+	// The fault is placed at the object, because a place that included such a name could not be shown.
 	if !isLegible(name) {
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}

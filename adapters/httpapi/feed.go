@@ -139,6 +139,7 @@ func (t *tail) poll(ctx context.Context, s *server, key tailKey) {
 			return
 		case ctx.Err() != nil: // being stopped is no failure
 		case err != nil:
+			// The error may be a passing outage, so the subscribers stay connected and the read is tried again.
 			s.Log.ErrorContext(ctx, "cannot follow a log", "district", key.district, "error", err)
 		}
 
@@ -228,6 +229,7 @@ func mountFeed(s *server, op huma.Operation) {
 	) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		district := cmp.Or(in.District, c.caller.District)
+		// If the request names no event, after stays nil and the feed has new entries only.
 		var after *view.FeedID
 		if seen, ok := view.ParseFeedID(cmp.Or(in.Last, in.After)); ok { // on a reconnect the header overrides the URL
 			after = &seen
@@ -278,6 +280,7 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 				return
 			}
 			events = visible
+			// A short read has covered the log up to end, so hidden entries after the last visible one can be skipped.
 			if reachedEnd := len(visible) < maxEvents; reachedEnd {
 				readUpTo = end
 			}

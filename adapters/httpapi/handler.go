@@ -121,13 +121,14 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 				return nil, c.toProblem(err)
 			}
 
-			// If the district is not in Viet Nam's time zone, the JSON has the same shape, but no Vietnamese unless
-			// that is the language of the request.
+			// A program outside Viet Nam has no use for Vietnamese unless it asks for it. It gets English in both
+			// halves of each text, so that the JSON keeps its shape.
 			if isBilingual && c.lang.Known() != i18n.VI && !c.zone("").IsVietnam() {
 				doc = view.InEnglish(doc).(O)
 			}
 
 			out := &response[O]{Status: op.DefaultStatus, Body: doc}
+			// Any command sets createdID to its case, but only the one that opens a case responds with 201.
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID
 			}

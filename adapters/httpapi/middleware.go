@@ -29,6 +29,7 @@ func (s *server) protect(next http.Handler) http.Handler {
 		isAllowedOrigin := s.allowOrigin(writer, r)
 		switch {
 		case !s.servesHost(r.Host):
+			// A foreign name that resolves to this server would make its site's pages same-origin (DNS rebinding).
 			lang := web.Language(r)
 			problem := newProblem(web.CodeHost, lang)
 			problem.Detail = i18n.T("the server does not answer to that host name; use its public URL, or have its operator allow the name").In(lang)

@@ -130,7 +130,7 @@ func (o *operation) describe(s *server) huma.Operation {
 	switch o.id {
 	case "case-open":
 		op.DefaultStatus = http.StatusCreated
-	case "audit-request":
+	case "audit-request": // the audit runs in the background, after the response
 		op.DefaultStatus = http.StatusAccepted
 	}
 

@@ -87,6 +87,7 @@ func (s *server) factorSeed(r *http.Request) string {
 // renews the cookie that has the seed of the second factor. An invalid link gets the sign-in page with an error.
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
+	// The visitor cannot sign in yet, so the message says how to get a link that works.
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
 			Kind:    engine.ErrUnauthenticated,
@@ -98,6 +99,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		return
 	}
 
+	// The link is valid. A failure from here on is the server's, so it gets a plain error and no sign-in form.
 	factorURL, err := url.Parse(invitation.FactorURL)
 	if err != nil {
 		s.writeError(w, r, err)

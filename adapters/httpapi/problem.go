@@ -72,7 +72,8 @@ func (c *call) toProblem(err error) *wire.Problem {
 		return problem
 	}
 
-	// These two are explained to the caller, although they have the status of a server error.
+	// An untrusted clock and a restore that awaits approval have the status of a server error. But they are known
+	// states and no faults of the program, so the caller is told why the server refuses, and nothing is logged.
 	if web.IsClockUntrusted(err) || code == web.CodeUnapproved {
 		problem.Detail = i18n.ErrorText(err).In(c.lang)
 		return problem
@@ -131,7 +132,7 @@ const maxFaults = 100
 // has such a form, and huma's validation errors into a Problem.
 func (s *server) transform(ctx huma.Context, _ string, body any) (any, error) {
 	c, inCall := ctx.Context().Value(callKey{}).(*call)
-	if !inCall {
+	if !inCall { // the request has not passed beginCall, so its language and inputs are not at hand
 		return body, nil
 	}
 
@@ -168,6 +169,7 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 		return problem
 	}
 
+	// huma responds with 400 to a body that is missing or cannot be parsed, and with 422 to one against the schema.
 	code := web.CodeInvalid
 	if invalid.Status == http.StatusBadRequest {
 		code = web.CodeBody

@@ -136,6 +136,7 @@ func (c *call) safePlace(place string) string {
 // safeBodyPlace is safePlace for a path within the body, such as "lists[2].day". It follows the path for as long as
 // the schema of the body has each name.
 func (c *call) safeBodyPlace(path string) string {
+	// A body that is a file, such as YAML, has no schema, so its place is just "body".
 	var schema *huma.Schema
 	if content := c.operation.RequestBody.Content["application/json"]; content != nil {
 		schema = content.Schema
@@ -165,6 +166,7 @@ func (c *call) safeBodyPlace(path string) string {
 // name that is neither built in nor declared by the procedure.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
+	// With these codes, the refusal's first name may be an input of the form. The procedure is needed to vet that name.
 	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeClock
 	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false

@@ -35,6 +35,7 @@ func actingForParam() *huma.Param {
 func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error) {
 	values := r.Header.Values(actingForHeader)
 	isAnonymous := who.District == ""
+	// An anonymous caller gains nothing from the header, and should hear that they are not signed in, not a denial.
 	if len(values) == 0 || isAnonymous {
 		return who, nil
 	}

@@ -216,7 +216,8 @@ func (s *server) addSignInChoices(r *http.Request, page *signInPage) error {
 	if err != nil {
 		return err
 	}
-	// A server without any district points to the set-up, which only the pages offer.
+	// A server without any district points to the set-up, which only the pages offer. titles leaves out districts that
+	// cannot be reached, so IsEmpty has to confirm that there are none.
 	if len(titles) == 0 && s.Pages != nil {
 		page.NeedsSetup, _ = admin.IsEmpty(r.Context(), s.engine) // in doubt, the form is shown
 	}

@@ -68,7 +68,7 @@ func NewSender(allowed []netip.Prefix) *Sender {
 	s.proxied.DialContext = nil
 	s.proxied.Proxy = func(req *http.Request) (*url.URL, error) {
 		proxy, err := s.proxyFor(req)
-		if err != nil {
+		if err != nil { // it may quote the proxy's setting, which is not for the user who reads the failure
 			return nil, errProxy
 		}
 		if proxy == nil {
@@ -118,7 +118,9 @@ func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 		if err := s.policy.check("https", ip); err != nil {
 			return nil, err
 		}
-		if s.policy.check("http", ip) == nil { // it is in an allowed range
+		// Only an allowed range passes the check for HTTP. It is reached directly, by a transport that checks each
+		// address again as it connects.
+		if s.policy.check("http", ip) == nil {
 			return direct, nil
 		}
 	}

@@ -71,6 +71,7 @@ func (s *Server) Resume() {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	// With smtps, TLS begins before the greeting. With smtp, the server offers STARTTLS itself if it has a TLSConfig.
 	if strings.HasPrefix(s.URL, "smtps:") {
 		listener = tls.NewListener(listener, s.tls)
 	}
@@ -84,7 +85,7 @@ func (s *Server) Resume() {
 
 	s.stop = func() {
 		_ = server.Close()
-		_ = listener.Close()
+		_ = listener.Close() // the server does not know of it until Serve has begun
 	}
 	go func() { _ = server.Serve(listener) }() // it fails when it is stopped
 }

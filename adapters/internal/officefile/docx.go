@@ -77,6 +77,7 @@ func (w *wordReader) visit(token *markup) error {
 	case w.skipped != "":
 		w.skip(token)
 	case token.isText():
+		// Text outside t is not what a reader sees: it is a tracked deletion or the code of a field, for example.
 		if w.inside {
 			n, _ := w.text.Write(token.Text())
 			w.size += n
@@ -95,7 +96,7 @@ func (w *wordReader) visit(token *markup) error {
 		w.line++
 		return w.book.Put(w.line, 0, w.take())
 	case token.closes("body"):
-		w.whole = w.depth == 0
+		w.whole = w.depth == 0 // a table that is still open has rows that were never written
 	case !token.empty && slices.ContainsFunc(leftOut, token.opens):
 		w.skipped = string(token.name)
 		w.nested = 1
@@ -123,6 +124,7 @@ func (w *wordReader) visitTable(token *markup) error {
 	switch {
 	case token.opens("tbl") && !token.empty:
 		w.depth++
+		// A sheet cannot nest tables, so the outer rows are written up to here, and the inner ones follow them.
 		if w.depth > 1 {
 			w.endCell()
 			w.endRow()

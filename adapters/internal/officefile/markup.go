@@ -167,14 +167,14 @@ func ReadHTML(text string) (*Book, error) {
 	var open []*table // the tables that have not ended, the innermost last
 	err := walk(strings.NewReader(text), true, func(token *markup) error {
 		if token.opens("table") {
-			if len(open) == maxNestedTables {
+			if len(open) == maxNestedTables { // each open table takes memory, and no real export nests so deeply
 				return ErrDamaged
 			}
 			book.addSheet("")
 			open = append(open, &table{book: book, sheet: book.active})
 			return nil
 		}
-		if len(open) == 0 {
+		if len(open) == 0 { // text outside the tables belongs to no cell
 			return nil
 		}
 
@@ -240,6 +240,7 @@ func (t *table) visit(token *markup) error {
 			return err
 		}
 		t.begun = true
+		// The row is still read, but it is marked like a hidden row of a workbook, and the caller decides about it.
 		if style := strings.ReplaceAll(token.attr("style"), " ", ""); strings.Contains(style, "display:none") {
 			t.book.active = t.sheet // a nested table may have made its own sheet the current one
 			t.book.hide(t.line + 1)
@@ -305,6 +306,7 @@ func (t *table) endRow() error {
 	if err := t.closeCell(); err != nil {
 		return err
 	}
+	// Both </tr> and the next <tr> come here, and the row must be counted once.
 	if !t.begun {
 		return nil
 	}
