@@ -26,6 +26,7 @@ func tokensText(v view.Tokens, lang i18n.Lang) string {
 	}
 	p.Table("", len(rows[0]), rows...)
 
+	// A person's token acts as that officer, and needs no explanation. What a service may do is too long for a cell.
 	for _, token := range v.Tokens {
 		if token.Service != nil {
 			p.Line("%s (%s): %s", token.Name, token.ID, token.Service.Describe(lang))

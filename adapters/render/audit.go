@@ -24,7 +24,7 @@ func auditText(audit view.Audit, lang i18n.Lang) string {
 	// An audit stops at a discrepancy, so its totals would be incomplete. History that a restore has lost is the
 	// exception: what remains was checked in full.
 	if discrepancy := audit.FirstDiscrepancy; discrepancy != nil && !audit.IsLost() {
-		// The verdict names a case by its id only if the case has no number.
+		// The verdict names a case by its number if it has one, so the id that finds its rows in the database is added.
 		if discrepancy.Number != "" {
 			p.Line("  %s", p.Say("internal id: %s", discrepancy.Case))
 		}

@@ -39,6 +39,7 @@ func NewWorkingTime(cal *calendar.Calendar, from, to string) (result WorkingTime
 		return result, i18n.NewError("TO must not be before FROM")
 	}
 
+	// Between takes the time outside the calendar's validity as closed, and would silently return too little.
 	first := cal.DateOf(result.From)
 	last := cal.DateOf(result.To)
 	if !cal.Covers(first) || !cal.Covers(last) {
@@ -94,6 +95,7 @@ type Month struct {
 
 // NewYear returns the response for one year of a calendar.
 func NewYear(cal *calendar.Calendar, year calendar.Year) Year {
+	// Days that are closed have no hours. Here and below, nonNil makes the JSON show an empty list instead of null.
 	withHours := func(s calendar.Sessions) calendar.Sessions {
 		s.Hours = nonNil(s.Hours)
 		return s

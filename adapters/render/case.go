@@ -79,6 +79,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	if c.StateTitle != deref(c.Duty) {
 		row("Step", c.StateTitle)
 	}
+	// An external case is known only from a list, which gives neither the holder's role nor a duty.
 	if c.External != nil {
 		row("Holder", holderCell(c))
 	} else {
@@ -86,7 +87,8 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 		row("Duty", deref(c.Duty))
 	}
 
-	// A case without a due date shows what it waits for instead, if anything.
+	// A case without a due date shows what it waits for instead, if anything. A late case also says which date it has
+	// missed, because a late step does not mean that the applicant's result is overdue.
 	due := cmp.Or(c.DueText, deref(c.Wait), p.Say("unlimited::no due date"))
 	row("Due", due+textIf(c.Overdue, p.dueSuffix(c, " — ")))
 	return rows

@@ -44,7 +44,7 @@ func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
 	)...)
 
 	p.writeDoubt("", detail.Doubt)
-	if detail.EarlierObjection != "" {
+	if detail.EarlierObjection != "" { // the office that is asked again should know that agreeing lifts its objection
 		p.Line("%s", detail.EarlierObjection)
 	}
 	if delivery := detail.DeliveryText(); !delivery.IsZero() {
@@ -67,7 +67,7 @@ func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
 // particularRows returns a row for each particular that the case has, such as its key or its applicant, and last the
 // time of its receipt.
 func (p *Printer) particularRows(v *view.CaseDetail) (rows Table) {
-	if v.TakenInBy != "" {
+	if v.TakenInBy != "" { // set only if the desk of another district received the case
 		rows.Row(p.Say("Received at:"), v.TakenInByTitle)
 	}
 	if v.Key != "" {
@@ -79,7 +79,7 @@ func (p *Printer) particularRows(v *view.CaseDetail) (rows Table) {
 	if v.Applicant != "" {
 		rows.Row(p.Say("Applicant:"), v.Applicant)
 	}
-	if len(v.Readers) > 0 {
+	if len(v.Readers) > 0 { // the officers who are admitted to a confidential case
 		rows.Row(p.Say("Readers:"), joinPersonNames(v.Readers))
 	}
 
@@ -204,7 +204,8 @@ func (p *Printer) relativeRows(v *view.CaseDetail) [][]string {
 		rows.Row(p.Say("Child case:"), name+": "+p.childStatus(child))
 	}
 
-	// The earlier case has no number here if the reader may not see it.
+	// The earlier case has no number here if the reader may not see it. Followers need no such test, because the
+	// engine leaves the hidden ones out of the list.
 	if v.Follows != nil && v.Numbers[*v.Follows] != "" {
 		rows.Row(p.Say("Follows:"), v.Numbers[*v.Follows]+textIf(v.Recognised, p.Say(" (matched by applicant)")))
 	}
@@ -223,7 +224,7 @@ func (p *Printer) childStatus(child *view.Child) string {
 
 	status := p.Say("open")
 	switch {
-	case child.IsDeferred:
+	case child.IsDeferred: // such a child is also vacant, but needs another remedy
 		status = p.Say("not arrived, because that district does not accept it yet; tell that district's administrator")
 	case child.Vacant:
 		status = p.Say("nobody there can claim it; tell that district's administrator")
@@ -236,7 +237,8 @@ func (p *Printer) childStatus(child *view.Child) string {
 		status = p.Say("%s, by silence", status)
 	}
 
-	// The answer to a request for an opinion is the state in which the request ended.
+	// The answer to a request for an opinion is the state in which the request ended. It replaces the note on silence
+	// too, because silence has a state of its own, "Agreed by silence".
 	if _, opinion := procedure.SplitOpinion(child.Procedure); opinion != "" && child.Outcome != nil {
 		status = child.StateTitle
 	}

@@ -193,7 +193,7 @@ func (p *Printer) writeOverdue(city *report.City) {
 	for _, c := range firstN(city.Overdue, maxOverdue) {
 		holder := deref(c.Holder) // the list of an external case may name none
 		where := holder.Label()
-		if len(city.Districts) > 1 {
+		if len(city.Districts) > 1 { // units of different districts may have the same title
 			where += ", " + c.DistrictTitle
 		}
 		if c.Inherited != nil { // the delay arose earlier, and the message says where

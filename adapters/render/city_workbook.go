@@ -118,12 +118,13 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 		for range periodicColumns {
 			line = append(line, 0)
 		}
-		result.bold[len(result.rows)] = procedure == ""
+		result.bold[len(result.rows)] = procedure == "" // the total, and the subtotal of a field
 		result.rows = append(result.rows, line)
 		return line[2:]
 	}
 
-	// Sorting puts the cases of a field, and of each of its procedures, next to each other.
+	// Sorting puts the cases of a field, and of each of its procedures, next to each other. Names are compared folded,
+	// so that spellings which differ in case or accents share a line.
 	cases = slices.Clone(cases)
 	slices.SortStableFunc(cases, func(a, b report.CaseRow) int {
 		return cmp.Or(
@@ -174,11 +175,12 @@ func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 	for i := range cases {
 		c := &cases[i]
 		source := p.Say("Received here")
-		if c.System != "" {
+		if c.System != "" { // an external case, known from the daily lists of that system
 			source = p.Say("Lists of ") + c.System
 		}
 
 		row := []any{c.Number, source, c.Field, c.Procedure, c.Unit, c.Status, c.Received, c.Due, c.Decided, c.HandedOver}
+		// Adding up a column gives the figure of the periodic report, and blanks make the ones easy to spot.
 		for _, column := range periodicColumns {
 			var mark any = ""
 			if column.counts(c) {

@@ -93,6 +93,7 @@ func (p *Printer) coveredPlaces(c admin.Coverage, districts []string) string {
 // writeDifferences says where districts run different versions or calendars, which districts lack a procedure that
 // others run, and which versions are withdrawn.
 func (p *Printer) writeDifferences(coverage admin.Coverage) {
+	// A published version that no district runs, such as an old one, is no difference between districts.
 	isUnused := func(v admin.VersionCoverage) bool { return v.Districts == 0 }
 	for _, proc := range coverage.Procedures {
 		used := slices.DeleteFunc(slices.Clone(proc.Versions), isUnused)
@@ -146,7 +147,7 @@ func CoverageCSV(out io.Writer, coverage admin.Coverage, lang i18n.Lang) error {
 	w := NewCSV(out)
 	_ = w.Write(p.Say("Procedure"), p.Say("District"), p.Say("Version")) // Flush reports failures
 	for _, proc := range coverage.Procedures {
-		if len(proc.Districts) == 0 {
+		if len(proc.Districts) == 0 { // its rows would show every district as lacking what nobody has adopted
 			continue
 		}
 		for _, district := range proc.Districts {

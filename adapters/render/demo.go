@@ -87,7 +87,7 @@ func (p *Printer) writeStory(story *Story) {
 		day := story.Zone.Format(entry.At, "{day}")
 		handovers.Row(day, entry.By, entry.Brief.Action, "→ "+deref(entry.Holder).UnitTitle)
 	}
-	if len(handovers) > 0 {
+	if len(handovers) > 0 { // a case that has stayed in one unit has none, and needs no second empty line
 		p.Table("  ", 4, handovers...)
 		p.Line("")
 	}

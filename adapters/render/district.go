@@ -54,7 +54,7 @@ func (p *Printer) writeDistrictUnits(district *view.District) {
 		rows.Row(unit.ID, title)
 
 		for id, roles := range sortedByKey(unit.Officers) {
-			name := district.Names[id]
+			name := district.Names[id] // the id has its own column, so it does not stand in for a missing name
 			rows.Row("  "+id, textIf(name != "", name+": ")+joinTitles(district.Roles, roles))
 		}
 		if vacancy := district.Vacancy(unit.ID, p.Lang); vacancy != "" {
@@ -130,6 +130,7 @@ func loadResultText(result admin.LoadResult, lang i18n.Lang) string {
 
 // writeLoadedChanges says whether the file of a district was recorded, and lists its changes to the register.
 func (p *Printer) writeLoadedChanges(loaded *admin.LoadedDistrict) {
+	// The heading must not suggest that a dry run or a scheduled file has changed the register.
 	switch {
 	case loaded.DryRun:
 		p.Line("%s", p.Say("%s: dry run, nothing recorded; %s from the register up to record %d",
@@ -166,7 +167,7 @@ func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
 	for _, due := range loaded.NoLongerLate {
 		p.Line("%s", p.Say("  case %s is no longer late for a time limit. %s", due.Number, due.Message))
 	}
-	if n := loaded.ConfidentialNoLongerLate; n > 0 {
+	if n := loaded.ConfidentialNoLongerLate; n > 0 { // counted, so that the effect shows without naming the cases
 		p.Line("  %s", p.Say("%d confidential {case is|cases are} no longer late for a time limit.", n))
 	}
 

@@ -23,7 +23,7 @@ func caseDuesText(v view.CaseDues, lang i18n.Lang) string {
 func (p *Printer) writeDue(c *view.Case, limit *view.CaseDue) {
 	zone := c.Zone
 	p.Line("\n%s%s%s", limit.Title, inParentheses(limit.Basis, "; "), p.limitStateNote(c, limit))
-	if limit.Published != nil {
+	if limit.Published != nil { // the limit is a share of the total, and may differ from the step's published time
 		p.Line("  %s", *limit.Published)
 	}
 
@@ -43,6 +43,7 @@ func (p *Printer) writeDue(c *view.Case, limit *view.CaseDue) {
 
 	for _, change := range limit.Changes {
 		what := change.Why
+		// The limit may have had no due date before or after the entry. The cause then stands alone.
 		if change.From != nil && change.To != nil {
 			what += ": " + view.FormatDue(*change.From, zone) + " → " + view.FormatDue(*change.To, zone)
 		}

@@ -17,7 +17,7 @@ func (p *Printer) writeExternal(detail *view.CaseDetail) {
 	if applicant := strings.TrimSpace(ext.Applicant + " " + ext.Phone); applicant != "" {
 		rows.Row(p.Say("Applicant:"), applicant)
 	}
-	if ext.Origin != "" {
+	if ext.Origin != "" { // set only if the case did not become late with its present holder
 		rows.Row(p.Say("Where it became overdue:"), ext.Origin)
 	}
 	for _, doubt := range ext.Doubts {

@@ -39,7 +39,7 @@ func InspectionCSV(out io.Writer, inspection report.Inspection, lang i18n.Lang) 
 
 	local := func(t time.Time) string { return inspection.Zone.Local(t).Format("2006-01-02 15:04") }
 	for _, c := range inspection.Cases {
-		times := textIf(c.Count > 0, strconv.Itoa(c.Count))
+		times := textIf(c.Count > 0, strconv.Itoa(c.Count)) // 0 means that the indicator does not count times
 		_ = w.Write(
 			c.CaseNumber, c.ProcedureTitle, inspection.Title, local(c.From), local(c.To),
 			times, c.Unit, c.Officer, joinMapped(c.Entries, " ", formatSeq), c.Message)

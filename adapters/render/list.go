@@ -20,7 +20,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 		return p.String() + p.Say("There is nothing to do.\n")
 	case len(l.Cases) == 0:
 		return p.String() + p.Say("There are no cases.\n")
-	case l.IsWorklist:
+	case l.IsWorklist: // one officer's work, for which the duty and the deadline matter more than the holder
 		rows = p.taskRows(l.Cases)
 	default:
 		rows = p.caseRows(l.Cases)
@@ -53,7 +53,7 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	for i := range list {
 		c := &list[i].Case
 		state := truncate(c.StateTitle, 40)
-		if c.External != nil {
+		if c.External != nil { // the reader must go to that system to work on the case
 			state += " [" + c.External.System + "]"
 		}
 
@@ -120,7 +120,7 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 	case view.WhyWaiting:
 		return p.Say("waiting on others")
 	case view.WhyVacant:
-		if c.Holder.LacksReader {
+		if c.Holder.LacksReader { // officers have the role, but none who is available may see the case
 			return p.Say("vacant: admit a reader who can claim it")
 		}
 		return p.Say("vacant: an administrator must add an officer")
@@ -129,5 +129,7 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 	case view.WhyListed:
 		return p.Say("listed by an official system")
 	}
+	// That leaves WhySubstitute: the case belongs to an officer for whom the reader stands in. The caller handles
+	// WhyAsked.
 	return p.Say("for ") + c.ForName
 }

@@ -58,7 +58,8 @@ func (m *message) text(lang i18n.Lang) (text string) {
 }
 
 // textNaming returns the message with at most overdueLimit numbers in each line of overdue cases, and at most
-// otherLimit in each line of the other groups. m.doubts is given overdueLimit too, capped at maxReminderCodes.
+// otherLimit in each line of the other groups. The doubts name cases too, so they shrink with overdueLimit to help the
+// message fit, and are capped at maxReminderCodes because they stand above the heading.
 func (m *message) textNaming(overdueLimit, otherLimit int, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.writeDoubts(m.doubts(min(overdueLimit, maxReminderCodes)))
@@ -128,6 +129,8 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 		standing := c.Standing(c.Calendar, city.Until)
 		urgency := view.Overdue
 		note := standing.Headline
+		// The headline would repeat the title of the group "Step late". The applicant's due date says more: how long
+		// there is to make up for the delay.
 		if c.IsStepLate() {
 			urgency = view.StepLate
 			note = standing.Due

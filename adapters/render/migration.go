@@ -12,7 +12,7 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.writeMigrationTotals(&migration)
 	p.writeMigratedCases(&migration, "")
-	if migration.Later > 0 {
+	if migration.Later > 0 { // a migration must not look like a way to improve the on-time figures
 		p.Line("%s", p.Say("More time is given to %s. Reports keep the original due date.", p.Cases(migration.Later)))
 	}
 	for _, waived := range migration.Waived {

@@ -14,7 +14,8 @@ import (
 // optionsText lists the possible commands with their forms, then the others with the reasons.
 func optionsText(options view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	// An empty list is taken as the end of the case, but an ended case may still have options, such as corrections.
+	// An ended case may still have options, such as corrections, so the list goes on after this line. An empty list
+	// gets the line as well, whatever its cause, so that the output is not blank.
 	if options.IsEnded || len(options.Options) == 0 {
 		p.Line("%s", p.Say("The case has ended."))
 	}

@@ -202,7 +202,7 @@ func (w *procedurePrinter) moveNotes(move view.Move) (notes []string) {
 	note("not by the person who did: ", joinMapped(move.NotBy, ", ", w.phrases.event))
 	note("if ", move.WhenText.In(w.Lang))
 	note("needs: ", joinMapped(move.Needs, ", ", w.phrases.need))
-	if move.AtMost > 0 {
+	if move.AtMost > 0 { // 0 means that the move may be made any number of times
 		note("at most: ", fmt.Sprint(move.AtMost))
 	}
 

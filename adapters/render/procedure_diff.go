@@ -49,10 +49,11 @@ type Difference struct {
 // Differences are in lang, except where only the other language changed.
 func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
 	diff := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
-	if from.Machine == nil {
+	if from.Machine == nil { // a first version, with nothing to compare it to
 		return diff
 	}
 
+	// Both sides use the titles of to, so that a renamed part does not make each reference to it a difference.
 	differencesIn := func(lang i18n.Lang) []Difference {
 		return differences(sections(from, to, lang), sections(to, to, lang))
 	}
@@ -118,7 +119,7 @@ func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	name := func(ref view.VersionRef) string {
-		if ref.Procedure != diff.To.Procedure {
+		if ref.Procedure != diff.To.Procedure { // two different procedures are compared, so a number is not enough
 			return fmt.Sprintf("%s %d", ref.Procedure, ref.Version)
 		}
 		return p.Say("version %d", ref.Version)
@@ -158,6 +159,8 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 
 // differenceSentence describes a changed property. If items of a list came or went, it names only those.
 func (p *Printer) differenceSentence(change *Difference) string {
+	// The general form begins with Of, which is the new title, and would say that title twice. The procedure itself
+	// has no Of, so the general form suits its title.
 	if change.Of != "" && strings.HasSuffix(change.Path, ".title") {
 		return p.Say("«%s» is now called «%s»", change.Was, change.Is)
 	}

@@ -57,7 +57,9 @@ func differences(was, is section) []Difference {
 			removed: joinItems(without(old.items, prop.items)),
 			added:   joinItems(without(prop.items, old.items)),
 		}
-		if change.Was != change.Is && !hasDifferenceAt(all, change.Path) { // two properties may share a key
+		// Two properties may share a key: first the prose, then the file's notation. The notation catches a change that
+		// the prose hides, and would otherwise report the same change again.
+		if change.Was != change.Is && !hasDifferenceAt(all, change.Path) {
 			all = append(all, change)
 		}
 	}
@@ -145,6 +147,7 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 		all = append(all, s)
 	}
 
+	// ResultOf and Values are sorted, so that merely reordering them in the file is no difference.
 	for _, document := range proc.Documents {
 		resultOf := strings.Join(slices.Sorted(slices.Values(document.ResultOf)), ", ")
 		all = append(all, w.namedSection("documents.", document.Named, "the document",
@@ -161,6 +164,7 @@ func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []secti
 		all = append(all, w.namedSection("data.", field.Named, "the field", textProperty(".type", w.say("type"), kind)))
 	}
 
+	// The length of a limit has no label, because "title: 5 days instead of 7 days" is clear without one.
 	for _, clock := range proc.Clocks {
 		all = append(all, w.namedSection("clocks.", clock.Named, "the time limit",
 			listProperty(".within", "", w.limits(proc.Machine.Clock(clock.Name).Within)),
@@ -210,6 +214,7 @@ func (w *procedurePhrases) stateSection(state view.State, within procedure.Allow
 		title:    title,
 		phrase:   w.say("the step") + " «" + title + "»",
 		children: children,
+		// The owner appears twice, by title and by name, to catch a change between two roles with the same title.
 		properties: []property{
 			listProperty(".within", "", w.limits(within)),
 			textProperty(".owner", w.say("holder"), w.role(state.Owner)),
@@ -229,6 +234,8 @@ func (w *procedurePhrases) stateSection(state view.State, within procedure.Allow
 
 // childSection returns the section of a child case that a state opens.
 func (w *procedurePhrases) childSection(path string, child view.ChildDefinition) section {
+	// Only a request for an opinion has a time to answer. Its procedure is derived from the parent's and not written
+	// by anyone, so the request is named by whom it asks, and the name of that procedure is not compared.
 	isOpinion := child.Within != ""
 	phrase := w.say("the child case") + " " + child.Name
 	if isOpinion {
@@ -239,6 +246,7 @@ func (w *procedurePhrases) childSection(path string, child view.ChildDefinition)
 		path:   path,
 		title:  child.Name,
 		phrase: phrase,
+		// The condition appears twice: the file's notation catches a change that the prose does not show.
 		properties: []property{
 			textProperty(".procedure", w.say("procedure"), textIf(!isOpinion, child.Procedure)),
 			textProperty(".at", w.say("label::at"), w.role(child.At)),
@@ -257,12 +265,12 @@ func (w *procedurePhrases) moveSection(path string, move view.Move, step string)
 	title := move.Title.In(w.lang)
 	who := joinMapped(move.By, ", ", w.role)
 	result := section{path: path, title: title}
-	if move.After != nil {
+	if move.After != nil { // the engine makes such a move, so there is no role to name
 		result.phrase = w.say("«%s», automatically %s, while «%s»", title, move.After.In(w.lang), step)
 	} else {
 		result.phrase = w.say("%s may «%s» while «%s»", who, title, step)
 	}
-	if step != "" {
+	if step != "" { // several states may have a move with this title
 		result.title = step + ", «" + title + "»"
 	}
 
@@ -277,6 +285,7 @@ func (w *procedurePhrases) moveSection(path string, move view.Move, step string)
 		targetsInNotation = append(targetsInNotation, strings.TrimSpace(branch.When+" → "+branch.To))
 	}
 
+	// Where a key appears twice, the second is the file's notation, which catches a change that the prose hides.
 	result.properties = []property{
 		textProperty(".title", w.say("title"), title),
 		listProperty(".to", w.say("leads to"), targetsInProse),

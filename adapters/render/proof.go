@@ -80,6 +80,8 @@ func (p *Printer) writeProvedCase(proved *view.ProvedCase) {
 		rows.Row(p.Say("Limit:"), limit.Title+": "+p.describeProvedLimit(limit, proved.Zone))
 		addBasis(limit.Basis)
 	}
+	// The provisions that set the limits are what a reader needs to judge lateness. The procedure's general basis is
+	// only the next best thing.
 	limitsHaveBasis := slices.ContainsFunc(proved.Limits, func(l view.ProvedLimit) bool { return len(l.Basis) > 0 })
 	if !limitsHaveBasis {
 		addBasis(proved.Basis)

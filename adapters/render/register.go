@@ -19,7 +19,7 @@ func registerHistoryText(history view.RegisterHistory, lang i18n.Lang) string {
 	}
 
 	for _, plan := range history.Plans {
-		id := textIf(plan.ID != "", "  ("+plan.ID+")")
+		id := textIf(plan.ID != "", "  ("+plan.ID+")") // for cancelling the plan; a scheduled adoption has no id
 		p.Line("%s", p.Say("Scheduled for %s  %s%s", history.Zone.FormatDate(plan.On), plan.Author(lang), id))
 		for _, change := range plan.Changes {
 			p.Line("       %s", change)

@@ -49,7 +49,8 @@ func (p *reportPrinter) heading(msg i18n.Msg, args ...any) { p.Line("\n%s", p.Sa
 func (p *reportPrinter) district(district *report.DistrictReport) {
 	p.Line("\n%s, %s", strings.ToUpper(district.Title), p.period(district))
 
-	// A report on one owner's time, or on the handovers, shows nothing else.
+	// The query may ask a narrower question: how one officer's or unit's time was spent, or how cases passed between
+	// units. The other sections would bury the answer.
 	switch {
 	case p.Owner != "":
 		p.accounts(district)
@@ -59,6 +60,7 @@ func (p *reportPrinter) district(district *report.DistrictReport) {
 		return
 	}
 
+	// The readings are split: the on-time rate opens the report, and the others follow the tables as background.
 	if rates := selectReadings(*district, true); len(rates) > 0 {
 		p.heading("ON TIME")
 		p.readings(rates)
@@ -127,6 +129,7 @@ func (p *reportPrinter) backlogs(district *report.DistrictReport) {
 	}
 	p.Table("  ", 3, rows...)
 
+	// These notes keep the table from blaming a unit for time that was lost elsewhere.
 	for _, b := range shown {
 		if len(b.Awaited) > 0 {
 			p.Line("  %s", p.Say("%s, %s: waiting for an answer from %s",

@@ -113,7 +113,7 @@ func readingCSVRows(district *report.DistrictReport, query report.ReportQuery) (
 				part:      fmt.Sprint(v.Part),
 				whole:     fmt.Sprint(v.Whole),
 			}
-			if v.Value != nil {
+			if v.Value != nil { // with no data the cell stays empty, because a 0 would pass for a result
 				row.value = csvNumber(*v.Value)
 			}
 			rows = append(rows, row)

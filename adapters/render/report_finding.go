@@ -21,7 +21,7 @@ var severityTexts = map[finding.Severity]i18n.Text{
 // over. So a unit can explain itself before its superiors read the finding.
 func (p *reportPrinter) findings(district *report.DistrictReport) {
 	switch {
-	case district.Indicators == nil:
+	case district.Indicators == nil: // nothing was looked for, so "no findings" would mislead
 		p.heading("This district has no indicators; load its file again.")
 	case len(district.Findings) == 0:
 		p.heading("There are no findings.")
@@ -66,6 +66,8 @@ func (p *reportPrinter) indicator(found []report.CaseFinding, zone calendar.Zone
 		p.Line("      %s %s, %s; %s%s",
 			p.Say("case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(&f))
 
+		// Respondents still names everyone who may answer after one of them has. One answer is enough, so the others
+		// must not be shown as owing theirs.
 		awaited := f.Respondents
 		if f.IsAnswered {
 			awaited = nil

@@ -45,6 +45,8 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 		lines = append(lines, p.Say("This was only a check; nothing was recorded."))
 	}
 
+	// The lines contain titles and warnings that come from people's files, and bypass Printer.String, which would
+	// make them safe to print.
 	for i, line := range lines {
 		lines[i] = view.Sanitise(line)
 	}
@@ -53,6 +55,7 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 
 // rolloutOutcomeLines returns a line for each outcome with its districts, in the order of first appearance.
 func (p *Printer) rolloutOutcomeLines(rollout admin.Rollout) (lines []string) {
+	// A withdrawal that changes no district has still had an effect, which an empty list would hide.
 	if rollout.IsWithdrawal && len(rollout.Districts) == 0 {
 		return []string{p.Say("  withdrawn; no district runs it, and no district returns to it")}
 	}
@@ -98,12 +101,13 @@ func (p *Printer) rolloutCaseLines(rollout admin.Rollout) (lines []string) {
 	movedDues := 0
 	for _, district := range rollout.Districts {
 		movedDues += district.MovedDues
-		if district.OpenCases > 0 {
+		if district.OpenCases > 0 { // a version without open cases needs no line
 			openByVersion[district.From] += district.OpenCases
 		}
 	}
 
 	// Versions is set only if the rollout covers a decision or several files, where one number would name no procedure.
+	// From is then 0 in each district, so all the cases share one line.
 	isOneProcedure := rollout.Versions == nil
 	for _, version := range slices.Sorted(maps.Keys(openByVersion)) {
 		count := FormatCount(openByVersion[version])

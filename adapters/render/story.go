@@ -74,11 +74,12 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 	if s.ResultDue != nil {
 		due.Answer = view.Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
 	}
-	if s.ResultOverdue {
+	if s.ResultOverdue { // how late the result is matters most, so the date moves down to the detail
 		due.Detail = due.Answer
 		due.Answer = s.Standing(s.Calendar, s.AsOf.At).Headline.In(lang)
 	}
 
+	// There is a cause only if a unit is responsible for lost time. Otherwise the timeline's heading answers.
 	lost := StoryFact{Question: p.Say("Where the time was lost"), Answer: s.Timeline.Heading}
 	if cause := s.Timeline.Cause; cause != nil {
 		lost.Answer = cause.Summary

@@ -55,7 +55,8 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 		}
 	}
 
-	// The axis grows from end, one stretch at a time. A list may first show a case after its due date.
+	// The axis grows from end, one stretch at a time. A daily list may first show an external case after its due date.
+	// The axis then starts at that date, so that the line of the missed date is in the picture.
 	axis := &timeAxis{cal: cal, day: timeline.Workday(cal), span: room}
 	end := timeline.Segments[0].From
 	if timeline.IsOverdue {
@@ -83,6 +84,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 	for _, segment := range timeline.Segments {
 		skipTo(segment.From)
 		s := extend(segment.To)
+		// A pause is not the office's time and may last for weeks, so it is folded to leave the room to the work.
 		if segment.Kind == view.SegmentPaused {
 			s.shown = min(s.actual, maxPauseDays*axis.day, work/3)
 		}
@@ -97,6 +99,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 
 // distribute gives the stretches their pixels, at the largest scale at which they fit.
 func (a *timeAxis) distribute() {
+	// The 1 keeps the total above zero when the whole case lies outside working hours.
 	weight := func(s *stretch) int64 { return int64(s.shown/time.Second) + 1 }
 	var totalWeight int64
 	for _, s := range a.stretches {
@@ -104,6 +107,7 @@ func (a *timeAxis) distribute() {
 	}
 
 	// layOut shares out scale pixels by weight. It widens brief stretches, so they may take more than scale in all.
+	// With many stretches the minimum shrinks, so that a quarter of the axis is still left to show proportions.
 	minLength := min(minStretch, a.length()*3/4/len(a.stretches))
 	layOut := func(scale int) (end int) {
 		end = a.start
@@ -150,7 +154,7 @@ func (a *timeAxis) ticks() (ticks []tick, caption i18n.Text) {
 	var total time.Duration
 	var days []calendar.Date
 	for _, s := range a.stretches {
-		if s.isFolded() {
+		if s.isFolded() { // it is not to scale, so dates in it would mislead; it is labelled with its length instead
 			continue
 		}
 		total += s.actual
@@ -162,6 +166,7 @@ func (a *timeAxis) ticks() (ticks []tick, caption i18n.Text) {
 			}
 		}
 	}
+	// Choose the unit that gives a readable number of marks. Days need no caption, because their labels are dates.
 	switch {
 	case total > maxAxisDays*a.day:
 		return a.weekTicks(days), i18n.T("timeline::Week")
@@ -208,6 +213,7 @@ func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick 
 	for _, day := range days {
 		for minute := 0; minute < 24*60; minute += stepMinutes {
 			at := a.cal.Zone().At(day, minute)
+			// The start has its mark already. In closed hours and in folds, marks would pile up.
 			if !at.After(start) || !a.isToScale(at) {
 				continue
 			}

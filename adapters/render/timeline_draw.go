@@ -85,7 +85,7 @@ type bar struct {
 }
 
 // chooseLanes merges the lanes with the least time if there are too many. Those of the responsible unit and the last
-// holder are the last to be merged.
+// holder are the last to be merged, because the picture is there to show who lost the time and who has the case.
 func (d *drawing) chooseLanes() {
 	all := d.t.Lanes
 	lastHolder := d.t.Segments[len(d.t.Segments)-1].Lane
@@ -146,8 +146,8 @@ func (d *drawing) drawBackground() {
 		}
 	}
 
-	// Tint the time from the missed due date until the case was settled or, without such a time, to the end of the
-	// axis.
+	// Tint the time for which the applicant waited past the due date: until the result was ready or, if there is none,
+	// to the end of the axis. A zero Due has no place on the axis at which the tint could begin.
 	if d.t.IsOverdue && !d.t.Due.IsZero() {
 		end := d.axis.end
 		if !d.t.Result.IsZero() {
@@ -222,6 +222,7 @@ func (d *drawing) drawRequests() {
 	var bars []bar
 	var tracks []int // the track of each of bars
 	for _, request := range d.t.Requests {
+		// A brief request is widened so that it can be seen, and starts early enough to stay on the axis.
 		start := min(d.axis.position(request.From), d.axis.end-minStretch)
 		along := span{start, max(start+minStretch, d.axis.position(request.To))}
 		bars = append(bars, bar{TimelineSegment: request, along: along, isRequest: true})
@@ -261,6 +262,8 @@ func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
 func (d *drawing) drawSegments() {
 	for i, s := range d.t.Segments {
 		b := bar{TimelineSegment: s, along: d.axis.segments[i].span, across: around(d.centre(s.Lane), d.barRadius)}
+		// Thick bars are for time in which the unit is known to have owed work. A wait is not its time, and a daily
+		// list shows only where the case was.
 		if s.Kind != view.SegmentHeld {
 			b.across = around(d.centre(s.Lane), 4)
 		}
@@ -321,8 +324,8 @@ func (d *drawing) drawMoments() {
 
 	moments := d.moments()
 	across := d.across
-	if !d.isUpright {
-		across.end += 6 // down to the row of labels
+	if !d.isUpright { // a wide drawing has the labels in a row below the lanes, and the lines reach down to it
+		across.end += 6
 	}
 	for _, m := range moments {
 		d.drawCrossing(m.class, d.axis.position(m.at), across)

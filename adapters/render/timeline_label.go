@@ -26,7 +26,7 @@ func (d *drawing) layOutRows() {
 	for i, lane := range d.lanes {
 		d.write(names[i], box{span{2, nameWidth + 2}, d.bands[i]}, alignStart)
 		d.write(d.rowTotal(lane, totals.length()), box{totals, d.bands[i]}, alignEnd)
-		if lane.Allowed > 0 { // rowTotal then shows both times
+		if lane.Allowed > 0 { // rowTotal then shows both times, and one such lane is enough to need the longer heading
 			heading = d.say("Used / allowed")
 		}
 	}
@@ -56,6 +56,7 @@ func (d *drawing) layOutColumns() {
 	var nameHeight, totalHeight int
 	for i, lane := range d.lanes {
 		room := d.bands[i].length() - 2
+		// Columns on a phone are narrow, so a unit's short name is preferred.
 		names[i] = d.laneName(lane, cmp.Or(lane.Short, lane.Title), room, 3)
 		totals[i] = d.columnTotal(lane, room)
 		nameHeight = max(nameHeight, names[i].height()+2)
@@ -63,7 +64,7 @@ func (d *drawing) layOutColumns() {
 	}
 
 	top := nameHeight + totalHeight + 22
-	length := min(220+20*len(d.t.Segments), 900)
+	length := min(220+20*len(d.t.Segments), 900) // room for each bar, within about one screen
 	d.axis = newTimeAxis(d.t, d.cal, span{top, top + length})
 	d.page = box{span{0, d.width}, span{0, d.axis.end + lineHeight + 12}}
 
@@ -131,6 +132,8 @@ func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines 
 // drawAxis draws the grid and, where there is room, writes its dates and the length of each fold.
 func (d *drawing) drawAxis() {
 	ticks, caption := d.axis.ticks()
+	// The caption stands in the empty corner before the first date: the dates run along the top of a wide drawing, and
+	// down the left of an upright one.
 	corner := box{span{2, d.axis.start}, span{2, 2 + lineHeight}}
 	if d.isUpright {
 		corner = box{span{1, datesWidth}, span{d.axis.start - 22 - lineHeight, d.axis.start - 22}}
@@ -201,13 +204,14 @@ func (d *drawing) labelMoment(m moment) {
 	at := d.axis.position(m.at)
 	long := label{{m.class, m.text}}
 	short := label{{m.class, m.short}}
-	if d.isUpright {
+	if d.isUpright { // there is no spare row here, so the label lies over the lanes, on a plate that keeps it legible
 		region := box{d.across, around(at, lineHeight+8)}
 		d.writeNear(region, d.width, at+1, "t-plate", long, short)
 		return
 	}
 
-	// Next to another line, the label keeps to its own side.
+	// If another line is so near that the two labels would collide, they are pushed apart: that of the earlier time
+	// to the left and the other to the right. m itself compares as 0, and so adds nothing.
 	x := at
 	for _, other := range d.moments() {
 		distance := d.axis.position(other.at) - at
@@ -244,7 +248,7 @@ func (d *drawing) labelBars() {
 			continue
 		}
 		excess := span{b.overFrom, b.along.end}
-		if d.isUpright {
+		if d.isUpright { // text runs across an upright bar, which is too narrow to hold it
 			d.labelBeside(b, excess, "t-late t-small", d.say("Over its time"))
 		} else {
 			d.labelInside(b, excess, "t-on-excess", d.say("Held beyond the time allowed"), d.say("Over its time"))
@@ -254,13 +258,15 @@ func (d *drawing) labelBars() {
 		along := span{b.along.start, b.overFrom}
 		clause, _, _ := strings.Cut(b.Title, ", ") // the title of a step is often a list of duties
 		length := d.duration(d.cal.Between(b.From, b.To))
+		// The texts are alternatives, of which the first that fits is written. A wait is drawn as a line, so its label
+		// stands beside it. A pause also gives its length, which its line does not show if it is folded.
 		switch {
 		case b.Kind == view.SegmentPaused:
 			d.labelBeside(b, along, "t-note", clause+", "+length, clause, d.say("Waiting"))
 		case b.Kind == view.SegmentWaiting:
 			d.labelBeside(b, along, "t-note", clause, d.say("Waiting"))
-		case b.isRequest && d.isUpright: // between parallel bars, a label could belong to either
-		case b.isRequest:
+		case b.isRequest && d.isUpright: // no label: none fits inside, and one between parallel bars could mean either
+		case b.isRequest: // its title is its status, such as "No answer yet"
 			d.labelInside(b, along, "t-note", b.Title)
 		case b.Kind == view.SegmentListed, d.isUpright: // such a bar is too thin to hold text
 			d.labelBeside(b, along, "t-note", clause)
@@ -312,8 +318,9 @@ func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) 
 }
 
 // writeBeside writes text next to a part of a bar if there is room for all of it, and reports whether it did. The label
-// of a pause may be longer than its line.
+// of a pause may be longer than its line, because folding can leave even a long pause with a short one.
 func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
+	// A wide drawing has room for one line of text above or below the bar, clear of the names and totals at its sides.
 	if !d.isUpright {
 		l := label{{class, text}}
 		region := box{along.grow(2 * minStretch), b.across.grow(lineHeight + 10)}
@@ -328,7 +335,8 @@ func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 		along = along.grow(lineHeight / 2)
 	}
 
-	// Wrap the text ever narrower, until it fits between the shapes.
+	// An upright drawing has little room between its lanes. Wrap the text ever narrower, until it fits between the
+	// shapes without covering the dates on the left. A truncated text is of no use: the caller may have a shorter one.
 	for _, room := range []int{150, 100, 64, 44} {
 		l := wrap(class, text, room, 3)
 		if l.isTruncated() {

@@ -76,6 +76,7 @@ func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang 
 		}
 	}
 
+	// Only the latest version has to be everywhere: a database that was set up later may never have had the old ones.
 	latest := slices.MaxFunc(copies, func(a, b VersionCopy) int { return cmp.Compare(a.Version, b.Version) }).Version
 	lacking := v.sourcesWithout(latest, copies)
 	if len(lacking) == 0 {

@@ -14,13 +14,13 @@ func workLogText(log report.WorkLog, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	month := p.Say("month %s-%s", log.Month[:4], log.Month[5:])
 	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), month, p.Say("%d {work item|work items}", log.Count))
-	if log.Count == 0 {
+	if log.Count == 0 { // the rest would be zeros and empty tables
 		return p.String()
 	}
 
 	p.Line("%s %d, %s %d, %s %d",
 		p.Say("On time"), log.InTime, p.Say("step late"), log.Late, p.Say("unlimited::no due date"), log.NoDue)
-	if log.LateBefore > 0 {
+	if log.LateBefore > 0 { // shown apart, because that lateness is not the officer's
 		p.Line("%s", p.Say("Step already late when received, or on return from leave: %d", log.LateBefore))
 	}
 

@@ -12,7 +12,9 @@ var _ store.Atomic = (*Store)(nil)
 // Atomically implements [store.Atomic]. The view reads and writes on the writer's connection, so
 // nobody else can write to the file meanwhile.
 func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
-	var doErr error // not translated, because it need not be the store's
+	// write translates each error into one of package store. An error of do need not be the store's, so it is kept
+	// here, and returned unchanged in preference to that translation.
+	var doErr error
 	err := s.write(ctx, func(t *tx) error {
 		view := newStore(s.path, s.wall)
 		view.conn = s.conn

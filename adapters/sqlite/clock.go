@@ -58,6 +58,7 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 			return nil
 		}
 
+		// Districts have records in real time, and a clock that can be set by hand would let their deadlines be faked.
 		var first districtRow
 		hasDistricts, err := t.get(&first, sqlstore.SQLDistricts)
 		if err != nil {

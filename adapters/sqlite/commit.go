@@ -20,7 +20,7 @@ func (s *Store) MixesDistricts() bool { return true }
 // Commit implements [store.Committer]. It decides the changes in order and in one transaction, so each sees what the
 // earlier ones wrote.
 func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
-	if len(changes) == 0 {
+	if len(changes) == 0 { // not worth the write lock, but an ended context is reported as for any other batch
 		return nil, translate(ctx.Err())
 	}
 
@@ -54,6 +54,7 @@ type batch struct {
 // decide returns the outcome of one change and writes it if it wins. Replays are checked before
 // conflicts, because a replayed change expects an outdated seq. An error fails the whole batch.
 func (b *batch) decide(change *store.Change) (store.Outcome, error) {
+	// A fault of the change itself is an outcome and not an error, so that it does not fail the others in the batch.
 	if err := change.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil
 	}
@@ -82,6 +83,7 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 		return store.Outcome{Kind: store.Failed, Err: reason}, nil
 	}
 
+	// A decision that missed a change of the register may rest on old posts or calendars, and must be made again.
 	knewRegister, err := b.knewRegister(change, district)
 	if err != nil {
 		return store.Outcome{}, err
@@ -198,7 +200,8 @@ func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, 
 	series := row.Number.Series
 	count = row.Number.Count
 
-	needsCount := series != "" && count == 0 // a child case brings its own
+	// A case without a series gets no number, and a child case brings its own count.
+	needsCount := series != "" && count == 0
 	if needsCount {
 		var last int64
 		if _, err := b.get(&last, sqlLastNumber, district.ID, series); err != nil {
@@ -215,7 +218,7 @@ func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, 
 	if err != nil {
 		return 0, false, err
 	}
-	if inserted == 0 {
+	if inserted == 0 { // the statement does nothing if the case exists, as when another opening was first
 		return 0, false, nil
 	}
 
@@ -281,7 +284,8 @@ func (b *batch) appendEntries(change *store.Change, district *districtRow) error
 		}
 	}
 
-	// finish stores these two times: the first with the district, and the second as a virtual clock.
+	// finish stores these two times: the first with the district, and the second as a virtual clock. Changes need not
+	// arrive in order of time, and neither value may move back.
 	at := change.Row.At
 	if at.After(district.LastAt.Time) {
 		district.LastAt.Time = at

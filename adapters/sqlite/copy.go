@@ -165,6 +165,8 @@ func checkReplaceable(ctx context.Context, config Config, forAudit bool) error {
 		return errKeep // a file that cannot be read may be anything
 	}
 
+	// A mistyped path must not destroy a live database. Nor may a copy for auditors, from which no engine can run,
+	// take the place of a backup.
 	isOriginal := mark.At.IsZero()
 	wouldLoseFullCopy := forAudit && !mark.ForAudit
 	if isOriginal || wouldLoseFullCopy {

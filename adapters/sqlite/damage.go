@@ -27,6 +27,8 @@ const (
 func (s *Store) WatchFile(ctx context.Context) error {
 	var lastPassed time.Time
 	for ctx.Err() == nil {
+		// Looking at the flag is cheap, so it is done every second. A check reads the whole file, so a longer rest
+		// follows it, however many statements meet damage.
 		pause := time.Second
 		hasMetDamage := s.isSuspect.Swap(false)
 		if hasMetDamage || time.Since(lastPassed) >= checkInterval {

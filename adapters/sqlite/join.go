@@ -52,10 +52,11 @@ func (s *Store) CommitWith(
 	})
 
 	switch {
-	case errors.Is(err, errNotWon):
+	case errors.Is(err, errNotWon): // it only served to roll back; the outcome tells the caller what happened
 		err = nil
 	case outcome.Kind == store.Won && hasCode(err, lib.SQLITE_CONSTRAINT_FOREIGNKEY):
-		// A deferred constraint has failed the commit, and only a program defers one.
+		// The change had won, so it was the commit that failed, on a deferred constraint. Only a program's tables have
+		// those, so the program is blamed; translate would report a corrupt database.
 		err = sqlstore.Unusable(err)
 	}
 	return sqlstore.JoinedOutcome(outcome, err, translate)
@@ -75,7 +76,8 @@ func runOrAbort(ctx context.Context, sqlTx *sql.Tx, first func(context.Context, 
 		}
 	}()
 
-	// SQLITE_ERROR is the code for a missing savepoint, which is the program's fault.
+	// RunProgram releases a savepoint after the function. If the function has ended the transaction or the savepoint
+	// itself, that fails with SQLITE_ERROR, which is the program's fault and not the database's.
 	isDatabaseFailure := func(err error) bool { return !hasCode(err, lib.SQLITE_ERROR) }
 	if err := sqlstore.RunProgram(ctx, sqlTx, first, "", isDatabaseFailure, abort); err != nil {
 		return err

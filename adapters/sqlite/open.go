@@ -97,6 +97,7 @@ func open(ctx context.Context, config Config) (*Store, error) {
 		return nil, err
 	}
 
+	// A reader must leave no trace next to the file, and for that may have to read a temporary copy.
 	var tempDir string
 	if config.Mode == ReadOnly {
 		var err error
@@ -122,7 +123,7 @@ func open(ctx context.Context, config Config) (*Store, error) {
 	if config.Mode != ReadOnly {
 		makePrivate(config.Path)
 		s.writer, err = connect(ctx, config, false)
-		if err != nil {
+		if err != nil { // only a reader has a tempDir to remove
 			return nil, err
 		}
 		s.writer.SetMaxOpenConns(1)
@@ -165,7 +166,7 @@ func newStore(path string, wall func() time.Time) *Store {
 // prepare brings the schema up to date, opens the connections, and reads whether the file has a virtual clock and
 // whether it is a copy.
 func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err error) {
-	if !upToDate {
+	if !upToDate { // open has refused a reader in this state, so there is a writer
 		if err := migrate(ctx, config.migrations, s.writer.DB); err != nil {
 			return err
 		}
@@ -225,8 +226,8 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 		return false, nil
 	}
 
-	// A kill while a new file is switched to WAL mode leaves a rollback journal. SQLite must be
-	// allowed to roll it back before anything can be read.
+	// A kill while a new file is switched to WAL mode leaves a rollback journal. SQLite must be allowed to roll it back
+	// before anything can be read. That changes the file, so a reader keeps the mode that chooseReadMode gave it.
 	if config.Mode != ReadOnly {
 		if _, err := os.Stat(config.Path + "-journal"); err == nil {
 			config.readMode = "rw"
@@ -258,7 +259,7 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 		return false, err
 	}
 
-	if !slices.Contains(tables, versionTable) {
+	if !slices.Contains(tables, versionTable) { // no migration has been started, so all are pending
 		return false, nil
 	}
 	return probeMigrations(ctx, config, db)
@@ -280,14 +281,15 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 	}
 
 	if config.Mode == ReadOnly {
-		// A reader cannot migrate, but it may not need the migrations that are pending.
+		// A reader cannot migrate, but it may not need the migrations that are pending. With none applied there is
+		// nothing to read, and open turns the false below into ErrMissing.
 		if !isComplete && applied > 0 {
 			return true, config.migrations.CheckReadable(applied)
 		}
 		return isComplete, nil
 	}
 
-	if applied == 0 { // the first migration creates the table of the mark
+	if applied == 0 { // the first migration creates the table of the mark, so there is none to read yet
 		return false, nil
 	}
 

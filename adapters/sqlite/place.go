@@ -53,6 +53,7 @@ func (p *place) check() error {
 	// A missing file leaves its FileInfo nil, which SameFile takes for another file.
 	file, fileErr := os.Stat(p.path)
 	wal, walErr := os.Stat(p.path + "-wal")
+	// Any other failure of Stat does not show that a file is gone. It fails this call, but is not remembered.
 	for _, err := range []error{fileErr, walErr} {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return translate(err)
@@ -60,7 +61,7 @@ func (p *place) check() error {
 	}
 
 	isSameFile := os.SameFile(file, p.file)
-	isSameWAL := p.wal == nil || os.SameFile(wal, p.wal)
+	isSameWAL := p.wal == nil || os.SameFile(wal, p.wal) // a draft of WriteAtomically has no -wal
 	switch {
 	case !isSameFile || !isSameWAL:
 		p.err = ErrDisplaced

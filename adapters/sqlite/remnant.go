@@ -12,7 +12,7 @@ import (
 // emptyWAL checkpoints and truncates the WAL, which holds older copies of erased rows. It fails if a reader holds an
 // old snapshot for longer than the busy timeout; those copies then remain.
 func (s *Store) emptyWAL(ctx context.Context) error {
-	if s.isView { // Atomically does it in the end
+	if s.isView { // a checkpoint cannot run within the view's transaction; Atomically does it after the commit
 		return nil
 	}
 
@@ -48,7 +48,7 @@ const (
 //
 // It reads all those pages while nobody else can write, so it is only for erasures of personal data.
 func (t *tx) clearGaps(pages erasablePages) error {
-	if t.s.isView { // Atomically does it in the end
+	if t.s.isView { // Atomically does it once before it commits, instead of after each erasure
 		return nil
 	}
 
@@ -58,6 +58,7 @@ func (t *tx) clearGaps(pages erasablePages) error {
 	}
 	defer rows.Close()
 
+	// Only the pages that change are kept, and they are written after the scan, which reads the same table.
 	cleared := map[int64][]byte{}
 	for rows.Next() {
 		var number int64

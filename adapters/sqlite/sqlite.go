@@ -74,6 +74,7 @@ func (s *Store) Close() error {
 	}
 	s.closed = true
 
+	// A store that is opened for reading has no writer, and one whose opening failed halfway may lack any of these.
 	errs := []error{s.closeStatements()}
 	if s.conn != nil {
 		errs = append(errs, s.conn.Close())
@@ -119,7 +120,7 @@ func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error
 	defer func() { _ = sqlTx.Rollback() }() // a no-op after Commit
 	t := &tx{ctx: ctx, s: s}
 
-	// A backup that is written to stops being a backup.
+	// A backup that is written to has become a live database. Its mark would let WriteAtomically replace it.
 	if !s.copy.At.IsZero() {
 		if _, err := t.exec(sqlUnmarkCopy); err != nil {
 			return err
@@ -306,7 +307,7 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 
 	rows := make([]store.Row, len(keys))
 	for i, key := range keys {
-		rows[i] = byKey[key]
+		rows[i] = byKey[key] // the zero Row for an unknown case, as the interface requires
 	}
 	return rows, nil
 }
@@ -353,7 +354,7 @@ func storeErrorFor(err error) error {
 	}
 
 	switch primaryCode(err) {
-	case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH:
+	case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH: // the last means a value of the wrong type
 		return store.ErrCorrupt
 	case lib.SQLITE_CONSTRAINT: // values and keys are checked before they are written, so the stored rows are wrong
 		return store.ErrCorrupt
@@ -366,6 +367,7 @@ func storeErrorFor(err error) error {
 	case lib.SQLITE_READONLY:
 		return store.ErrReadOnly
 	}
+	// What remains, such as an I/O error, says nothing against the data, and may pass.
 	return store.ErrUnavailable
 }
 

@@ -96,7 +96,7 @@ func (c *Cluster) Tool(name string) string { return filepath.Join(c.bin, name) }
 // the cluster together with the error.
 func newCluster(bin string, lines []string, program string, args ...string) (*Cluster, error) {
 	cluster := &Cluster{bin: bin, done: make(chan error, 1)}
-	if os.Getuid() == 0 {
+	if os.Getuid() == 0 { // PostgreSQL refuses to run as root
 		credential, err := serverUser()
 		if err != nil {
 			return nil, err
@@ -119,6 +119,7 @@ func newCluster(bin string, lines []string, program string, args ...string) (*Cl
 // findBinaries returns the folder of the newest version that is installed in Debian's layout, or else the folder of
 // the initdb on the PATH.
 func findBinaries() (string, error) {
+	// Debian's folders come first, because Debian does not put the server's programs on the PATH.
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if err != nil {
 		return "", err
@@ -164,7 +165,7 @@ func (c *Cluster) init(lines []string, program string, args []string) (err error
 	if err != nil {
 		return err
 	}
-	if c.user != nil {
+	if c.user != nil { // root has made the folder, and the server's user must be able to write to it
 		if err := os.Chown(c.dir, int(c.user.Uid), int(c.user.Gid)); err != nil {
 			return err
 		}

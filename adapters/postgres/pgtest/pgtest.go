@@ -129,7 +129,7 @@ func create(t testing.TB, address, options string) string {
 	if os.Getenv(EnvDSN) != "" { // otherwise it is removed with the cluster
 		t.Cleanup(func() {
 			if err := Exec(server, `drop database if exists `+name+` with (force)`); err != nil {
-				t.Logf("drop: %v", err)
+				t.Logf("drop: %v", err) // a leftover database is no fault of the code under test
 			}
 		})
 	}
@@ -218,7 +218,7 @@ func runBouncer(t testing.TB, program, dir string) {
 	// Like PostgreSQL, pgbouncer refuses to run as root.
 	if os.Getuid() == 0 {
 		credential, err := serverUser()
-		if err != nil {
+		if err != nil { // with no other user to run it as, pgbouncer is as good as not installed
 			t.Skip("SKIPPED: ", err)
 		}
 		if err := os.Chown(dir, int(credential.Uid), int(credential.Gid)); err != nil {

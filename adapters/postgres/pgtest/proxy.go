@@ -140,7 +140,7 @@ func (p *Proxy) serve() {
 			return
 		}
 		server, err := net.Dial("tcp", p.server)
-		if err != nil {
+		if err != nil { // a test may have stopped the server; the client sees a lost connection, and may try again
 			_ = client.Close()
 			continue
 		}
@@ -178,7 +178,9 @@ func (p *Proxy) forwardRequests(conn *link) {
 	for {
 		n, err := conn.client.Read(buffer)
 		if err != nil {
-			if wasCut := conn.dropReplies.Load(); wasCut { // the server notices later
+			// After a cut the server keeps the session, with its transaction and locks, for a while, as it does after
+			// a real failure of the network. An ordinary close is passed on at once.
+			if wasCut := conn.dropReplies.Load(); wasCut {
 				time.AfterFunc(disconnectDelay, func() { _ = conn.server.Close() })
 			} else {
 				_ = conn.server.Close()
@@ -192,6 +194,8 @@ func (p *Proxy) forwardRequests(conn *link) {
 			conn.dropReplies.Store(true) // drop the reply, however soon it comes
 		}
 
+		// The other kinds of cut let the statement through, so that it may take effect without the client knowing.
+		// Once the connection is cut, nothing more gets through. A failed write shows in forwardReplies.
 		isWithheld := triggered && how == CutBeforeSend
 		if !conn.dropRequests.Load() && !isWithheld {
 			_, _ = conn.server.Write(request)
