@@ -138,6 +138,8 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 			}
 		}
 
+		// Clearing the gaps reads every page of the items while nobody else can write, which is too slow for the
+		// ordinary replacement of an item.
 		if removedPersonalData {
 			return t.clearGaps(itemPages)
 		}
@@ -147,6 +149,7 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 		return err
 	}
 
+	// The WAL may still have pages with the old value. An item that is merely added leaves nothing to hide.
 	if removedAny {
 		return s.emptyWAL(ctx)
 	}
@@ -181,6 +184,7 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 			rulesHash := sqlstore.HexBytes(def.RulesHash)
 			textsHash := sqlstore.HexBytes(def.TextsHash)
 
+			// A version may be stored again, or with other texts, but its rules must not change.
 			var contradicting int
 			if _, err := t.get(&contradicting, sqlOtherDefinition, def.Procedure, def.Version, rulesHash); err != nil {
 				return err
@@ -208,6 +212,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 		if err != nil {
 			return err
 		}
+		// Clearing the gaps holds up the other writers, so it is skipped if this call had nothing to erase.
 		if erased == 0 {
 			return nil
 		}
@@ -227,6 +232,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 // It returns how many it deleted. Search values are not counted, so they are deleted by a statement of their own.
 func (t *tx) deletePrivate(districtID int64, id uuid.UUID, names []string) (int64, error) {
 	if len(names) == 0 {
+		// For this statement, "" matches every name.
 		if _, err := t.exec(sqlEraseSearchValues, districtID, id[:], ""); err != nil {
 			return 0, err
 		}
@@ -263,7 +269,7 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 		if err != nil {
 			return err
 		}
-		// The statement skips a district whose log is not empty.
+		// The statement skips a district whose log is not empty: its secret is fixed from the first entry on.
 		if updated == 0 {
 			return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
 		}
@@ -353,7 +359,9 @@ func (t *tx) putSummaries(districtID int64, rows []store.Summary) error {
 func summariesStatement(query *store.SummaryQuery) string {
 	onlyOpen := sqlstore.OnlyOpen(query)
 
-	// SQLite uses a partial index only if the statement repeats its condition.
+	// The open cases have two partial indexes, by due date and by the time when a case is late. SQLite uses a partial
+	// index only if the statement repeats its condition. Other queries get the index that narrows them to a procedure,
+	// or else the one that has their order.
 	var index string
 	switch {
 	case onlyOpen && query.Order == store.ByDue:
@@ -363,7 +371,8 @@ func summariesStatement(query *store.SummaryQuery) string {
 	case query.Procedure != "":
 		index = "summary_procedure where"
 	case query.Order == store.ByDue:
-		index = "sqlite_autoindex_summary_1 where" // the primary key
+		// No index orders ended cases by due date, so the primary key at least narrows the scan to the district.
+		index = "sqlite_autoindex_summary_1 where"
 	case query.Order == store.ByChange:
 		index = "summary_changed where"
 	default:
@@ -390,7 +399,7 @@ func (t *tx) tally(districtID int64, changes map[store.Group]store.Count) error 
 		}
 
 		for group, sum := range sums {
-			if sum == (store.Count{}) {
+			if sum == (store.Count{}) { // the changes cancel out, as when a case stays in its group, so save the write
 				continue
 			}
 			_, err := t.exec(sqlTally, districtID, groupingID,
