@@ -219,7 +219,7 @@ func (a *administration) alertRows(hasApprovalForm bool) []adminRow {
 	countElsewhere := map[string]int{} // by kind of alert
 	isTruncated := false
 	for _, alert := range a.Alerts(a.ctx()) {
-		if !alert.IsDue() {
+		if !alert.IsDue() { // it warns of something ahead, and this section is for what needs attention now
 			continue
 		}
 		// An alert without a district concerns the whole server. One of another district is for its administrators.
@@ -232,6 +232,7 @@ func (a *administration) alertRows(hasApprovalForm bool) []adminRow {
 		}
 
 		row := adminRow{Warning: alert.Cause.In(a.lang), Detail: alert.Remedy.In(a.lang)}
+		// A fault that hits many districts at once must not bury the rest of the page.
 		if isElsewhere {
 			countElsewhere[alert.What]++
 			if countElsewhere[alert.What] > maxAlertRows {
@@ -340,6 +341,7 @@ func (a *administration) officerRow(id, name string) adminRow {
 		}
 	}
 
+	// A link needs the title of its unit only to tell several posts apart.
 	if len(editPosts) == 1 {
 		editPosts[0].Title = a.say("Edit name, unit and roles")
 	}
@@ -409,7 +411,7 @@ func (a *administration) yearRow(year int) (adminRow, bool) {
 	}
 
 	days, err := a.cal.Year(year)
-	if err != nil {
+	if err != nil { // the year is outside the calendar's validity, so editYear would have no page for it
 		return adminRow{}, false
 	}
 	row.Detail = a.say("%d {day|days} off, %d worked by swap", len(days.Closures), len(days.Worked))
@@ -441,6 +443,7 @@ func (a *administration) unitSection() adminSection {
 // maxProcedureRows is how many procedures the overview names.
 const maxProcedureRows = 10
 
+// procedureSection names the first procedures in force, by title, and counts the rest to keep the overview short.
 func (a *administration) procedureSection() adminSection {
 	section := adminSection{
 		Title:   a.say("Procedures in force"),

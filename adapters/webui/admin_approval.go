@@ -39,6 +39,7 @@ func (a *administration) newApprovalForm() (*approvalForm, error) {
 		form.Precautions = append(form.Precautions, precaution.In(a.lang))
 	}
 
+	// One restore can affect many districts, and each row costs a read, so the rest are only counted.
 	for _, epoch := range firstN(doc.Epochs, maxLossRows) {
 		district, err := a.client.Within(epoch.District).District(a.ctx())
 		if err != nil {

@@ -34,7 +34,7 @@ func (c *change) closeDays() error {
 
 	var closure calendar.Closure
 	hours := c.choose("hours", c.say("Hours"), "", c.say("All day"), c.openingHours())
-	if span, ok := calendar.ParseSession(hours.Value()); ok {
+	if span, ok := calendar.ParseSession(hours.Value()); ok { // "All day" is empty, and gives a closure without hours
 		closure.Hours = []calendar.Session{span}
 	}
 	closure.Title = c.ask("reason", "text", c.say("Reason"), "").required().title(i18n.Text{})
@@ -77,7 +77,8 @@ func hasClosureOn(closures []calendar.Closure, day calendar.Date) bool {
 func compareClosureDates(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }
 
 // findListed adds to the preview the cases that the latest official list shows in progress, and due from one date to
-// another, both included.
+// another, both included. A closure does not move their due dates, which another system keeps, so the office has to
+// finish them earlier.
 func (c *change) findListed(from, to calendar.Date) error {
 	if from == 0 { // the form has no date yet
 		return nil
@@ -144,12 +145,13 @@ func (c *change) reopenDay() error {
 func (c *change) editYear() error {
 	year, _ := strconv.Atoi(c.r.URL.Query().Get("year"))
 	inForce, err := c.cal.Year(year)
-	if err != nil {
+	if err != nil { // the URL has no year, or one that the calendar does not cover
 		return errNoPage
 	}
 
 	file := c.file
 	zone := c.cal.Zone()
+	// A line of the form cannot express hours, so closures of part of a day are neither shown nor replaced.
 	isWholeDayOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
 
 	// The form starts from the district's own days or, in a provisional year, from the proposed ones.
@@ -171,6 +173,7 @@ func (c *change) editYear() error {
 
 	c.title = c.say("Days off of %d", year)
 	c.lead = c.say("The common calendar has this year's holidays. List only additional days off.")
+	// In an announced year the file has all the holidays, and not just additions to the common calendar.
 	if slices.Contains(file.Announced, year) {
 		c.lead = c.say("Make this match the official announcement. Office hours do not change.")
 	}
@@ -219,7 +222,9 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 	return strings.Join(lines, "\n")
 }
 
-// readClosures reads what formatClosures writes. A title of known keeps its other language and its basis.
+// readClosures reads what formatClosures writes. The form shows a title in one language only, so a line with the title
+// of a known closure keeps that closure's other language and its basis. If a line is faulty, it refuses the input, and
+// the result is incomplete.
 func readClosures(in *input, year int, known []calendar.Closure, local calendar.Zone) []calendar.Closure {
 	var list []calendar.Closure
 	for line := range strings.Lines(in.Value()) {
@@ -271,7 +276,8 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 			swap = known[i] // it keeps its title
 		}
 
-		// The day off must be in the file, or be a weekday on which the calendar is closed already.
+		// The day off must be in the file, or be a weekday on which the calendar is closed already. A closed weekend
+		// does not count, or a line with its two dates the wrong way round would pass.
 		isListed := hasClosureOn(c.file.Closures, dayOff)
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {
@@ -307,6 +313,7 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 		return 0, 0, ""
 	}
 
+	// The typed text is tried first, because it may be a whole date. A day and a month alone need the year added.
 	parse := func(day, itsYear string) (calendar.Date, bool) {
 		if d, ok := local.ParseDate(day + itsYear); ok {
 			return d, true
@@ -325,6 +332,7 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 	if strayDate.MatchString(words) { // that date would be lost in the title
 		return 0, 0, ""
 	}
+	// formatClosures quotes a title that would otherwise be misread, or be refused by the test above.
 	if strings.HasPrefix(words, "«") && strings.HasSuffix(words, "»") {
 		words = words[len("«") : len(words)-len("»")]
 	}

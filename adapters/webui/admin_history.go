@@ -59,7 +59,7 @@ func (a *administration) history(n int, before int64) (history, error) {
 		last := remaining[len(remaining)-1]
 		var lines []string
 		remaining, lines = cutLastEdit(remaining)
-		if len(lines) > 0 {
+		if len(lines) > 0 { // a change has no lines if there is nothing in it to tell a clerk
 			row := newHistoryRow(view.FormatTime(last.At, doc.Zone), last.Author(a.lang), lines)
 			result.Past = append(result.Past, row)
 		}

@@ -72,12 +72,14 @@ func (a *administration) inviteAll() error {
 			return err
 		}
 
+		// The user is signed in already, and needs no slip. Somebody who has no post now could not use one.
 		if id != a.user.Officer && rosters[district].HasServedSince(id, a.now) {
 			waiting = append(waiting, id)
 			page.Waiting = append(page.Waiting, officer.Title)
 		}
 	}
 
+	// If all have set a password since the page was shown, a POST has nothing to print, and shows the empty list.
 	if a.r.Method == http.MethodPost && waiting != nil {
 		return a.printInvitations(waiting...)
 	}

@@ -36,7 +36,8 @@ func (c *change) matchNames() error {
 
 	for _, name := range doc.Unmatched {
 		choices := c.officersWithUnits(name.Officers)
-		if name.Officers == nil { // the name fits nobody
+		// A name that fits several officers is one of them, so a new officer is offered only if it fits nobody.
+		if name.Officers == nil {
 			choices = slices.Insert(choices, 0, view.Choice{Value: asNewcomer, Title: c.say("Add as a new officer")})
 		}
 		in := c.choose("name."+name.ListedAs, name.Name, "", c.say("Leave as it is"), choices).
@@ -46,7 +47,7 @@ func (c *change) matchNames() error {
 		case "": // left as it is
 		case asNewcomer:
 			c.addListed(name, isTaken)
-		default:
+		default: // the name joins those by which the lists know this officer, which semicolons separate
 			person := c.file.People()[id]
 			person.ListedAs = strings.TrimPrefix(person.ListedAs+"; "+name.ListedAs, "; ")
 			c.file.SetPerson(id, person)

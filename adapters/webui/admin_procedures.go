@@ -63,7 +63,7 @@ func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition,
 	// This is no range loop, because tickChildProcedures appends to the values.
 	for i := 0; i < len(ticked.Values); i++ {
 		name := ticked.Values[i]
-		if slices.Contains(running, name) {
+		if slices.Contains(running, name) { // it keeps its version, and its roles are not asked for again
 			continue
 		}
 
@@ -143,6 +143,7 @@ func (c *change) offeredProcedures() (choices []view.Choice, usual map[string]in
 	for name, definition := range shipped() {
 		titles[name] = definition.Title.In(c.lang)
 	}
+	// A published procedure takes the place of the shipped one of its name, as it does in definitionOf.
 	usual = map[string]int{}
 	for name, p := range published.Usual() {
 		titles[name] = p.Title

@@ -106,6 +106,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 			continue
 		}
 
+		// A role that only receives child cases needs no officer, so it is offered units and no posts.
 		label := c.say("Which unit is «%s»?", role.Title.In(c.lang))
 		choices := units
 		if role.needsPerson {
@@ -115,6 +116,8 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside))
 		in.hint(c.someOf(role.procedures)).required()
 
+		// The roles of outside bodies share their officers, so fillOutside asks for those once, at the end. The answer
+		// is empty until the user has chosen.
 		if answer := in.Value(); answer == outsideUnit {
 			ofOutside = append(ofOutside, role)
 		} else if answer != "" {
@@ -196,6 +199,7 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 				c.addRole(unit.ID, officer.ID, rank)
 			}
 		}
+		// No default gives the rank of a signer or a clerk, and the unit may lack a head or other officers.
 		if len(unit.OfficersInRole(role.Name)) > 0 {
 			continue
 		}
@@ -250,7 +254,7 @@ func (c *change) posts() []view.Choice {
 
 	var posts []view.Choice
 	for _, unit := range c.file.Units {
-		if unit.ID == outsideUnit {
+		if unit.ID == outsideUnit { // callers offer that unit as a whole, and fillOutside picks its staff from this list
 			continue
 		}
 		for _, officer := range unit.Officers {
@@ -288,6 +292,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	}
 	unit := c.file.Unit(outsideUnit)
 
+	// The choices leave out those who are in the unit already, so that the second officer differs from the first.
 	askOfficer := func(name, label, hint string) {
 		others := slices.DeleteFunc(c.posts(), func(post view.Choice) bool {
 			return unit.ListsOfficer(officerOf(post.Value))

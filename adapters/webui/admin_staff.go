@@ -39,6 +39,7 @@ func (c *change) editOfficer() error {
 
 	isNewcomer := id == ""
 	person := c.file.People()[id]
+	// The form for a further post leaves the personal details alone. They are edited with an existing post.
 	if isNewcomer || from != "" {
 		c.title = cmp.Or(c.district.OfficerName(id), c.say("Add an officer"))
 		c.askPerson(&person, isNewcomer)
@@ -111,6 +112,8 @@ func (c *change) askPerson(person *organisation.Person, isNewcomer bool) {
 // movePost replaces an officer's post in the unit from with one in the unit to, which may be the same. from is "" for
 // a new post. Whoever has no role and is not the head gets no post.
 func (c *change) movePost(officer, from, to string, isHead bool, roles *input) {
+	// The officer stops heading the old unit first, and becomes its head again below if they stay and isHead is set.
+	// to is "" until the user has chosen a unit.
 	if u := c.file.Unit(from); u != nil && u.Head == officer {
 		u.Head = ""
 	}
@@ -131,7 +134,7 @@ func (c *change) movePost(officer, from, to string, isHead bool, roles *input) {
 	if isHead || len(roles.Values) > 0 {
 		c.file.SetPost(to, officer, roles.Values)
 	} else {
-		to = ""
+		to = "" // so that the old post is removed even if the unit is the same
 	}
 	if to != from {
 		c.file.RemovePost(from, officer)
@@ -172,6 +175,8 @@ func (c *change) askRoles(current []string, unit string) *input {
 	in := c.tick("roles", c.say("Roles"), current, sortedChoices(choices))
 	in.Notes = notes
 	if len(choices) > maxRoleBoxes {
+		// Ranks and the role of the counter recur across procedures, so they stay in view for any unit, including that
+		// of a new post, which is not known yet.
 		in.fold(func(role string) bool {
 			return procedure.IsRank(role) || role == "one_stop" || slices.Contains(c.boundTo(role), unit)
 		})
@@ -220,6 +225,8 @@ func (c *change) usedIDs() (func(string) bool, error) {
 	for _, person := range c.file.People() {
 		used[person.Login] = true
 	}
+	// Officers are recorded as part of their units, so the past records of units have the ids of both. A record whose
+	// value cannot be read as a unit is skipped.
 	for _, ch := range past.Changes {
 		var unit organisation.Unit
 		if ch.Kind == string(organisation.UnitFact) && json.Unmarshal(ch.After, &unit) == nil {
@@ -281,7 +288,7 @@ func (c *change) editAbsence() error {
 	if i >= 0 {
 		leave = c.file.Leave[i]
 		c.file.Leave = slices.Delete(c.file.Leave, i, i+1)
-	} else if isEdited {
+	} else if isEdited { // somebody has changed or cancelled the absence since the link was shown
 		return errGone
 	}
 
@@ -327,6 +334,7 @@ func (c *change) editUnit() error {
 	c.askDate()
 
 	if id == "" {
+		// The form does not ask for an administrative level, so a new unit takes that of the unit above it.
 		if parent := c.file.Unit(unit.Parent); parent != nil {
 			unit.Level = parent.Level
 		}
@@ -334,6 +342,7 @@ func (c *change) editUnit() error {
 		if err != nil {
 			return err
 		}
+		// The words are joined, because NewID would cut all but the last to their initials, as in a person's name.
 		unit.ID = organisation.NewID(strings.Join(strings.Fields(unit.Title.VI), ""), isTaken)
 	}
 	c.bindBodies(unit.ID, bodies)

@@ -88,6 +88,7 @@ func (req *request) showAudit() error {
 	if job.Audit != nil {
 		page.Result = req.newAuditResult(job.Audit)
 	}
+	// A page that reloads has no fields to type in, so it does so only for the user who has asked to see the progress.
 	if page.IsPending && req.r.URL.Query().Has("progress") {
 		page.Reloads = true
 		req.w.Header().Set("Refresh", "3")
@@ -104,6 +105,7 @@ func (req *request) showAudit() error {
 	page.IsAuditor = req.can(auth.OpAuditExport, district)
 	// Export is nil on a server that was configured without downloads.
 	if page.IsAuditor && req.Export != nil {
+		// With one district, the copy of all districts would be a second link to the same data.
 		offersAll := len(page.Districts) > 1 && req.can(auth.OpAuditExport, "")
 		page.Exports = req.exportLinks(district, offersAll)
 	}
@@ -169,6 +171,7 @@ func (req *request) auditedDistrict() (string, error) {
 	return ward.District, err
 }
 
+// newAuditResult describes an audit: its findings, and either its first discrepancy or what it has proved.
 func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 	result := &auditResult{
 		Entries:     verdict.Entries,
@@ -190,7 +193,7 @@ func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 	}
 
 	result.Discrepancy = discrepancy.Text().In(req.lang)
-	if discrepancy.Case != "" {
+	if discrepancy.Case != "" { // one that concerns the district as a whole has no case to link to
 		result.CaseURL = "/cases/" + cmp.Or(discrepancy.Number, discrepancy.Case)
 	}
 	return result
@@ -204,6 +207,7 @@ func (req *request) export() error {
 	if err != nil {
 		return err
 	}
+	// This is the link to all districts that exportLinks makes. It offers the XES journal for one district only.
 	if format == "db" && !req.r.URL.Query().Has("district") && req.can(auth.OpAuditExport, "") {
 		district = ""
 	}

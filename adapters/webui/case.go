@@ -98,7 +98,7 @@ func (req *request) showCase() error {
 // The form is filled from the user's draft, or else from the query.
 func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*moveForm, error) {
 	option := findOption(c.Next, query.Get("do"))
-	if option == nil || !option.Possible {
+	if option == nil || !option.Possible { // the URL has no ?do, or the case has moved on since the link was shown
 		return nil, nil
 	}
 
@@ -111,6 +111,7 @@ func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*mo
 	}
 
 	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
+	// An officer who has explained the matter to a leader need not type it again to answer the finding.
 	if option.Event == engine.AnswerFinding {
 		form.Reason = req.lastExplanation(c)
 	}
@@ -171,6 +172,7 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 
 // caseWarnings returns what keeps a case from going on, or puts it in doubt.
 func (req *request) caseWarnings(c *view.CaseDetail) (warnings []string) {
+	// A holder that lacks a reader is vacant too, but has officers in the role, so it needs the other remedy.
 	switch holder := deref(c.Holder); {
 	case holder.LacksReader:
 		warnings = append(warnings, req.say("No reader there can claim it; admit another reader."))
@@ -281,6 +283,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 
 		endsCase := len(option.Ends) > 0
 		button := newMoveButton(&detail.Case, option)
+		// An officer has the case already, so assigning it takes it away from them, and the title should say so.
 		if option.Event == engine.Assign && holder.Officer != nil {
 			button.Title = req.say("Give it to somebody else")
 		}
@@ -291,12 +294,15 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 
 		switch {
 		case option.Event == next:
+			// A page has one primary button. An open form or a note that asks for a decision takes precedence.
 			button.Primary = !page.hasDecision()
 			page.Moves = slices.Insert(page.Moves, 0, button)
+			// The optional inputs let the button send the move at once. That would skip the confirmation of a move that
+			// ends the case, and compete with the decision if there is one.
 			if button.Primary && !endsCase {
 				page.Extras = req.extrasOf(&button, option)
 			}
-		case option.Event == engine.TakeBack:
+		case option.Event == engine.TakeBack: // whoever has just made a mistake should not have to look for the undo
 			page.Moves = append(page.Moves, button)
 		case endsCase || option.Event == engine.Erase:
 			drastic = append(drastic, button)
@@ -368,6 +374,8 @@ func (req *request) relatives(c *view.CaseDetail) []relatedCase {
 
 // describeChildState says how a child case stands, for the page of its parent.
 func (req *request) describeChildState(child *view.Child) string {
+	// An objection holds until a later request is agreed, so it is shown even for a child that has been replaced, which
+	// would otherwise read "no longer counts".
 	if child.ObjectionStands {
 		return child.Objection
 	}
@@ -376,7 +384,7 @@ func (req *request) describeChildState(child *view.Child) string {
 	switch {
 	case child.Outcome != nil:
 		state = req.say("answered: %s", child.StateTitle)
-	case child.IsDeferred:
+	case child.IsDeferred: // such a child is vacant too, so this comes first
 		state = req.say("not arrived, because that district does not accept it yet")
 	case child.Vacant:
 		state = req.say("nobody there can claim it")
@@ -417,10 +425,12 @@ func (req *request) addExternal(page *casePage, c *view.CaseDetail) {
 	if c.External.Phone != "" {
 		page.Remarks = []string{req.say("Telephone: %s.", c.External.Phone)}
 	}
-	if c.Due != nil {
+	if c.Due != nil { // an apology is for a due date, which a list need not give
 		page.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
 	}
 
+	// The page has one banner. A case in doubt does not count as overdue, so the doubts come before Origin, which says
+	// where an overdue case became late.
 	if len(c.External.Doubts) > 0 {
 		page.Notice = &banner{Text: req.say("The list is in doubt:"), Lines: c.External.Doubts, IsError: true}
 	} else if c.External.Origin != "" {

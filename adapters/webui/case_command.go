@@ -65,6 +65,7 @@ func (req *request) postCommand() error {
 		return err
 	}
 
+	// The user returns to the list from which they came, or else to the case. The query is for doneBanner.
 	list, params := parseListURL(form.Get("from"))
 	params.Set("done", result.Number)
 	params.Set("seq", strconv.FormatInt(result.Entry.Seq, 10))
@@ -124,12 +125,14 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		return err
 	}
 
+	// A cause that is no refusal by the engine, such as a failed upload, has only a message.
 	refusal := &view.RefusalDetail{Reason: view.Capitalise(req.reasonOf(cause))}
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		refusal = &refused.Detail
 	}
 	notice := newCaseBanner(&detail, req.explainRefusal(refusal, form))
 	notice.Since = refusal.Since
+	// If others got there first, the user made no mistake, so the banner lists their entries and is no error.
 	if len(refusal.Since) > 0 {
 		notice.Text = req.say("The case changed in the meantime, so nothing was recorded:")
 	} else {
@@ -166,6 +169,7 @@ func (req *request) refusedMoveForm(ref string, c *view.CaseDetail, cause error)
 	}}
 	form.IsIncomplete = errors.Is(cause, errIncomplete)
 	form.receivedFor = receivedFor(&c.Case)
+	// The case may no longer offer the move, if it has changed in the meantime.
 	if option := findOption(c.Next, form.Event); option != nil {
 		button := newMoveButton(&c.Case, option)
 		form.Reason = button.Reason
@@ -202,6 +206,8 @@ func (req *request) explainRefusal(refusal *view.RefusalDetail, form *moveForm) 
 		missing = append(missing, view.Uncapitalise(field.Title))
 	}
 
+	// Any other refusal is not about missing input, and a list that lacks one of the names would mislead. The engine's
+	// own reason is shown for both.
 	allHaveLabels := len(missing) > 0 && len(missing) == len(refusal.Names)
 	if refusal.Code == casefile.CodeNeeds && allHaveLabels {
 		return req.say("Please check: %s.", strings.Join(missing, ", "))
@@ -218,7 +224,7 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 		return nil
 	}
 	entry := &c.Journal[seq-1]
-	if entry.Actor != req.actorIn(&c.Case) {
+	if entry.Actor != req.actorIn(&c.Case) { // a colleague who is sent the link has recorded nothing
 		return nil
 	}
 
@@ -291,6 +297,8 @@ func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error)
 		return false, nil
 	}
 
+	// The engine has answered with the entry of an earlier command. If that was taken back, the user would be told of a
+	// move that no longer holds.
 	for entry, err := range req.client.Journal(req.ctx(), result.Case, result.Entry.Seq) {
 		if errors.Is(err, engine.ErrNotFound) {
 			// The user cannot see the case, as after receiving it for another district, and can take nothing back.

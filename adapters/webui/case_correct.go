@@ -134,6 +134,7 @@ func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Va
 	for name := range trial.Documents {
 		trial.Documents[name] = engine.OnPaper
 	}
+	// A document that has no file yet counts too, so that the preview can be shown before anything is uploaded.
 	if offered := findOption(c.Next, event); offered != nil {
 		for _, field := range offered.Fields {
 			isExpected := field.Name == given.Get("field") || field.Need == casefile.Required
@@ -167,12 +168,13 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 		if err != nil {
 			return err
 		}
+		// A kind that replaces a value or a file has neither if the case has nothing of that kind.
 		if len(form.Fields) > 0 || len(form.Choices) > 0 {
 			page.Kinds = append(page.Kinds, form)
 		}
 	}
 
-	if len(page.Kinds) == 1 {
+	if len(page.Kinds) == 1 { // there is nothing to choose, so save the user a click
 		page.Kinds[0].IsOpen = true
 	}
 	return req.render(status, "case_correct.html", page)
@@ -188,9 +190,11 @@ func (req *request) newCorrectionForm(
 	form.IsOpen = given.Get("do") == kind.event
 	form.From = "correct"
 	form.Title = kind.title.In(req.lang)
+	// Reopening a case whose result was handed over has the title of the button on the case's page that leads here.
 	if undo := req.undoHandOver(detail); undo != nil && kind.event == engine.Reopen {
 		form.Title = undo.Title
 	}
+	// The user sees the time that they are about to replace. For a value or a document, chooseField does the same.
 	if kind.event == engine.ReceivedEarlier {
 		form.Current = formatReceived(&detail.Case, detail.Calendar)
 	}
@@ -213,11 +217,11 @@ func (req *request) newCorrectionForm(
 		case tried != nil:
 			option = *tried
 		case isWrongCorrection(err): // the untried option is shown; after a POST, the banner has the refusal
-		default:
+		default: // err is nil if the case has ceased to offer the event; renderCorrect then drops the form
 			return form, err
 		}
 	} else {
-		given = nil
+		given = nil // the forms share names such as that of the reason, and a closed one must stay empty
 	}
 
 	// The option offers every field of the case. Keep the chosen one and the reason.
@@ -225,9 +229,11 @@ func (req *request) newCorrectionForm(
 		option.Fields = slices.DeleteFunc(slices.Clone(option.Fields), func(x view.FormField) bool {
 			return x.Name != form.Field && x.Kind != casefile.ReasonField
 		})
+		// The engine offers the fields as a choice, but this form is there to replace the chosen one.
 		option.Fields[0].Need = casefile.Required
 	}
 	option.Title = form.Title
+	// A trial with incomplete input may be refused, which is no fault yet. After a POST, the banner has the refusal.
 	option.Refusal = nil
 	req.addFields(&form.moveForm, &option, given)
 
@@ -355,6 +361,7 @@ func (req *request) newPendingNote(detail *view.CaseDetail) *pendingNote {
 		button := newMoveButton(&detail.Case, decline)
 		button.FormURL = formURL(detail.Number, engine.Decline)
 		button.Title = req.say("Decline")
+		// It is the same event, but the officer who asked does not decline their own request: they withdraw it.
 		if pending.AskedBy.ID == req.user.Officer {
 			button.Title = req.say("Withdraw the request")
 		}

@@ -48,6 +48,7 @@ func (req *request) dueDetails(c *view.CaseDetail) []dueDetail {
 	return dues
 }
 
+// newDueDetail describes a time limit for the full journal. If it has no due date, Explanation says why.
 func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) dueDetail {
 	cal := detail.Calendar
 	longDue := func(at time.Time) i18n.Text { return view.LongDue(cal, at, detail.AsOf.At) }
@@ -59,7 +60,7 @@ func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) d
 		Explanation: deref(limit.Explanation),
 		Published:   deref(limit.Published),
 	}
-	if limit.Name == procedure.VisitClock {
+	if limit.Name == procedure.VisitClock { // the limit of the step that the case is at
 		due.Title = req.say("This step")
 	}
 	due.Left, due.Tone = req.describeTimeLeft(detail, limit)
@@ -90,6 +91,7 @@ func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) d
 func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (text, tone string) {
 	now := c.AsOf.At
 	isOfStep := limit.Name == procedure.VisitClock
+	// The limit of a step that waits for a date is meant to run out, so it must not be shown as missed.
 	if isOfStep && c.HasReachedDate(now) {
 		return view.Uncapitalise(req.say("Waiting period ended")), ""
 	}

@@ -73,7 +73,7 @@ func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 
 	fact := caseFact{Label: req.dutyLabel(detail), Value: view.Capitalise(deref(detail.Duty)), Note: wait}
 	due := stepDeadline(detail)
-	if due.IsZero() {
+	if due.IsZero() { // the step has no date of its own, and dueFact shows the applicant's
 		return fact
 	}
 
@@ -146,6 +146,7 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 		fact.Value = req.say("No due date")
 	}
 
+	// A missed due date replaces the value with the headline that the case has in lists. A late step is for dutyFact.
 	if standing := c.Standing(c.Calendar, now); standing.Urgency == view.Overdue {
 		fact.Value = standing.Headline.In(req.lang)
 		fact.Tone = "danger"

@@ -64,6 +64,7 @@ func (req *request) newFindingLine(detail *view.CaseDetail, found []view.Finding
 		Answers:     answersTo(found),
 		Step:        req.findingStep(detail, found, respondents),
 	}
+	// If a leader has asked one of those who owe an answer, the line says when. The last such question counts.
 	for _, prompt := range detail.Prompts {
 		if prompt.Kind == casefile.Asked && slices.Contains(respondents, prompt.Officer) {
 			line.AskedAt = req.formatMoment(detail, prompt.Seq)
@@ -73,6 +74,7 @@ func (req *request) newFindingLine(detail *view.CaseDetail, found []view.Finding
 	for i := range found {
 		f := &found[i]
 		evidence := findingEvidence{Title: f.Title, Rows: req.citedRows(detail, f)}
+		// The line itself has the message of the quoted finding, so without entries that one has nothing left to show.
 		if f != quoted {
 			evidence.Message = sentence(f.Message)
 		}
@@ -115,6 +117,7 @@ func (req *request) findingStep(detail *view.CaseDetail, found []view.Finding, r
 	}
 
 	answer := deref(findOption(detail.Next, engine.AnswerFinding))
+	// A substitute answers for the absent officer, so it is that officer who must be among the respondents.
 	answersAs := cmp.Or(deref(answer.For), req.user.Officer)
 	if answer.Possible && slices.Contains(respondents, answersAs) {
 		if isPossible(detail.Next, engine.Explain) { // a leader's question comes first, and has a form of its own
@@ -127,6 +130,7 @@ func (req *request) findingStep(detail *view.CaseDetail, found []view.Finding, r
 	if !ask.Possible {
 		return nil
 	}
+	// The first field chooses whom to ask, and its choices need not all be respondents of this family.
 	for _, officer := range ask.Fields[0].Choices {
 		isAsked := slices.ContainsFunc(detail.Prompts, func(p view.Prompt) bool {
 			return p.Kind == casefile.Asked && p.Officer == officer.Value

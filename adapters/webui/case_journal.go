@@ -78,6 +78,8 @@ func (req *request) latestActions(c *view.CaseDetail) []journalRow {
 	return rows
 }
 
+// newJournalRow returns the row of an entry. It names the command line or the service through which the entry came, so
+// that a reader can tell it from one that the officer made on these pages.
 func (req *request) newJournalRow(c *view.CaseDetail, entry *view.Entry) journalRow {
 	row := journalRow{
 		Seq:       entry.Seq,
@@ -163,6 +165,7 @@ func (req *request) holderTimes(all []view.HolderTime) []holderTime {
 		if held.Officer != nil {
 			who = cmp.Or(held.OfficerName, *held.Officer)
 		}
+		// Less than a minute would read "0:00", so it is not listed, here or for the wait below.
 		if worked >= time.Minute {
 			unit.Officers = append(unit.Officers, who+"\u00a0"+render.FormatHours(worked))
 		}

@@ -35,7 +35,7 @@ func (req *request) search() error {
 	text := strings.TrimSpace(params.Get("q"))
 
 	var page listPage
-	if text != "" {
+	if text != "" { // an empty query would list every case, so the page then has only the search field
 		found, err := req.listCases(params.Get("district"), engine.Query{Text: text})
 		if err != nil {
 			return err
@@ -88,6 +88,7 @@ func (req *request) showCaseList() error {
 		return err
 	}
 
+	// The heading names the district only if the user would otherwise take the list for that of their own.
 	if district != "" && district != req.home.District {
 		heading += ", " + cmp.Or(doc.District(district).Title, district)
 	}
@@ -98,7 +99,8 @@ func (req *request) showCaseList() error {
 	// The figure may be lower than the number of rows: it is 0 for a loop that the overview does not count.
 	page.Total = max(total, len(page.Rows))
 
-	// Only a list of one page shows how many of the counted cases it lacks.
+	// The list may lack cases that have changed since they were counted. With several pages, the difference would
+	// include the rows of the other pages, so it is not shown.
 	if found.Next == nil && !params.Has("after") {
 		page.Hidden = page.Total - len(page.Rows)
 	}
@@ -134,6 +136,7 @@ func (req *request) figureOf(doc *report.City, params url.Values) (query engine.
 		source = req.say(", received here")
 	}
 
+	// Without a period of settlement, the figure is that of the open cases that are late now.
 	if !params.Has("settled") {
 		query.Open = true
 		query.Overdue = true
@@ -148,6 +151,7 @@ func (req *request) figureOf(doc *report.City, params url.Values) (query engine.
 	query.Order = view.ByChange
 	results := counts.Punctuality
 	scope := doc.Period.Title().In(req.lang) + source
+	// The figure is from the row of one unit. The id stands in for a unit that the overview does not have.
 	if query.SettledBy != "" {
 		unit := doc.Unit(query.SettledBy)
 		results = unit.Punctuality

@@ -36,6 +36,7 @@ func (req *request) showReplay(present *view.CaseDetail, query url.Values) error
 	past.Next = nil // no move can be made in the past
 
 	page := req.newCasePage(&past)
+	// The link to the full journal stays at the same point in the past.
 	page.JournalURL += "&" + url.Values{"entry": query["entry"], "at": query["at"]}.Encode()
 	page.Replay = req.newReplayNote(present, &past)
 	if query.Get("at") != "" { // if this is a date, it means its last tick; show that as the end of the day

@@ -72,6 +72,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	}
 	row.Holder, row.HolderNote = req.describeRowHolder(&listed.Case)
 
+	// Standing has no headline for a case that has ended, which would leave the column blank.
 	if listed.Outcome != nil {
 		row.Left = view.Capitalise(req.say("ended"))
 	}
@@ -90,6 +91,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 		row.Tags = append(row.Tags, rowTag{req.say("Sent back %d {time|times}", returns), "warning"})
 	}
 
+	// An external case has only what its list says: a status in place of a duty, and the list's applicant and origin.
 	if external := listed.External; external != nil {
 		row.System = external.System
 		row.SystemURL = req.Systems[external.System]
@@ -97,7 +99,7 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 		row.Duty = listed.StateTitle
 		row.Cause = view.Capitalise(external.Origin)
 	}
-	if req.isElsewhere(listed.District) {
+	if req.isElsewhere(listed.District) { // a list can mix districts, and the user's own goes without saying
 		row.Title += " (" + listed.DistrictTitle + ")"
 	}
 	return row
@@ -124,7 +126,7 @@ func (req *request) countDownToResult(row *caseRow, c *view.ListedCase) {
 // describeRowHolder returns the two lines of the holder column.
 func (req *request) describeRowHolder(c *view.Case) (name, note string) {
 	holder := c.Holder
-	if holder == nil {
+	if holder == nil { // as for a case that has ended
 		return "", ""
 	}
 

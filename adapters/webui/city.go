@@ -100,6 +100,8 @@ func (req *request) showCity() error {
 func (req *request) renderCity(status int, district string, lists listsPart) error {
 	params := req.r.URL.Query()
 	showsDetails := params.Has("details") || lists.Notice != nil // an upload returns to the page that has the lists
+	// Each page asks only for the extra that it shows: the message for the group needs the urgent cases, and the
+	// tiles of the overview need the findings, which cost a read of journals.
 	doc, err := req.overview(district, report.OverviewQuery{
 		Period:   view.Period(params.Get("period")),
 		Urgent:   showsDetails,
@@ -275,6 +277,8 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 	}
 }
 
+// overviewPage adds to the head the findings, the time lost, and whom to follow up and to praise. An empty overview has
+// none of these, because tiles that say "Nothing found" would suggest that cases were checked.
 func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
 	page := cityPage{cityHead: head}
 	if head.IsEmpty {
@@ -338,6 +342,8 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	}
 
 	switch {
+	// A family that was not looked for must not show 0. Among several districts the usual cause is the cost, and the
+	// page of each district has the figure. In a single district the cause is a corrupt log.
 	case family.IsOmitted:
 		result.figure = figure{Text: "–", URL: b.link("/city", b.doc.Period, true)}
 		result.Tone = "muted"
@@ -348,6 +354,7 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	case result.N == 0:
 		result.Tone = "success"
 		result.Note = b.say("Nothing found")
+	// Delay is red only if an applicant's due date was missed. Other delays, such as idle cases, stay a warning.
 	case family.Family == finding.Delay && overdue+total.Late() > 0:
 		result.Tone = "danger"
 		result.Note = b.delayNote(overdue, total.Late(), result.N)

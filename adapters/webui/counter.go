@@ -168,7 +168,8 @@ func (req *request) searchAtCounter(page *counterPage) error {
 		req.countDownToResult(&page.Found[i], c)
 	}
 
-	// Unless several cases are open, the first one's move gets the primary button, or its form is opened.
+	// If several cases are open, the clerk must pick one, so no move is put forward. Otherwise the applicant has most
+	// likely come about the first case: its move gets the primary button or, if it needs input, its form is opened.
 	first := &page.Found[0]
 	severalAreOpen := len(found) > 1 && found[1].Outcome == nil
 	if first.Move == nil || severalAreOpen {
@@ -231,6 +232,7 @@ type intake struct {
 func (req *request) countReceived() (map[string]int, error) {
 	user := [2]string{req.user.District, req.user.Officer}
 	stored, _ := req.intakes.Load(user)
+	// Abs keeps a count from living on if the clock is set back.
 	if last, ok := stored.(intake); ok && req.now.Sub(last.at).Abs() < time.Hour {
 		return last.counts, nil
 	}
@@ -247,6 +249,7 @@ func (req *request) countReceived() (map[string]int, error) {
 		}
 	}
 
+	// A short list is cheap to read again, and then the buttons follow each new case at once.
 	if len(recent) > listPageSize {
 		req.intakes.Store(user, intake{at: req.now, counts: counts})
 	}

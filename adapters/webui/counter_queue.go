@@ -39,7 +39,7 @@ func (req *request) newCounterQueue() (counterQueue, error) {
 	}
 	byTab := map[string][]*view.ListedCase{}
 	for _, c := range work {
-		if c.Queue != "" {
+		if c.Queue != "" { // the user's other work is not done at the counter
 			byTab[string(c.Queue)] = append(byTab[string(c.Queue)], c)
 		}
 	}
@@ -47,6 +47,7 @@ func (req *request) newCounterQueue() (counterQueue, error) {
 	params := req.listPosition()
 	open := ""
 	skip := 0
+	// The tab of the URL may have been emptied since. Its position must not carry over to the tab that opens instead.
 	if name := params.Get("tab"); byTab[name] != nil {
 		open = name
 		skip, _ = strconv.Atoi(params.Get("from")) // an invalid number means the first page
@@ -142,6 +143,8 @@ func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 
 	day := func(t time.Time) string { return view.ShortDate(req.cal.DateOf(t)).In(req.lang) }
 	switch {
+	// An application is also queued if a clerk has left it for a later check. That one keeps its duty, since it was not
+	// filed online.
 	case c.Queue == view.QueueApplications && c.Latest.Actor == engine.Applicant:
 		row.Duty = req.say("Filed online on %s", day(c.Opened))
 	case len(c.Lacks) > 0:
@@ -152,6 +155,7 @@ func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 		row.Duty = req.say("The result has been ready since %s", day(*c.Settled))
 	}
 
+	// The latest note, such as that of the button "Called", tells a clerk whether a colleague has rung already.
 	if c.Latest.Event == engine.Note && c.Latest.ReasonText != "" {
 		row.Remark = day(c.Latest.At) + ", " + c.Latest.By + ": " + c.Latest.ReasonText
 	}
@@ -168,6 +172,8 @@ func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from strin
 
 	if option := onwardMove(&c.Case, c.Next); option != nil {
 		row.Move = newButton(option)
+		// A move that needs input opens its form. One whose inputs are optional is made with one click, and has a
+		// separate link to them.
 		if needsInput(option) {
 			row.Move.FormURL = rowFormURL(from, c.Number, option.Event)
 		} else if len(option.Fields) > 0 {
@@ -184,8 +190,9 @@ func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from strin
 	}
 }
 
-// checkSupplement returns an error if a move leaves out a document that the applicant was asked for. If the move's base
-// is outdated, the move is not possible or it lacks a required field, it leaves the answer to the engine.
+// checkSupplement returns an error if a move leaves out a document that the applicant was asked for, so that the clerk
+// can confirm that. If the move's base is outdated, the move is not possible or it lacks a required field, confirming
+// would not help, so it leaves the answer to the engine.
 func (req *request) checkSupplement(ref string, move engine.Command) error {
 	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
 	if err != nil {

@@ -64,6 +64,8 @@ const (
 
 func (req *request) showCoverage() error { return req.renderCoverage(http.StatusOK, nil) }
 
+// renderCoverage renders the page, or sends the same document as a table for ?format=csv. A long section is cut short,
+// unless ?all names it, so that the later sections stay in view.
 func (req *request) renderCoverage(status int, notice *banner) error {
 	doc, err := admin.For(req.client).Coverage(req.ctx())
 	if err != nil {
@@ -156,9 +158,10 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 		used := slices.DeleteFunc(slices.Clone(proc.Versions), func(v admin.VersionCoverage) bool {
 			return v.Districts == 0
 		})
-		if len(used) == 0 {
+		if len(used) == 0 { // no ward runs the procedure, so the wards neither differ in it nor share it
 			continue
 		}
+		// The row is about the highest version in use, and the wards that run an older one or none are listed under it.
 		highest := used[len(used)-1]
 		row := c.newRow(proc, highest.Version)
 		row.Remarks = c.openCases(proc, highest.Version)
@@ -258,6 +261,7 @@ func (c *coverage) decisionRows() []coverageRow {
 		row := coverageRow{Title: decision, Most: c.say("%d {procedure|procedures}", state.procedures)}
 
 		var action view.Choice
+		// A decision may be in force in some wards and scheduled in others. The row then shows what is still to come.
 		switch {
 		case state.scheduledOn != 0:
 			row.Remarks = []string{c.say("In force from %s", c.cal.Zone().FormatDate(state.scheduledOn))}
@@ -268,6 +272,7 @@ func (c *coverage) decisionRows() []coverageRow {
 			row.Remarks = []string{c.say("Published, and in force nowhere")}
 			action = view.Choice{Value: address, Title: c.say("Put the decision in force")}
 		}
+		// The title leads to the page that adopts the decision, so it too is a link only for those who may adopt.
 		if c.mayAdopt {
 			row.URL = address
 			row.Links = []view.Choice{action}
@@ -359,7 +364,7 @@ func (c *coverage) scheduledRows() []coverageRow {
 		}
 
 		wards := c.group("", plan.Districts)
-		if len(plan.Districts) == len(c.doc.Districts) {
+		if len(plan.Districts) == len(c.doc.Districts) { // a count says "all of them" better than the names do
 			wards = wardGroup{First: c.places(len(plan.Districts))}
 		}
 		row := coverageRow{

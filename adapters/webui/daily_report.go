@@ -154,6 +154,8 @@ func (b *dailyReportBuilder) build() dailyReportPage {
 	if latest := daily.Days[len(daily.Days)-1]; latest != today {
 		page.Stale = b.date(latest)
 	}
+	// Headline has two or three phrases. The page takes the overdue cases and the most urgent of the others, so it
+	// mentions the next working day only if nothing must be finished today.
 	for _, text := range daily.Headline()[:2] {
 		page.Headline = append(page.Headline, text.In(b.lang))
 	}
@@ -213,6 +215,7 @@ func (b *dailyReportBuilder) externalCases(codes []string) []externalCaseRow {
 	return list
 }
 
+// worklist returns the rows of the urgent cases of an officer or a unit.
 func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 	classes := [...]string{view.Overdue: "late", view.DueToday: "now", view.DueTomorrow: "next"}
 
@@ -222,12 +225,14 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 		row.Class = classes[urgent.Urgency]
 		row.When = urgent.When(b.m).In(b.lang)
 		row.Due = b.date(urgent.Due.Date)
-		// Clock is 0 if the list gives no time of day.
+		// The time of day tells the officer by when to finish, which is of no use once the deadline has passed: When
+		// then says how late the case is. Clock is 0 if the list gives no time of day.
 		if minutes := urgent.Due.Clock; urgent.Urgency != view.Overdue && minutes > 0 {
 			row.Due = fmt.Sprintf("%02d:%02d %s", minutes/60, minutes%60, row.Due)
 		}
 
 		row.Origin = urgent.Origin.In(b.lang)
+		// The row says "today" beside a later date, which would look like a mistake without this explanation.
 		if urgent.Urgency == view.DueToday && urgent.Due.Date > b.m.Today() {
 			row.Origin = say(b.lang, "today is the last working day before that")
 		}
@@ -235,7 +240,7 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 	}
 
 	list := worklist{Name: w.Name().In(b.lang), Rows: collapse(rows, worklistRows)}
-	if w.Officer != "" {
+	if w.Officer != "" { // otherwise Name is the unit's already
 		list.Unit = w.Unit
 	}
 	return list
@@ -271,7 +276,7 @@ func (b *dailyReportBuilder) addWaiting(page *dailyReportPage) {
 		rows[i] = b.externalCase(w.code)
 		switch {
 		case len(b.m.Days) == 1: // a single list does not show since when
-		case w.since == b.m.Days[0]:
+		case w.since == b.m.Days[0]: // it was waiting in the first list already, so the wait may be older
 			rows[i].When = say(b.lang, "since before %s", b.date(w.since))
 		default:
 			rows[i].When = say(b.lang, "since %s", b.date(w.since))
@@ -280,6 +285,7 @@ func (b *dailyReportBuilder) addWaiting(page *dailyReportPage) {
 	page.Waiting = collapse(rows, columnRows)
 }
 
+// index returns the estimated score, with the reasons for which points were lost, and the cases of each.
 func (b *dailyReportBuilder) index() progressIndex {
 	score := b.m.Index
 	dueSoon := len(b.m.FinishToday) + len(b.m.FinishNext)
@@ -307,6 +313,7 @@ func (b *dailyReportBuilder) index() progressIndex {
 func (b *dailyReportBuilder) addChanges(page *dailyReportPage, room int) {
 	page.New = b.externalCases(b.m.New)
 	for _, code := range b.m.Closed {
+		// A case that has just dropped out of the list is not known to have ended, so it is counted apart.
 		if b.m.Latest(code) == nil {
 			page.Gone = append(page.Gone, b.externalCase(code))
 		} else {
@@ -315,7 +322,9 @@ func (b *dailyReportBuilder) addChanges(page *dailyReportPage, room int) {
 	}
 
 	changed := b.m.Changes()
-	if b.isServed { // the served page has no worklists that show some of these
+	// Changes leaves out the stalled cases that a worklist or a finding shows. The served page has no worklists, so it
+	// lists every stalled case here.
+	if b.isServed {
 		changed.Stalled = b.m.Stalled
 		changed.StalledAbove = 0
 	}

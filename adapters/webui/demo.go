@@ -28,12 +28,13 @@ type demoRole struct {
 
 // showDemo shows one case to a visitor, who need not be signed in.
 func (req *request) showDemo() error {
+	// The visitor has no identity, so the case is read with the operator's rights.
 	operator := req.engine.Operator().In(req.lang)
 	story, err := req.DemoStory(req.ctx(), operator)
 	if err != nil {
 		return err
 	}
-	if story == nil {
+	if story == nil { // the demo has no case to show
 		return req.redirect("/sign-in")
 	}
 	district, err := operator.Within(story.District).District(req.ctx())
@@ -66,7 +67,7 @@ func (req *request) showDemo() error {
 		Holder:  demoRole{District: story.District, Officer: holder, Next: caseURL(story.Number)},
 		Roles:   slices.DeleteFunc(roles, func(r demoRole) bool { return r.Officer == "" }),
 	}
-	if page.Picture != nil {
+	if page.Picture != nil { // it is nil if the timeline has no segments
 		page.Picture.Heading = "" // the facts say where the time was lost
 	}
 	return req.render(http.StatusOK, "demo.html", page)
