@@ -75,6 +75,7 @@ func parseWritten(text string) (externallist.Moment, bool) {
 // findDate finds a date in lower-case text and returns its byte range. The range is -1 if nothing looks like a date,
 // or if the match is a day that does not exist.
 func findDate(text string) (date calendar.Date, from, to int) {
+	// The year comes first in this search, because dayFirst would find 12 October 2008 in "2026-12-10 08:30".
 	match := yearFirst.FindStringSubmatchIndex(text)
 	isYearFirst := match != nil
 	if !isYearFirst {
@@ -181,6 +182,7 @@ func dateInName(name string) (day calendar.Date, found bool) {
 		return day, true
 	}
 
+	// Any three small numbers can look like a short date, so that form counts only if the name has no full date.
 	for i := len(runs) - 3; i >= 0; i-- {
 		short := strings.ReplaceAll(name[runs[i][0]:runs[i+2][1]], "_", "-")
 		if date, ok := calendar.ParseTypedDate(short); ok && isPlausible(date) {

@@ -47,7 +47,8 @@ type evidence struct {
 // readRemark reads what a row that is not a case says about the list.
 func (r *parser) readRemark(cells []string) {
 	line := strings.TrimSpace(strings.Join(cells, " "))
-	// A total, a page number and a date all have digits. A very long row is taken for no remark.
+	// A total, a page number and a date all have digits. They stand in a title or a footer, so a row that is too long
+	// for either is not searched.
 	if len(line) > 400 || !strings.ContainsAny(line, "0123456789") {
 		return
 	}
@@ -57,6 +58,7 @@ func (r *parser) readRemark(cells []string) {
 		n, _ := strconv.Atoi(strings.NewReplacer(".", "", ",", "").Replace(s))
 		return n
 	}
+	// A row adds at most one total, because isTotalWrong also adds them up.
 	if match := totalLine.FindStringSubmatch(line); match != nil {
 		r.seen.totals = append(r.seen.totals, number(match[1]+match[2])) // only one of the two groups matches
 	} else if match := rangeLine.FindStringSubmatch(line); match != nil {
@@ -190,6 +192,8 @@ func (e *evidence) doubts(cases []externallist.Case) (all []externallist.Doubt) 
 
 	var swapped, hidden []string
 	for _, c := range cases {
+		// These two doubts keep a case or its holder from being wrongly called late, and the daily report calls a case
+		// late only while it is in progress.
 		if c.Condition != externallist.InProgress {
 			continue
 		}

@@ -148,7 +148,7 @@ func findSiblings(names []string, asked []file, today calendar.Date) (earlier []
 	}
 
 	for _, name := range names {
-		if !isFile(name) {
+		if !isFile(name) { // the lists of a folder are all in asked already
 			continue
 		}
 		siblings, err := listFiles([]string{filepath.Dir(name)}, today)
@@ -156,6 +156,8 @@ func findSiblings(names []string, asked []file, today calendar.Date) (earlier []
 			continue // a requested file may be readable even if its folder is not
 		}
 
+		// Earlier lists give the cases their history. Another file of the same day may or may not belong with the
+		// requested one, so it is not read, and Notes tells the user of it.
 		for _, f := range siblings {
 			if f.day < latest {
 				earlier = append(earlier, f)
@@ -199,6 +201,7 @@ func listFiles(names []string, today calendar.Date) ([]file, error) {
 		if err != nil {
 			return nil, statError(name, err)
 		}
+		// The user has named this file, so it is read whatever its extension, and is not incidental.
 		if !info.IsDir() {
 			day, _ := dayOfFile(info, today)
 			files = append(files, file{name: filepath.Clean(name), day: day})
@@ -235,7 +238,7 @@ func listFolder(dir string, today calendar.Date) ([]file, error) {
 			// A broken link, for example, must not keep the other files from being read.
 			continue
 		}
-		if info.Mode().IsRegular() {
+		if info.Mode().IsRegular() { // a subfolder or a pipe can have the name of a list too
 			day, isInName := dayOfFile(info, today)
 			files = append(files, file{name: name, day: day, incidental: !isInName})
 		}
@@ -378,6 +381,7 @@ func (f *Folder) Notes(err error) []i18n.Text {
 	var notes []i18n.Text
 	for i := range f.Skipped {
 		skipped := &f.Skipped[i]
+		// The caller reports err itself, so a note would say the same twice.
 		if error(skipped) != err { //nolint:errorlint // Open returns a pointer into f.Skipped
 			notes = append(notes, skipped.Text())
 		}

@@ -113,11 +113,13 @@ type layout struct {
 }
 
 // findLayout returns the layout of a header row, which has a heading for the code and
-// two more known ones, or nil for any other row. Empty cells take their heading from the
-// row above, but the row must have at least one known heading of its own.
+// two more known ones, or nil for any other row. A header may span two rows, so empty cells take their heading from the
+// row above.
 func findLayout(above, cells []string, corrections Corrections) *layout {
+	// Without a known heading of its own, an empty row under a header would count as a header too. This test also
+	// spares most rows the work below.
 	if !slices.ContainsFunc(cells, func(c string) bool { return corrections.lookup(c).meaning != "" }) {
-		return nil // the common case
+		return nil
 	}
 
 	found := &layout{at: map[Meaning]int{}}
@@ -137,6 +139,8 @@ func findLayout(above, cells []string, corrections Corrections) *layout {
 			bestRank[m.meaning] = m.rank
 		}
 	}
+	// Cases are identified by their codes. Two more headings keep a row that merely mentions a code, such as the label
+	// of a filter, from being taken for a header.
 	if _, hasCode := found.at[Code]; !hasCode || known < 3 {
 		return nil
 	}

@@ -146,9 +146,11 @@ func (r *parser) parseSheet(s *officefile.Sheet) {
 // parseRow reads a row as a case, as a header, or else as a remark. above has the cells of the row before.
 func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []string) {
 	if r.layout != nil {
+		// A code has no spaces, so any words that follow it in the cell are dropped.
 		code, _, _ := strings.Cut(r.layout.value(row.Cells, Code), " ")
 		if codePattern.MatchString(code) {
-			// The columns of a header are added to the list at the first case under it.
+			// The columns are added at the first case, so that a table without cases, such as one of statistics, does
+			// not add its own.
 			if !r.layout.hasCases {
 				r.layout.hasCases = true
 				r.list.addColumns(r.layout)
@@ -175,6 +177,7 @@ func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []s
 // checkMissedCase looks for signs that a row under a header is a case, although its code column has no valid code. If
 // the file turns out to have no case, parse rejects it for the signs in r.codeHeading and r.notCodes.
 func (r *parser) checkMissedCase(sheet *officefile.Sheet, row officefile.Row) {
+	// A code under another heading lets parse suggest that column. A cell beyond the header has no heading to suggest.
 	for i, text := range row.Cells {
 		if i < len(r.layout.columns) && codePattern.MatchString(text) {
 			r.codeHeading = r.layout.columns[i].Heading
@@ -207,13 +210,15 @@ func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Ro
 	found := r.readCase(code, sheet, row)
 	r.seen.rows++
 	r.seen.addDue(r.layout.raw(row.Cells, Due), found.Due)
+	// If the list turns out to put the month first, evidence.doubts counts this date among the swapped ones.
 	if found.Due.IsZero() && r.layout.value(row.Cells, Due) != "" {
 		r.seen.unreadableDue[found.Code] = true
 	}
 
 	isHidden := sheet.Hidden[row.Line]
 	if i, isRepeated := r.indexByCode[code]; isRepeated {
-		// A visible row replaces a hidden one without raising a doubt.
+		// A hidden row may be an old one, so a visible row wins over it without raising a doubt. Two rows that are both
+		// visible or both hidden have equal weight, and are compared.
 		if isHidden == r.seen.hidden[code] {
 			isOneTable := r.tables[i].sheet == sheet || r.tables[i].layout == r.layout
 			r.seen.addRepeated(&r.list.Cases[i], &found, isOneTable)

@@ -54,6 +54,7 @@ func readCSV(text string) (*officefile.Book, error) {
 	if !strings.Contains(text, "\n") {
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
+	// encoding/csv splits a whole line into cells before the limits of a Book apply to them.
 	for line := range strings.Lines(text) {
 		if len(line) > maxLine {
 			return nil, officefile.ErrLarge
@@ -61,7 +62,8 @@ func readCSV(text string) (*officefile.Book, error) {
 	}
 
 	// If no separator yields a known header, take the one that yields the most cells. The user's corrections may
-	// still give those a meaning. Such a file is not checked for truncation.
+	// still give those a meaning. Such a file is not checked for truncation, so a list whose header is recognised only
+	// through corrections is accepted even if it was cut off.
 	var largest *officefile.Book
 	for _, separator := range separators {
 		book, truncated, err := splitCSV(text, separator)

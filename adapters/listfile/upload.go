@@ -36,7 +36,8 @@ func (f *Folder) Add(name string, content []byte, today calendar.Date, correctio
 	day, _ := dateInName(strings.TrimSuffix(list.File, path.Ext(list.File)))
 	list.setDay(cmp.Or(day, list.made, today))
 
-	// Of two downloads of one list, the one with the higher number is the later. The other is dropped.
+	// Of two downloads of one list, the one with the higher number is the later, and the other is dropped. Two files
+	// with the same name and number give no sign of which is later, so both are kept.
 	isOtherDownload := func(old List) bool {
 		return old.Day == list.Day && old.File == list.File && old.copyNumber != list.copyNumber
 	}

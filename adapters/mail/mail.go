@@ -53,8 +53,10 @@ type Sender struct {
 func NewSender(server, from string) (*Sender, error) {
 	u, err := url.Parse(server)
 	if err != nil {
-		return nil, ErrServer
+		return nil, ErrServer // err quotes the URL, which may hold a password
 	}
+	// A path, a query or a fragment has no meaning here. It can come from an unescaped "/", "?" or "#" in the password,
+	// and then the user's name would be taken for the host.
 	if u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" {
 		return nil, ErrServer
 	}
@@ -79,10 +81,10 @@ var defaultPorts = map[string]string{"smtp": "587", "smtps": "465", "smtp+plain"
 // connectionOptions returns the port, the encryption and the credentials for a server, by the rules of [NewSender].
 func connectionOptions(server *url.URL) ([]mail.Option, error) {
 	port, err := strconv.ParseUint(cmp.Or(server.Port(), defaultPorts[server.Scheme]), 10, 16)
-	if err != nil {
+	if err != nil { // the port is too large, or an unknown scheme has no default
 		return nil, ErrServer
 	}
-	if port == 0 {
+	if port == 0 { // it parses, but no server can listen there
 		return nil, ErrServer
 	}
 	options := []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(timeout), mail.WithoutRset()}
@@ -97,7 +99,8 @@ func connectionOptions(server *url.URL) ([]mail.Option, error) {
 	case server.Scheme == "smtp" && !isLocal:
 		options = append(options, mail.WithTLSPolicy(mail.TLSMandatory))
 	case server.Scheme == "smtp", server.Scheme == "smtp+plain" && !exposesPassword:
-		// With smtp, only a server on this machine gets here.
+		// With smtp, only a server on this machine gets here, so the messages cross no network. A password is sent with
+		// PLAIN, which automatic discovery does not choose on an unencrypted connection.
 		options = append(options, mail.WithTLSPolicy(mail.NoTLS))
 		auth = mail.SMTPAuthPlainNoEnc
 	default: // an unknown scheme, or a password that would go to another machine in the clear
@@ -148,6 +151,7 @@ func (s *Sender) SendNotification(ctx context.Context, notification view.Notific
 	if failure, ok := errors.AsType[*mail.SendError](err); ok {
 		return classify(failure, notification.To.Email)
 	}
+	// err is left out, because its text could name the recipient.
 	return &errs.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
 }
 
@@ -194,8 +198,8 @@ func classify(failure *mail.SendError, recipient string) error {
 	var isAboutAddress, isAboutMessage bool
 	switch failure.Reason {
 	case mail.ErrSMTPRcptTo:
-		// Without an enhanced status the basic code decides, unless the words blame this client. 450 always counts as
-		// a busy mailbox.
+		// Without an enhanced status the basic code decides, unless the words blame this client. 450 needs no such
+		// care: it is temporary, so taking it for a busy mailbox defers this message and condemns no address.
 		goesByCode := status == "" && !aboutClient.MatchString(answer)
 		isUnknownMailbox := goesByCode && slices.Contains([]int{501, 550, 551, 553}, code)
 		isFullMailbox := goesByCode && (code == 452 || code == 552)

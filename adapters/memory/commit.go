@@ -158,6 +158,7 @@ func (d *district) write(change *store.Change, number store.Number) int64 {
 		}
 	}
 
+	// Changes of different cases may arrive out of the order of their times. Append refuses a record before d.last.
 	if change.Row.At.After(d.last) {
 		d.last = change.Row.At
 	}

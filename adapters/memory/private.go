@@ -46,13 +46,13 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	err = s.write(ctx, func() error {
 		d := s.districtOrEmpty(name)
 		stored := d.cases[id]
-		if stored == nil {
+		if stored == nil { // an unknown case has nothing to erase, which is no error
 			return nil
 		}
 
 		stored.private = slices.DeleteFunc(stored.private, func(value store.PrivateValue) bool {
 			if source, isSearchValue := searchSource(value.Name); isSearchValue && isNamed(source) {
-				return true // search values are neither counted nor overwritten
+				return true // not counted, by the contract; nor overwritten, as the index has a copy in a string
 			}
 			if !isNamed(value.Name) {
 				return false

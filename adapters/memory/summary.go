@@ -45,6 +45,7 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 	}
 
 	return s.writeDistrict(ctx, name, func(d *district) error {
+		// A caller that rewrites summaries without reading the log, as to refresh or copy them, passes equal positions.
 		if movesCursor := from != to; movesCursor {
 			if d.cursors[reader] != from {
 				return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, name, from, store.ErrConflict)

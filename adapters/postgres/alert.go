@@ -150,6 +150,8 @@ func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 
 // addLockAlerts reports the districts whose rows are locked. On Citus it finds none.
 func (s *Store) addLockAlerts(ctx context.Context, alerts *alertList) error {
+	// The statement matches the rows of districts with the locks of one server. On Citus the rows are on the workers,
+	// whose locks the coordinator does not list.
 	if s.distributed {
 		return nil
 	}

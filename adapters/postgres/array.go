@@ -82,13 +82,13 @@ func elementText(elem oid.Oid, value []byte) string {
 		return strconv.FormatBool(value[0] == 1)
 	case oid.T_bytea:
 		return `\x` + hex.EncodeToString(value)
-	case oid.T_uuid:
+	case oid.T_uuid: // PostgreSQL accepts it without hyphens
 		return hex.EncodeToString(value)
 	case oid.T_int8:
 		return strconv.FormatInt(int64(binary.BigEndian.Uint64(value)), 10)
 	case oid.T_timestamptz:
 		micros := int64(binary.BigEndian.Uint64(value))
-		if micros == math.MinInt64 {
+		if micros == math.MinInt64 { // array.lowerBound writes the zero time so
 			return "-infinity"
 		}
 		return time.UnixMicro(micros + epoch).UTC().Format(time.RFC3339Nano)
@@ -168,7 +168,8 @@ func (a *array) instant(t time.Time) {
 // intArray scans an array of integers in the text format: {1,2,3}.
 type intArray []int64
 
-// Scan implements [sql.Scanner]. It does not support an empty array, and reads "{}" as one zero.
+// Scan implements [sql.Scanner]. It reads "{}" as one zero, which does no harm: it serves the result of a commit, and
+// that has numbers for at least one change.
 func (a *intArray) Scan(value any) error {
 	if text, ok := value.(string); ok { // as pgx gives it
 		value = []byte(text)

@@ -52,8 +52,9 @@ func prepareCitus(ctx context.Context, config Config, db *sqlx.DB, isOwner, isNe
 
 	mayMigrate := isOwner && config.Mode != ReadOnly
 	if len(remaining) == 0 {
-		// A worker may have been added, where Citus leaves the functions executable by everybody. The statement
-		// fails if a worker is down, which Store.Warnings reports.
+		// A worker may have been added, where Citus leaves the functions executable by everybody. The statement goes to
+		// every worker, so it is kept for an explicit migration. Its error is ignored, because a worker that is down
+		// must not keep the store from opening; Store.Warnings reports that worker.
 		if mayMigrate && config.Mode == Migrate {
 			_, _ = db.ExecContext(ctx, sqlRevokeFunctions)
 		}
@@ -130,8 +131,8 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 			// It belongs to the other transaction.
 		case object.First:
 			run(sqlDistributeTable, object.Name, "none") // colocated with no other table
-			run(sqlDropLocalRows, object.Name)
-			run(sqlFillDirectory)
+			run(sqlDropLocalRows, object.Name)           // Citus leaves the copied rows on the coordinator
+			run(sqlFillDirectory)                        // Append lists new districts there only once they are distributed
 		case object.IsTable:
 			run(sqlDistributeTable, object.Name, "motcua.district")
 			run(sqlDropLocalRows, object.Name)
@@ -139,7 +140,7 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 			// With a generic plan, Citus would keep memory for each of its statements until the connection ends.
 			run(fmt.Sprintf(sqlPlanEachTime, object.Name))
 			run(sqlDistributeFunction, object.Name)
-		default:
+		default: // a function without a district to route by is only copied to the workers
 			run(sqlCopyFunction, object.Name)
 		}
 		if runErr != nil {

@@ -81,7 +81,7 @@ const sweepWait = 500 * time.Millisecond
 // moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The SQL function locks the district's row first: a case row that
 // moved during a commit would look like a conflict to that commit.
 func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore.SweptRow) error {
-	if s.readOnly {
+	if s.readOnly { // the write would be refused, and would fail the read that called
 		return nil
 	}
 

@@ -114,7 +114,8 @@ func eachDistrict(ctx context.Context, batch []pending, do func(context.Context,
 // of a change.
 func (s *Store) commit(ctx context.Context, batch []pending) error {
 	// batch_v1 is a shortcut to the result of commit_v1, for tables on one server and changes of different cases. It
-	// writes all changes with one statement for each table, and does not take the first parameter.
+	// writes all changes with one statement for each table, which gains nothing for a single change. It does not take
+	// the first parameter, by which Citus routes a call.
 	statement := sqlCommit
 	args := commitArgs(batch)
 	if !s.apart && len(batch) > 1 && !repeatsCase(batch) {
@@ -133,7 +134,8 @@ func (s *Store) commit(ctx context.Context, batch []pending) error {
 	err := s.write(ctx, soleDistrict, func(ctx context.Context) error {
 		err := s.db.GetContext(ctx, &result, s.ifSameTables(statement), args...)
 		if isMixed && isTransient(err) {
-			// Leave the SQLSTATE unwrapped, so that write does not try again. The engine sends each district alone.
+			// Trying again would keep the other districts waiting for the busy one. So the SQLSTATE is left unwrapped,
+			// which hides it from the retry in write, and the engine sends each district alone.
 			return fmt.Errorf("%w: one of several districts is busy: %s", store.ErrUnavailable, err.Error())
 		}
 		return err

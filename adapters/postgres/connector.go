@@ -109,9 +109,10 @@ func completeURL(rawURL string) (string, error) {
 	}
 
 	hosts := strings.Split(cmp.Or(params.Get("host"), parsed.Hostname()), ",")
-	if len(hosts) > 1 {
+	if len(hosts) > 1 { // a server and its standbys, of which only the primary can serve the store
 		setDefault("target_session_attrs", "read-write")
 	}
+	// What crosses a network needs encryption. A server on this machine should work without a certificate.
 	if slices.ContainsFunc(hosts, isRemote) {
 		setDefault("sslmode", "verify-full")
 	} else {

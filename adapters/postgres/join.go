@@ -55,7 +55,7 @@ func (s *Store) CommitWith(
 		// The program's error may wrap anything, so it says nothing about the tables or the connection.
 	case errors.Is(err, sql.ErrNoRows): // the tables have been replaced; see ifSameTables
 		err = s.replaced(ctx)
-	default:
+	default: // the transaction does not go through Store.write, which would do this
 		s.dropIdleIfLost(err)
 	}
 	return sqlstore.JoinedOutcome(outcome, err, translate)

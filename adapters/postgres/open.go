@@ -143,7 +143,8 @@ func prepareSchema(ctx context.Context, config Config, db *sqlx.DB) (isOwner, is
 	}
 
 	mayMigrate := schema.Owner && config.Mode != ReadOnly
-	// The schema exists, but no migration has started in it.
+	// The schema exists, but no migration has started in it, as after an Open that was interrupted just after creating
+	// it. Migrating it creates no schema, so unlike createSchema this does not need the mode Create.
 	if !schema.Begun {
 		switch {
 		case schema.Used: // its tables were not made by motcua's migrations
@@ -323,6 +324,7 @@ func (s *Store) start(ctx context.Context) error {
 		return err
 	}
 
+	// makeVirtual writes, so a read-only store takes the clock as it finds it.
 	if s.config.Virtual && !s.readOnly {
 		if err := s.makeVirtual(ctx); err != nil {
 			return err

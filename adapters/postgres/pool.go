@@ -113,6 +113,7 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 	case err := <-ended: // the loan failed before it began
 		return nil, err
 	case borrowed := <-lent:
+		// The program's session may have any time zone, and the check of the server's settings refuses all but UTC.
 		if _, err := borrowed.ExecContext(ctx, "set timezone = 'UTC'", nil); err != nil {
 			return nil, errors.Join(err, borrowed.Close())
 		}
@@ -122,7 +123,8 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 
 // lendUntilClosed wraps a driver's connection, sends it on lent, and waits until the store closes it. The caller
 // reports on ended when the program's pool has the connection back. Once the session has been used, the error is an
-// ErrBadConn, so that the pool closes the connection instead of reusing it.
+// ErrBadConn, so that the pool closes the connection. The program could otherwise get a session that is broken, or
+// that still has the store's role and settings.
 func lendUntilClosed(ctx context.Context, raw any, lent chan<- *borrowedConn, ended <-chan error) error {
 	inner, ok := raw.(usableConn)
 	if !ok {

@@ -47,6 +47,7 @@ func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
 	wanted := params.Get("target_session_attrs")
 	wantsPrimary := wanted == "read-write" || wanted == "primary"
 	if len(names) == 1 || !wantsPrimary || params.Has("hostaddr") {
+		// The name is for messages. A URL normally gives it in only one of the two places.
 		only, err := newHost(parsed.Host+params.Get("host"), dsn, timeout)
 		if err != nil {
 			return nil, err
@@ -283,7 +284,8 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 			continue
 		}
 
-		// Two names of one server report the same instance, and are no split brain.
+		// Two names of one server report the same instance, and are no split brain. Nor are hosts of different
+		// clusters, whose timelines cannot be compared; the first of them is taken.
 		isSplitBrain := reply.system == replies[best].system && reply.instance != replies[best].instance
 		if isSplitBrain {
 			p.isChosen = false

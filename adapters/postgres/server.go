@@ -138,7 +138,8 @@ func (s *Store) OnReconnect(ctx context.Context, handler store.Reconnect) error 
 		return err
 	}
 	err = s.reconcile(ctx, current, func(rewind store.Rewind) error {
-		if rewind.Occasion == "" { // there is no sign of a rollback
+		// The node has decided nothing under an earlier run of the server, so only a sign of a rollback concerns it.
+		if rewind.Occasion == "" {
 			return nil
 		}
 		return handler(ctx, s, rewind)

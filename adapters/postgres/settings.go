@@ -51,7 +51,7 @@ func (e *SettingsError) Text() i18n.Text {
 type facts map[string]string
 
 // readFacts runs a statement that selects names and values on a driver's connection. It leaves out a value that is
-// NULL.
+// NULL, so that looking it up gives "".
 func readFacts(ctx context.Context, conn driver.QueryerContext, statement string) (facts, error) {
 	rows, err := conn.QueryContext(ctx, statement, nil)
 	if err != nil {

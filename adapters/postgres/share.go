@@ -160,7 +160,7 @@ func (s *share) awaitSlot(ctx context.Context) error {
 // parameter, or nil. That parameter is the district wherever a statement has one.
 func (s *shares) onHost(ctx context.Context, statement string, first any, run func() error) error {
 	placed := s.placement.Load()
-	if placed == nil {
+	if placed == nil { // there are no workers, or the directory that names them has not been read yet
 		return run()
 	}
 

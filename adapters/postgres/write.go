@@ -41,8 +41,8 @@ func (s *Store) Append(ctx context.Context, district string, expect int64, recor
 		bodies.blob(record.Bytes)
 	}
 
-	// On Citus, listing a new district is a write of its own. It comes first, so that no district is ever missing
-	// from the directory.
+	// On Citus the coordinator keeps a directory of the districts, and listing a new one there is a write of its own.
+	// It comes first, so that no district is ever missing from the directory.
 	isNewDistrict := expect == 0
 	if s.distributed && isNewDistrict {
 		if _, err := call[string](ctx, s, sqlEnlist, id, district); err != nil {

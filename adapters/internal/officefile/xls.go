@@ -170,7 +170,8 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 		if err := w.readSharedTexts(record); err != nil {
 			return err
 		}
-	case recString: // the text of the formula before
+	case recString:
+		// This is the text result of the preceding formula. A truncated one is kept as far as it goes, with no error.
 		return w.book.Put(w.line, w.column, record.text())
 	case recMerged:
 		w.readMerged(record)
@@ -218,7 +219,9 @@ func (w *workbook) readMerged(record *recordReader) {
 func (w *workbook) readCell(id int, record *recordReader) error {
 	const formatSize = 2 // each value follows the index of its format
 
-	if id == recRKs { // one record holds the numbers of several adjacent cells
+	// One record holds the numbers of several adjacent cells. The loop reads whole values only, and so leaves the last
+	// two bytes, which give the last column.
+	if id == recRKs {
 		for column := w.column; record.left() >= formatSize+4; column++ {
 			record.skip(formatSize)
 			if err := w.book.Put(w.line, column, formatRK(record.u32())); err != nil {

@@ -32,7 +32,7 @@ func openArchive(b []byte) (*archive, error) {
 }
 
 // walkPart walks the XML of a part, matching its name in any case and with either kind of slash. A missing part is
-// treated as empty.
+// treated as empty, because some are optional, such as the shared strings.
 func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	i := slices.IndexFunc(a.File, func(f *zip.File) bool {
 		return strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), name)
@@ -106,7 +106,7 @@ func ReadXLSX(content []byte) (*Book, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(sheets) == 0 {
+	if len(sheets) == 0 { // some other ZIP archive, such as a .docx
 		return nil, i18n.NewError("the file is not a spreadsheet; save it as .xlsx or .csv")
 	}
 
@@ -155,6 +155,8 @@ func (a *archive) sharedStrings(part string) ([]string, error) {
 	phonetic := false
 	size := 0
 
+	// si is a string and t a piece of its text. rph is a guide to pronunciation, whose t is no part of the string. An
+	// empty element, such as <t/>, has no closing token that would reset a flag.
 	err := a.walkPart(part, func(token *markup) error {
 		switch {
 		case token.opens("t"):

@@ -48,7 +48,7 @@ func RunProgram(
 
 	// The savepoint is gone if the function has ended the transaction, even if it has begun another.
 	if _, err := tx.ExecContext(ctx, "release savepoint motcua_program; "+after); err != nil {
-		if ctx.Err() != nil {
+		if ctx.Err() != nil { // the cancellation may have caused the failure, so the function is not blamed
 			return err
 		}
 		if isProgramsFault := errors.Is(err, sql.ErrTxDone) || !isDatabaseFailure(err); isProgramsFault {

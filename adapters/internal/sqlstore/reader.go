@@ -189,7 +189,7 @@ func (r *Reader) Due(
 			due = append(due, store.Row{District: district, Case: id})
 		case !row.Wake.IsZero() && !row.Wake.After(now):
 			due = append(due, row)
-		default:
+		default: // the wake time is later than the bound, or the case has none any more
 			notDue = append(notDue, *swept)
 		}
 	}

@@ -89,7 +89,7 @@ func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 	// The first page begins at one end of the range of the column that it is sorted by.
 	var after store.PageKey
 	switch {
-	case query.After != nil:
+	case query.After != nil: // the previous page may end at a case without a due date, which is stored as never
 		after = store.PageKey{At: OrNever(query.After.At), Case: query.After.Case}
 	case query.Descending:
 		after.At = ranges[query.Order].Until
@@ -137,7 +137,8 @@ func withUpperBound(r store.TimeRange) store.TimeRange {
 // summary returns the row as a store.Summary. It returns a *store.CorruptError if due_at, late_at or settled_at is
 // invalid, and does not check the other columns.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
-	// Such a value would read as none, but would not sort as none.
+	// In these columns an invalid time would pass for "none" here, while the database still sorts and filters by it.
+	// An invalid time in another column becomes the zero time without an error.
 	if r.DueAt.Invalid || r.DueAt.After(never) || r.LateAt.Invalid || r.SettledAt.Invalid {
 		why := InvalidColumn("summary")
 		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}
