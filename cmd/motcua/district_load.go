@@ -143,7 +143,8 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 		return err
 	}
 
-	if len(l.procedures) > 0 && !l.DryRun { // a dry run finds them beside the file
+	// A dry run must write nothing, so it does not publish the procedures. It finds them beside the district's file.
+	if len(l.procedures) > 0 && !l.DryRun {
 		if _, err := admin.For(sess.Client).Publish(ctx, l.procedures...); err != nil {
 			return err
 		}
@@ -162,8 +163,9 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 
 		loaded := &result.Districts[0]
 		sess.warn(loaded.Warnings)
+		// The text would repeat the warnings that were just printed. JSON keeps them for the program that reads it.
 		if !sess.app.JSON {
-			loaded.Warnings = nil // they are printed already
+			loaded.Warnings = nil
 		}
 		doc.Districts = append(doc.Districts, result.Districts...)
 	}
@@ -188,7 +190,8 @@ func (s *session) advanceTo(ctx context.Context, typed string, districts ...engi
 		return err
 	}
 
-	// The errors here concern only the warning. Advance reports a failure, and a real clock.
+	// Advance does not move a clock back, so the user is warned of a time that has passed. Without a virtual clock
+	// Advance fails anyway. The errors here are dropped, because they cost no more than the warning.
 	if health, err := s.engine.Health(ctx); err == nil {
 		if health.IsVirtual {
 			now, _ := s.engine.Now(ctx)

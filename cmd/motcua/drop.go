@@ -56,6 +56,7 @@ func (a *app) runWithoutVerb(cmd *cobra.Command, names []string) error {
 // after an error.
 func (a *app) serveOnClick(ctx context.Context) error {
 	// Look for a relative database file next to the program, because Finder starts a program in the home folder.
+	// If the program's own path is unknown, the current folder is the best that is left.
 	if isRelativeFile := !filepath.IsAbs(a.DB) && !cli.IsPostgres(a.DB); isRelativeFile {
 		if self, err := os.Executable(); err == nil {
 			a.DB = filepath.Join(filepath.Dir(self), a.DB)
@@ -74,6 +75,7 @@ func (a *app) serveOnClick(ctx context.Context) error {
 	cmd.SetContext(ctx)
 	if err := server.run(cmd, nil); err != nil {
 		a.PrintError(err)
+		// A likely cause is that an earlier double click holds the port. The errors are not told apart, hence the "if".
 		fmt.Fprintln(a.Err, a.Say("If motcua is running in another window, open"), "http://"+server.Listen)
 		startPrompt()
 		return <-promptEnded
@@ -141,6 +143,7 @@ func (a *app) showInBrowser(names []string) error {
 		file := webui.UnreadableFile{File: unreadable.File, Columns: unreadable.Columns(), Reason: unreadable.Reason()}
 		err = webui.RenderUnreadable(&page, file, a.Lang)
 	default:
+		// The page of explanation is about one file and its columns, and this error does not provide them.
 		return readErr
 	}
 	if err != nil {

@@ -104,6 +104,7 @@ func (l *logAnalyse) completeRequest(cmd *cobra.Command, args []string) (err err
 	if l.Calendar, err = l.Mapping.LoadCalendar(l.calendar, loadCalendar); err != nil {
 		return err
 	}
+	// The detectors run only for --findings, so without it the indicators are not needed.
 	if l.findingsFile != "" {
 		l.Indicators, err = loadIndicators(l.indicators)
 	}

@@ -84,6 +84,7 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 		if _, isUnreadable := errors.AsType[*eventlog.Error](err); isUnreadable {
 			return err // readLog reports it as bad input
 		}
+		// Any other error is not known to be the log's fault. As an ExitError, readLog passes it on unchanged.
 		return cli.Failed(err, "cannot check the log")
 	})
 	if err != nil {
@@ -104,6 +105,7 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 func (l *logCheck) readMapping(machine *procedure.Machine) (*eventlog.Mapping, error) {
 	file := l.mapping
 	sibling := strings.TrimSuffix(l.procedure, filepath.Ext(l.procedure)) + ".mapping.yaml"
+	// --procedure can also be the name of a built-in procedure, which has no file for a mapping to be next to.
 	if file == "" && isFile(l.procedure) && isFile(sibling) {
 		file = sibling
 	}

@@ -27,6 +27,7 @@ func (r *listReader) addFlags(f cli.Flags) {
 
 // readDailyReport analyses lists as of an instant or a date, or of the latest list if now is "".
 func (r *listReader) readDailyReport(names []string, now string) (*externallist.DailyReport, error) {
+	// The lists come from the official systems of Viet Nam, and there is no district to name another calendar.
 	cal, err := loadCalendar("vietnam")
 	if err != nil {
 		return nil, err
@@ -35,6 +36,7 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 	var at time.Time
 	day, isDate := calendar.ParseTypedDate(now)
 	if isDate {
+		// A date alone stands for the time at which that day's list is taken to have been made.
 		at = externallist.ListTime(cal, day)
 	} else if now != "" {
 		if at, err = view.ParseInstant(now, cal.Zone()); err != nil {
@@ -73,7 +75,8 @@ func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.F
 		return nil, err
 	}
 
-	// A folder can come with an error. Its explanation and its notes are printed then too.
+	// Open returns the folder together with an error if no file of the latest day is a list. The explanation and the
+	// notes are printed then too, because they help the user to see what is wrong.
 	if r.explain {
 		out := r.Out
 		if r.JSON || r.isOutputReserved {

@@ -48,6 +48,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 		return cli.Failed(err, "cannot read the database's clock")
 	}
 	doc := render.Database{Created: created, DB: cli.Redact(a.DB), VirtualClock: isVirtual}
+	// A virtual clock stands still until it is moved, so the user needs to be told where it is.
 	if isVirtual {
 		doc.Now = &now
 	}
@@ -58,6 +59,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 			return cli.Failed(err, "cannot read the server's settings")
 		}
 
+		// JSON shows an empty list for a server without warnings, and no list for SQLite, which has no server to check.
 		doc.Warnings = []render.ServerSetting{}
 		for _, setting := range warnings {
 			doc.Warnings = append(doc.Warnings, render.ServerSetting{

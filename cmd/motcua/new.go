@@ -44,6 +44,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 	var zone string
 	skeleton := func(name string) ([]byte, string, error) {
 		next := fmt.Sprintf("calendar show %d --calendar ", firstYear)
+		// Naming the zone of Viet Nam is the same as naming none, so that the user still gets its holidays.
 		if zone != "" && zone != "Asia/Ho_Chi_Minh" {
 			text, err := procedures.ZonedCalendarSkeleton(name, app.Lang, firstYear, zone)
 			if err != nil {
@@ -133,6 +134,7 @@ func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			name := strings.TrimSuffix(args[0], ".yaml")
+			// The name also goes into the file, where a procedure's name may have at most 64 characters.
 			if !validName.MatchString(name) || len(name) > 64 {
 				return cli.BadInput("invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
 			}

@@ -68,7 +68,8 @@ func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedu
 }
 
 // versionNote returns lines for standard error about a published version that no district runs: that it is withdrawn,
-// and which version is in force instead, as far as either applies. With --json there is no note.
+// and which version is in force instead, as far as either applies. They keep a person from taking the version shown for
+// the one that new cases follow. Like other advice for a person, they are left out with --json.
 func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note string) {
 	if s.app.JSON {
 		return ""
@@ -83,7 +84,7 @@ func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note s
 	}
 	listed := all.Procedures[i]
 	if isInForce := len(listed.Districts) > 0; isInForce {
-		return ""
+		return "" // a district runs this version, so showing it misleads nobody
 	}
 
 	if listed.IsWithdrawn {
@@ -172,7 +173,7 @@ func procedureLintCmd(app *app) *cobra.Command {
 }
 
 // lintProcedures checks the procedures in some files and folders. An unreadable file that is named in args does not
-// stop the others, but one inside a folder does.
+// stop the others. One inside a folder does, because a folder's files are read beforehand to pick out the procedures.
 func (a *app) lintProcedures(args []string, strict bool) error {
 	files, err := procedurePaths(args)
 	if err != nil {
@@ -183,6 +184,7 @@ func (a *app) lintProcedures(args []string, strict bool) error {
 	others := lookupInFiles(files...) // the files may refer to each other
 	for _, file := range files {
 		parsed, err := readProcedureFile(file, others)
+		// The error can only be that of reading the file. Faults in its content are in parsed.faults.
 		if unreadable, ok := errors.AsType[*cli.ExitError](err); ok {
 			a.PrintError(err)
 			lint.AddUnreadable(file, unreadable.Message)

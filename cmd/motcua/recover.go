@@ -74,7 +74,8 @@ motcua recover approve.`),
 			if err == nil {
 				defer s.adviseOfApproval(ctx)
 			}
-			// Reopening a district cancels its move to another database, where it may still be active.
+			// Reopening a district cancels its move to another database, where it may still be active. This advice is
+			// given even after an error, because doc then holds the epochs that were begun before it.
 			if slices.ContainsFunc(doc.Epochs, view.Epoch.IsReopened) {
 				defer s.adviseOfReopening()
 			}

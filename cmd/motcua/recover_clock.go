@@ -40,7 +40,8 @@ func confirmClock(ctx context.Context, sess *session, args []string) error {
 		return err
 	}
 
-	// A journal entry with a wrong date cannot be undone, so a SQLite database is backed up first.
+	// A journal entry with a wrong date cannot be undone, so a SQLite database is first backed up next to its file.
+	// PostgreSQL has no such place for the copy, and its backup is left to the operator.
 	backUp := func(ctx context.Context) error {
 		if cli.IsPostgres(app.DB) {
 			return nil

@@ -42,6 +42,7 @@ the journals cannot measure. The dates of --from and --to are inclusive.`),
 			"  motcua report findings --not-mine kinh-te",
 		Args: cobra.NoArgs,
 		PreRunE: func(cmd *cobra.Command, _ []string) (err error) {
+			// The default format, text, gives way to --json. Only a format that the user typed can contradict it.
 			if app.JSON && cmd.Flags().Changed("format") && findings.format != "json" {
 				return cli.BadInput("--json cannot be used with --format %s", findings.format)
 			}
@@ -107,6 +108,7 @@ func (r *reportFindings) run(ctx context.Context, sess *session, _ []string) err
 		err = render.ReportCSV(app.Out, doc)
 	} else {
 		err = app.Print(doc)
+		// The advice is about what the text leaves out, so CSV gets none.
 		adviseOnReport(sess, &doc)
 	}
 	if err != nil {

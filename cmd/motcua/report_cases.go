@@ -32,6 +32,7 @@ func reportCasesCmd(app *app) *cobra.Command {
 			case err != nil:
 				return err
 			case format == "csv":
+				// printAsOf is bypassed, because its heading would spoil the CSV. So is its warning of unsettled work.
 				return render.InspectionCSV(app.Out, doc, app.Lang)
 			}
 			return s.printAsOf(doc, doc.AsOf)

@@ -31,7 +31,8 @@ or --circulating.`),
 				return err
 			}
 
-			// Each option can cost a read of the period's journals, so only one is asked for.
+			// The workbook has a sheet of cases but none of findings, and the text is the other way round. Each option
+			// can cost a read of the period's journals, so only the one that is shown is asked for.
 			query.Rows = format == "xlsx"
 			query.Findings = !query.Rows
 			doc, err := report.For(s.Client).Overview(ctx, query)

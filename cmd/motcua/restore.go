@@ -138,8 +138,9 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 
 	// The data is restored even if the result could not be printed, so the advice still applies.
 	to.adviseAfterRestore(district, result, epochs)
-	// These warnings are about a restore of the whole database. The second is left out for a repeat of an earlier
-	// restore, which begins no epochs and only copies missing attachments.
+	// These warnings are for a database that replaces a lost one, or is a test copy. A single district may join a
+	// database in use, whose folder of attachments is expected to have files. The second warning is also left out for
+	// a repeat of an earlier restore, which begins no epochs and has filled the folder itself.
 	if district == "" {
 		to.warnOfRescuedWork(health.Backup.At)
 		if mayShare && len(epochs) > 0 {

@@ -122,7 +122,8 @@ func (s *serve) run(cmd *cobra.Command, _ []string) error {
 		addresses["manage_listen"] = manage.Addr().String()
 	}
 
-	level := slog.LevelError // after a double click, a clerk reads the window
+	// After a double click a clerk reads the window, where settings and routine log lines would bury the address.
+	level := slog.LevelError
 	if !isClicked {
 		level = slog.LevelInfo
 		s.PrintSettings(s.Err, settings)

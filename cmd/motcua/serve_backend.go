@@ -68,6 +68,7 @@ func (s *serve) openBackend(
 	backend.Postgres, _ = st.(*postgres.Store)
 	backend.SQLite, _ = st.(*sqlite.Store)
 	backend.Version = thisBuild().Version
+	// A demo's data is disposable, so it gets no alerts about disk space, just as it gets no default backups above.
 	if !s.Demo {
 		backend.Folders = s.folders()
 	}
@@ -169,6 +170,7 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 	err := s.markAttachments(ctx, eng)
 	switch {
 	case errors.Is(err, engine.ErrUnavailable) && !s.adoptAttachments:
+		// An outage of the attachments should not stop all other work, so the server starts without the check.
 		return nil
 	case errors.Is(err, engine.ErrInvalid):
 		return cli.BadInput("the attachments of this database are not in %q; all servers must share one folder or bucket, named with --attachments. If the attachments have moved there, start once with --adopt-attachments", place)

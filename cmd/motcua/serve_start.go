@@ -62,6 +62,7 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 	local := addresses["url"]
 	remote := addresses["https_url"]
 	lines := []string{s.Say("Running at ") + local}
+	// With --public-url the two addresses can be the same, and one line is then enough.
 	if remote != "" && remote != local {
 		lines = append(lines, s.Say("Other machines open ")+remote)
 	}
@@ -90,6 +91,7 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 	}
 	_ = s.PrintEither(addresses, strings.Join(lines, "\n")+"\n")
 
+	// --json suggests that a script has started the server, and it gets the link from the output.
 	canShowSetup := needsSetup && !s.JSON && s.HasDesktop()
 	if isClicked || canShowSetup {
 		go s.browse(page)

@@ -54,6 +54,7 @@ func (t *today) run(cmd *cobra.Command, names []string) error {
 	if err != nil {
 		return err
 	}
+	// A person could take the sample for real data. The note is deferred so that a long report does not scroll it away.
 	if len(names) == 0 && !t.JSON {
 		defer fmt.Fprintln(t.Err, t.Say("This is sample data of an invented ward. To see your own lists, run motcua today FOLDER."))
 	}

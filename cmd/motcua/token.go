@@ -47,6 +47,7 @@ as a head, and act as both people in a move that needs two.`),
 
 			isForOfficer := officer.as != ""
 			isForService := service.name != ""
+			// An officer's token has the officer's own permissions, so a service's flags would have no effect.
 			if isForOfficer == isForService || (isForOfficer && service.hasGrants()) {
 				return cli.BadInput("give either --as for an officer, or --service and its flags for a service")
 			}
@@ -182,6 +183,7 @@ func tokenRevokeCmd(app *app) *cobra.Command {
 			}
 
 			text := app.Say("Token %s is revoked.\n", ids[0])
+			// The remaining tokens help to spot another that should go. If there are none, the confirmation is enough.
 			if len(left.Tokens) > 0 {
 				text += render.Text(left, app.Lang)
 			}

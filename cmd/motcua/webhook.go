@@ -70,6 +70,7 @@ func webhookListCmd(app *app) *cobra.Command {
 			}
 
 			doc, err := webhook.For(s.Client).List(ctx)
+			// A listed failure is text in the user's language, not an error value, so it is recognised by its wording.
 			failedAsInternal := func(hook webhook.Webhook) bool {
 				return hook.Failure != nil && hook.Failure.Error == i18n.ErrorText(httppost.ErrInternal).In(app.Lang)
 			}
@@ -105,6 +106,7 @@ Changing a webhook, even without flags, makes you its author and ends any suspen
 			adviseAllowing(s)
 		}
 
+		// Without a new secret there is nothing to hand to the receiver, so the text is just a confirmation.
 		if !change.NewSecret {
 			defer s.advise("The secret is unchanged. If somebody who has left knows it, run motcua webhook change %s --new-secret.", id)
 			return app.PrintEither(doc, app.Say("Webhook %s is changed.\n", id))

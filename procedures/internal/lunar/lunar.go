@@ -64,7 +64,8 @@ func Of(d calendar.Date) Date {
 		month -= 12
 	}
 
-	// The months 11 and 12 that follow previous11 are the end of the lunar year before.
+	// The months 11 and 12 that follow previous11 are the end of the lunar year before. The test of monthsSince tells
+	// them from the month that begins at next11, which is also numbered 11 but belongs to year.
 	if month >= 11 && monthsSince < 4 {
 		year--
 	}
@@ -188,6 +189,8 @@ func Propose(year int) ([]calendar.Closure, bool) {
 
 	national := calendar.DateOf(year, 9, 2)
 	days.add(national, independence)
+	// The second day is the one before, unless that is on a weekend (for a Sunday or Monday), or the day after joins
+	// the holiday to the weekend (for a Thursday).
 	switch national.Weekday() {
 	case time.Sunday, time.Monday, time.Thursday:
 		days.add(national+1, independence)

@@ -54,6 +54,7 @@ const (
 // an audit reads all of it.
 func measureAudit(ctx context.Context, opts Options, db database, steps *progress) (result AuditResult, err error) {
 	result.Store = db.name()
+	// The two lengths show whether the cost of an entry, or the memory, grows with the log.
 	quarterOfEntries := opts.Audit / 4
 	for _, entries := range []int{quarterOfEntries, opts.Audit - quarterOfEntries} {
 		if err := growWard(ctx, db, entries); err != nil {
@@ -114,6 +115,7 @@ func takeSeal(ctx context.Context, db database, last seal.Seal) (seal.Seal, time
 	if err != nil {
 		return next, took, err
 	}
+	// The ward's first seal has no predecessor to extend.
 	if last.Text != "" {
 		err = next.Extends(last, &seal.Consistency{Log: doc.Proof, Register: doc.RegisterProof})
 	}

@@ -128,6 +128,7 @@ const gcPercent = 400
 func Run(ctx context.Context, opts Options) (Report, error) {
 	opts = opts.withDefaults()
 	report := Report{Machine: thisMachine()}
+	// A GOGC that the user has set wins, so that other settings can be measured.
 	if os.Getenv("GOGC") == "" {
 		previous := debug.SetGCPercent(gcPercent)
 		defer debug.SetGCPercent(previous)

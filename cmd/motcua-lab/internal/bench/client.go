@@ -44,7 +44,8 @@ func (w *client) sendAs(ctx context.Context, district, officer, method, path, bo
 	return w.send(ctx, w.tokens[district+officer], method, path, body)
 }
 
-// send sends a request, with a token unless that is "", and reads the whole response.
+// send sends a request and reads the whole response. The token is "" for the sign-in page and for the bare handler,
+// which need none. A status other than 2xx is an error, so that a quick refusal is not measured as an answer.
 func (w *client) send(ctx context.Context, token, method, path, body string) error {
 	req, err := http.NewRequestWithContext(ctx, method, w.url+path, strings.NewReader(body))
 	if err != nil {

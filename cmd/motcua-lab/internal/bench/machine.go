@@ -76,7 +76,7 @@ func serverCPU(session int) time.Duration {
 	for _, path := range statFiles {
 		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(path)))
 		if err != nil {
-			continue
+			continue // not a process: the pattern tests only the first character of the name
 		}
 
 		// The time of a child that has ended is added to its parent's, so the postmaster accounts for past sessions.

@@ -45,6 +45,7 @@ func (p *postgresDB) start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	// The benchmark leaves its made-up districts and cases behind, so it must not run in a database that is in use.
 	if len(districts) > 0 {
 		return ErrInUse
 	}
@@ -152,6 +153,7 @@ func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (s
 // readCounters returns the costs so far, of the server and of this process. It first waits about two seconds at most
 // for other sessions to end, because a session reports its counts at its end. Each transaction counts as one statement.
 func (p *postgresDB) readCounters(ctx context.Context) (c costs, err error) {
+	// The wait is limited because a session of somebody else may never end. The counters are then read as they are.
 	for range 100 {
 		var others int
 		err = p.admin.QueryRowContext(ctx, `select count(1) from pg_stat_activity

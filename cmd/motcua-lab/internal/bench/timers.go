@@ -110,7 +110,8 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		return result, err
 	}
 
-	// On PostgreSQL the second storm fires while an old snapshot is held. On SQLite none is held, and release is nil.
+	// On PostgreSQL an old snapshot keeps the index entries of fired timers from being removed, which can slow a sweep.
+	// So the second storm fires while one is held. On SQLite release is nil, and the last sweep is not reported.
 	release, err := db.holdSnapshot(ctx)
 	if err != nil {
 		return result, err

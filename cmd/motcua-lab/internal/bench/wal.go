@@ -54,6 +54,7 @@ func (w *walCounter) total() int64 {
 
 // frame returns the page size and the number of the last frame, or zeros if the WAL index cannot be read.
 func (w *walCounter) frame() (page int64, frame uint32) {
+	// SQLite creates the index when the database is opened, so it may not exist yet, and each call tries again.
 	if w.index == nil {
 		index, err := os.Open(w.path + "-shm")
 		if err != nil {
