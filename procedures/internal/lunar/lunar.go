@@ -136,10 +136,6 @@ func newMoon(k int) float64 {
 	c += 0.0010*sin(2*f-mpr) + 0.0005*sin(2*mpr+m)
 
 	deltaT := -0.000278 + 0.000265*t + 0.000262*t2 // dynamical time to UTC
-	// The published method has another formula for the years before 800, which lie outside this package's range.
-	if t < -11 {
-		deltaT = 0.001 + 0.000839*t + 0.0002261*t2 - 0.00000845*t3 - 0.000000081*t*t3
-	}
 	return jd + c - deltaT
 }
 
