@@ -94,6 +94,8 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 		}
 	}
 
+	// The audit compares each district's calendar with a reference from outside the database. That is the built-in
+	// calendar of the same name, unless the auditor gives one for all districts.
 	calendars := procedures.Calendar
 	if r.calendar != "" {
 		reference, err := loadCalendar(r.calendar)
@@ -113,7 +115,7 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	}
 	defer st.Close()
 
-	// PaceCollector tunes the garbage collector for as long as the audit runs.
+	// Cancelling ctx ends PaceCollector, which would otherwise go on tuning the garbage collector after the audit.
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go server.PaceCollector(ctx)
@@ -135,6 +137,7 @@ func (r *auditReplay) report(result view.Audit, hasSeals bool) error {
 	if len(unknownCodes) > 0 && (result.OK || result.IsLost()) {
 		fmt.Fprint(r.Err, r.Say("No restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
 	}
+	// Without this notice, an auditor who gave --seals would take the pass for a check against them.
 	if hasSeals && result.OK && result.Seals == nil {
 		fmt.Fprintln(r.Err, r.Say("None of the seals was of use: they were received after --until, or a restore has broken them."))
 	}

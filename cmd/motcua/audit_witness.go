@@ -167,6 +167,7 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 	all := []view.WitnessedSeal{}
 	for _, district := range districts {
 		doc, err := takeSeal(ctx, from, archive, district)
+		// After an interruption, the remaining districts would all be reported as missing.
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -208,6 +209,8 @@ func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, distri
 	if err != nil {
 		return view.WitnessedSeal{}, err
 	}
+	// The source is not trusted. The archive stores a seal under the district that the seal names, so a seal of another
+	// district would leave this one unchecked.
 	if current.District != district {
 		return view.WitnessedSeal{}, i18n.NewError("the answer is a seal of %s", current.District)
 	}
@@ -237,6 +240,7 @@ func (w *witness) keepFiles(files []string) error {
 
 	var all []view.WitnessedSeal
 	for _, s := range seals {
+		// A pasted seal comes without proofs that it extends the previous one.
 		doc, err := folder.Seals(w.folder).Keep(seal.Kept{Seal: s, Received: wallClock()}, nil)
 		if err != nil {
 			return cli.WriteError(w.folder, err)

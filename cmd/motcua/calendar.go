@@ -63,6 +63,7 @@ func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The districts may have different calendars, and picking one could give a wrong date without a warning.
 	if len(all.Districts) > 1 {
 		return nil, cli.MissingFlag("--calendar")
 	}

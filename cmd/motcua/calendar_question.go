@@ -50,8 +50,8 @@ func (q *dueQuestion) Answer(cal *calendar.Calendar) (due view.Due, err error) {
 	return view.NewDue(proof), err
 }
 
-// limit returns the time limit of the question, with its cut-off. An omitted N counts as 1 for same_day, and as 0 for
-// any other rule.
+// limit returns the time limit of the question, with its cut-off. same_day needs no number, and counts as 1 without
+// one. For any other rule an omitted N stays 0, which RuleLimit refuses.
 func (q *dueQuestion) limit() (calendar.Limit, error) {
 	if q.Rule == nil {
 		return calendar.Limit{}, i18n.NewError("rule is missing")
@@ -107,10 +107,11 @@ func parseDueQuestion(line []byte) (question dueQuestion, err error) {
 	if len(bytes.TrimSpace(line)) == 0 {
 		return question, i18n.NewError("the line is blank")
 	}
-	if !utf8.Valid(line) {
+	if !utf8.Valid(line) { // encoding/json would silently replace the invalid bytes
 		return question, i18n.NewError("the line is not UTF-8")
 	}
 
+	// An editor may have put a byte order mark before the first line, and that is not valid JSON.
 	line = []byte(i18n.Normalise(string(line)))
 	dec := json.NewDecoder(bytes.NewReader(line))
 	if first, _ := dec.Token(); first != json.Delim('{') || !json.Valid(line) {

@@ -42,6 +42,7 @@ func caseOpenCmd(app *app) *cobra.Command {
 				return err
 			}
 
+			// An earlier receipt moves the start of the time limits, so the officer is shown its effect.
 			if opening.Received != "" {
 				s.printReceiptPreview(ctx, opening)
 			}
@@ -66,8 +67,10 @@ func caseOpenCmd(app *app) *cobra.Command {
 // resolveProcedure returns the name of the procedure that arg refers to. If arg is a path, and not the name of a
 // shipped procedure, it publishes the file first, and refuses a version other than the one in force.
 func (s *session) resolveProcedure(ctx context.Context, arg string) (string, error) {
+	// The name of a shipped procedure is an id already. It is tested first, so that a file of the same name in the
+	// working directory is not published by accident.
 	if _, err := procedures.Load(arg); err == nil {
-		return arg, nil // the name of a shipped procedure
+		return arg, nil
 	}
 	if !isPath(arg) {
 		return s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, arg)
@@ -81,7 +84,8 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 		return "", err
 	}
 
-	// A case opens under the version in force, which would then not be the file that the user named.
+	// A case opens under the version in force. If that is another one, the case would not follow the file that the user
+	// named.
 	file := source.Read(text).Definition
 	district, err := s.District(ctx)
 	for _, inForce := range district.Procedures {

@@ -45,6 +45,7 @@ of a journal entry that it cites. motcua case show lists the findings.`),
 		Example: `  motcua case answer 0001 --as minh --text ` + app.Say("\"The civil register was down\""),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
+			// Checked here, so that the message names --text. The engine knows the text only as a reason.
 			if strings.TrimSpace(text) == "" {
 				return cli.MissingFlag("--text")
 			}

@@ -40,7 +40,8 @@ safe to run the same command again after an interruption.`),
   motcua case do 0001 accept_answer --as minh --answer 7`,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			// Two arguments are one case and the event. More arguments name several cases.
+			// Two arguments are one case and the event. Only a command for several cases catches Ctrl-C, because it
+			// can stop part of the way, and must then print which cases have changed.
 			if len(args) == 2 {
 				return app.update(flags.do)(cmd, args)
 			}
@@ -84,12 +85,12 @@ func (s *session) nameHolder(ctx context.Context, id string, refusal *casefile.R
 		return // the refusal is complete without the name
 	}
 	holder := doc.Holder
-	if holder == nil {
+	if holder == nil { // nobody holds the case, so there is nobody to name
 		return
 	}
 
 	who := holder.UnitTitle
-	if holder.Officer != nil {
+	if holder.Officer != nil { // otherwise the case is with the unit, and no officer has claimed it
 		who = cmp.Or(holder.OfficerName, *holder.Officer) + ", " + who
 	}
 	refusal.Reason = i18n.T("%s; the case is with %s", refusal.Reason, who)
@@ -109,6 +110,8 @@ func caseExtendCmd(app *app) *cobra.Command {
 			}
 
 			flags.Field = args[1]
+			// Either flag fills Amounts, where the engine tells a duration from a date by its form. Without an
+			// amount, the limit is extended by the most that is allowed.
 			if amount := cmp.Or(add, to); amount != "" {
 				flags.Amounts = map[string]string{flags.Field: amount}
 			}

@@ -84,7 +84,9 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 	if err != nil {
 		return err
 	}
-	if district.ContinuedBy != "" && !isDistrictTyped { // the first case is from before a merger
+	// If the first case is from before a merger, the others may be anywhere in the merged district, so the search is
+	// widened to it. A district that the user chose with --district is not widened.
+	if district.ContinuedBy != "" && !isDistrictTyped {
 		sess.Client = sess.Within(district.ContinuedBy)
 	}
 
@@ -120,7 +122,8 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 
 // flagForOneCase returns a flag that was given although several cases cannot share it, or "".
 func (f *commandFlags) flagForOneCase() string {
-	// --reason and --received are stored as values too.
+	// --reason and --received are stored as values too. The cases may share a reason, and --received is reported below
+	// under its own name.
 	for name := range f.Values {
 		if name != engine.Reason && name != engine.Stated {
 			return "--set"
@@ -131,7 +134,7 @@ func (f *commandFlags) flagForOneCase() string {
 	switch {
 	case isStated:
 		return "--received"
-	case len(f.Lacks) > 0:
+	case len(f.Lacks) > 0: // --set lacks=… is kept apart from the values
 		return "--set"
 	case len(f.files) > 0:
 		return "--doc"
@@ -210,6 +213,7 @@ func errorCode(err error) casefile.Code {
 // addDetails adds to an answer what only its text shows. The command is durable already, so a failure only leaves
 // the details out.
 func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result engine.BatchResult) {
+	// nameHolder may lengthen the reason of a refusal, so the detail is taken from it again.
 	if refused, ok := errors.AsType[*engine.RefusedError](result.Err); ok {
 		s.nameHolder(ctx, refused.Case, refused.Refusal)
 		answer.detail = refused.Refusal.Reason.In(s.app.Lang)

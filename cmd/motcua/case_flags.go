@@ -179,7 +179,7 @@ func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase st
 		return err
 	}
 	typedDistrict := f.district
-	if typedCase == "" {
+	if typedCase == "" { // an opening has no case to locate, and goes to the typed district or the only one
 		f.district, err = sess.Resolve(ctx, errs.NounDistrict, engine.Scope{}, "")
 	} else {
 		f.district, f.ref, err = sess.locate(ctx, typedCase, f.Actor)
@@ -226,6 +226,7 @@ func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 // checkActorsDistrict refuses an officer of the typed district if the case is a request that it sent to another
 // district, where the same id names somebody else.
 func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, typedDistrict string) error {
+	// Without --district, the actor is meant to be of the case's own district.
 	if typedDistrict == "" || typedDistrict == f.district {
 		return nil
 	}
@@ -239,6 +240,7 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 		return nil
 	}
 
+	// An actor whom the typed district does not list, such as the applicant or DISTRICT:ID, is no such mistake.
 	for _, unit := range typed.Units {
 		if _, isMember := unit.Officers[f.Actor]; isMember {
 			return cli.BadInput("this case is in the district «%s», and not in «%s»; name that district and one of its officers", f.district, typedDistrict)
@@ -269,7 +271,8 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 	f.Event = cmp.Or(f.Event, resolve(errs.NounMove, f.move))
 	f.Finding = resolve(errs.NounFinding, f.Finding)
 
-	// An assignment accepts --set officer=… in place of --officer.
+	// An assignment accepts --set officer=… in place of --officer. The value is removed, because it is no field, and
+	// the engine refuses needless ones. For another event, "officer" may be a field of the procedure.
 	if officer, ok := f.Values["officer"]; ok && f.Event == engine.Assign && f.Officer == "" {
 		f.Officer = officer
 		delete(f.Values, "officer")
@@ -292,6 +295,8 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 	if err == nil {
 		return typed, nil
 	}
+	// Only an unknown name is passed on. An ambiguous name or a failed read ends the command here, and so does an
+	// unknown unit, which is reported as not found instead of being left for the procedure to refuse.
 	unknown, ok := errors.AsType[*engine.Error](err)
 	if !ok || !errors.Is(unknown.Kind, engine.ErrNotFound) || noun == errs.NounUnit {
 		return typed, err

@@ -33,6 +33,8 @@ func caseListCmd(app *app) *cobra.Command {
 				return cli.MissingFlag("--as")
 			}
 
+			// A search looks for a particular case, but a common name matches very many, so it shows one page and the
+			// cursor of the next. Changed tells an explicit --limit 0, which asks for all, from no limit.
 			if flags.Text != "" && !cmd.Flags().Changed("limit") {
 				flags.Limit = searchLimit
 			}
@@ -68,6 +70,7 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 	if err := sess.within(ctx, &f.district); err != nil {
 		return err
 	}
+	// The typed dates are in the district's local time. Its zone is read only if there are any.
 	if f.dates != (engine.DateFilters{}) {
 		zone, err := sess.engine.Zone(ctx, f.district)
 		if err != nil {
@@ -102,7 +105,7 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 		return sess.printAsOf(doc, doc.AsOf)
 	}
 
-	// In the text, the cursor of the next page is printed with its flag instead.
+	// A person gets the cursor together with the flag to copy. It is taken out of doc so as not to be printed twice.
 	doc.Next = nil
 	if err := sess.printAsOf(doc, doc.AsOf); err != nil {
 		return err

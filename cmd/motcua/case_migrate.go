@@ -13,6 +13,7 @@ import (
 func caseMigrateCmd(app *app) *cobra.Command {
 	var migration engine.Migration
 	var from, to, district, at string
+	// A run that only lists the cases opens the database read-only, so that it cannot change anything.
 	open := func(ctx context.Context) (*session, error) {
 		if migration.Apply {
 			return app.openForUpdate(ctx, cli.Existing)
@@ -57,8 +58,8 @@ keeps its version. It is safe to run the command again, including after an inter
 	return cmd
 }
 
-// migrateCases runs a migration and prints it. Cases that keep their version are no failure, but districts that did not
-// answer are.
+// migrateCases runs a migration and prints it. A case that does not fit is listed with its reason, and is no failure.
+// A district that could not be read is one, because its cases were not looked at, and the command must be run again.
 func (s *session) migrateCases(ctx context.Context, migration engine.Migration, district, at string) error {
 	// --at moves the virtual clock, and without --apply the database is opened read-only.
 	if at != "" && !migration.Apply {

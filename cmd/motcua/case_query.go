@@ -155,7 +155,8 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string) (ref string, err error) {
 	district, id, err := s.locate(ctx, typed, q.viewer)
 	if errors.Is(err, engine.ErrNotFound) {
-		// An auditor of another district may still find the case.
+		// An auditor of another district may still find the case. If the viewer cannot be found either, the error
+		// about the case is the one that is returned below.
 		if err := s.viewAs(ctx, q.district, q.viewer); err == nil {
 			return typed, nil
 		}
@@ -168,7 +169,7 @@ func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string
 		return "", err
 	}
 	// A viewer written as district:officer may be at another district's desk, which cannot look up a case by the end
-	// of its number.
+	// of its number, and so needs the id. Any other viewer looks up what was typed again, with their own rights.
 	if strings.Contains(q.viewer, ":") {
 		return id, nil
 	}

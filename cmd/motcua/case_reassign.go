@@ -34,7 +34,8 @@ safe to run the command again.`),
 			if err := app.PrintResult(doc, err); err != nil {
 				return err
 			}
-			// A dry run only reports the refusals, and still exits with status 0.
+			// Status 1 tells a script that cases were left with the officer. A dry run was only asked to list what
+			// would happen, and has done so.
 			if len(doc.Refused) > 0 && !reassignment.DryRun {
 				return cli.ErrRejected
 			}

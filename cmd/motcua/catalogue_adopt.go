@@ -152,7 +152,7 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 		if !slices.Contains(procedures.Names(), name) {
 			return err
 		}
-		o.Procedure = name
+		o.Procedure = name // Adopt publishes the shipped version itself
 	} else if err != nil {
 		return err
 	}
@@ -161,7 +161,8 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 		o.Version, err = parseVersion(version)
 		return err
 	}
-	// Without a version, --cancel and --withdraw apply to every version of the procedure.
+	// Without a version, --cancel and --withdraw apply to every version of the procedure. An adoption has no default,
+	// so that nobody puts a version in force without naming it.
 	if !o.Cancel && !o.Withdraw {
 		return cli.BadInput("name the version, as in %s@2; see motcua catalogue list", name)
 	}
@@ -179,7 +180,9 @@ func (o *catalogueAdopt) advise(s *session, doc *admin.Rollout) {
 		s.advise("If they are variants of one procedure, add --variant.")
 	}
 
-	// Open cases keep their version, even if the district has gone back to an earlier one.
+	// A district that goes back to an earlier version has probably found a fault, and its open cases stay on the faulty
+	// one. To is 0 if no version remains to migrate them to. The command is printed once, for the first such district,
+	// and not for each of a province.
 	for _, district := range doc.Districts {
 		wentBack := 0 < district.To && district.To < district.From
 		if wentBack && district.OpenCases > 0 {

@@ -55,7 +55,7 @@ func (d *catalogueDiff) run(ctx context.Context, sess *session, args []string) e
 	}
 
 	var from view.Procedure
-	if len(args) == 1 {
+	if len(args) == 1 { // a file is compared with the latest published version, and a name with the one before it
 		from, err = sess.earlierVersion(ctx, to.VersionRef, isPath(toArg))
 	} else {
 		from, err = sess.findVersion(ctx, args[0])
@@ -65,6 +65,7 @@ func (d *catalogueDiff) run(ctx context.Context, sess *session, args []string) e
 	}
 	doc := render.NewProcedureDiff(from, to, sess.app.Lang)
 
+	// The flags are read even if no cases will be counted, so that a mistake in them is reported.
 	options, err := d.selectCases(ctx, sess)
 	if err != nil {
 		return err
@@ -154,7 +155,8 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		if err == nil {
 			return published, nil
 		}
-		// For the name of a shipped procedure, any error falls back to the shipped version, which readProcedure finds.
+		// A shipped procedure can be compared before it is published, and readProcedure finds it below. The kind of
+		// error is not examined, so a failed read falls back to the shipped version too.
 		if !slices.Contains(procedures.Names(), name) {
 			return view.Procedure{}, err
 		}
@@ -164,6 +166,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 	if err != nil {
 		return view.Procedure{}, err
 	}
+	// A file or a shipped procedure has one version, which must not pass for another that the user asked for.
 	if version > 0 && parsed.machine.Version != version {
 		return view.Procedure{}, cli.BadInput("%[1]s has no version %[2]s", name, number)
 	}

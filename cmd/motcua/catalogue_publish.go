@@ -30,7 +30,9 @@ func cataloguePublishCmd(app *app) *cobra.Command {
 	}
 }
 
-// catalogueFiles reads the procedure files of a folder, and marks them as national. It skips other kinds of YAML file.
+// catalogueFiles reads the procedure files of a folder. It skips other kinds of YAML file, such as a calendar or a
+// district that is kept beside them. The files are marked as national, so that publishing them requires the status
+// codes of the national portal even from the operator.
 func catalogueFiles(folder string) ([]engine.File, error) {
 	if !isFolder(folder) {
 		return nil, cli.BadInput("no such folder: %q", folder)

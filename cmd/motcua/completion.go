@@ -63,6 +63,7 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 		return
 	}
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+		// Cobra's default lets the shell offer files, which suits the further arguments of a usage such as "FILE...".
 		if len(args) >= len(placeholders) {
 			return nil, cobra.ShellCompDirectiveDefault
 		}
@@ -70,27 +71,28 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 	}
 }
 
-// complete returns the values of a placeholder. Those from the database are narrowed by --district, if it is given. The
-// shell may also complete file names for anyProcedure, for an unknown placeholder, and if the database does not open.
+// complete returns the values of a placeholder. Those from the database are narrowed by --district, if it is given. It
+// reports no errors, because they would garble the line that the user is typing.
 func (a *app) complete(cmd *cobra.Command, placeholder string) (values []string, _ cobra.ShellCompDirective) {
-	if placeholder == anyProcedure {
+	if placeholder == anyProcedure { // a file is valid too, so the shell may offer files
 		return procedures.Names(), cobra.ShellCompDirectiveDefault
 	}
 	collect := completions[placeholder]
-	if collect == nil {
+	if collect == nil { // such as FILE or FOLDER, which the shell completes itself
 		return nil, cobra.ShellCompDirectiveDefault
 	}
 
 	ctx := cmd.Context()
 	s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly)
 	if err != nil {
+		// There may be no database yet. The shell then behaves as if motcua had no completion, and offers files.
 		return nil, cobra.ShellCompDirectiveDefault
 	}
 	defer s.close()
 
-	district, _ := cmd.Flags().GetString("district")
-	_ = s.within(ctx, &district) // an unknown district narrows nothing
-	doc, _ := s.Districts(ctx)
+	district, _ := cmd.Flags().GetString("district") // "" if the command has no such string flag
+	_ = s.within(ctx, &district)                     // an unknown district narrows nothing
+	doc, _ := s.Districts(ctx)                       // a failure leaves nothing to offer
 
 	titles := map[string]string{}
 	for i := range doc.Districts {

@@ -55,6 +55,7 @@ remaining samples only answer requests from the others.`),
 
 func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 	ctx := cmd.Context()
+	// d.DB has a value even without the flag, and that may be the real database. Only an explicit --db gets the city.
 	d.keep = cmd.Flags().Changed("db")
 
 	var st store.Store = memory.New(memory.Config{Virtual: true})
@@ -105,7 +106,7 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 	if err := d.Print(doc); err != nil {
 		return err
 	}
-	if !d.JSON {
+	if !d.JSON { // the suggestions are for a person at a terminal, and not for a script
 		d.printNextSteps(doc.Story)
 	}
 	return nil

@@ -193,12 +193,15 @@ func (r *xesReader) readEventAttribute(event *Event) (err error) {
 	}
 
 	attr := &r.eventAttrs[index]
+	// A caller that sets SkipTimes parses the times itself, and a bad one must not stop its reading here. If the key is
+	// repeated, the event keeps the time that it has.
 	if r.o.SkipTimes || attr.Key != "time:timestamp" || !event.At.IsZero() {
 		return nil
 	}
 	at, err := parseTime(attr.Text, r.o.Zone)
 	if err != nil {
-		// Only a value that is declared as a date, and is not empty, must be one. Any other is ignored.
+		// A bad value of <date> makes the file invalid XES. Another kind, such as <string>, may hold any text, and an
+		// empty value is a missing time, so those only leave the event without a time.
 		if attr.Kind != Date || attr.Text == "" {
 			return nil
 		}

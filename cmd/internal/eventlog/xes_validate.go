@@ -89,6 +89,7 @@ func (j *xesChecker) logChild(e *element) error {
 		return j.attributes(e.Children)
 	case "classifier":
 		for key := range strings.FieldsSeq(e.get("keys")) {
+			// A classifier must be able to class every event, and only a global attribute is sure to be in each.
 			if !slices.Contains(j.globals["event"], key) {
 				return fmt.Errorf("the classifier uses %q, which is not declared global", key)
 			}
@@ -181,6 +182,7 @@ func (j *xesChecker) attribute(attr *element) error {
 		return fmt.Errorf("no extension declares %q", key)
 	}
 
+	// XES wraps the elements of a list in one <values>. The children of any other attribute stand directly in it.
 	if kind != "list" {
 		return j.attributes(attr.Children)
 	}

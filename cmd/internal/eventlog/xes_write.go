@@ -86,7 +86,8 @@ func checkComplete(t *Trace) error {
 	return nil
 }
 
-// attribute writes an attribute and its children, unless it is marked NoValue.
+// attribute writes an attribute and its children. One that is marked NoValue is left out, because XES has no null, and
+// an empty value would be a different statement, or an invalid number or date.
 func (x *xesWriter) attribute(indent string, attr *Attribute) {
 	if attr.NoValue {
 		return

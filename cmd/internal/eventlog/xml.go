@@ -51,6 +51,7 @@ func newScanner(r io.Reader, maxToken, maxDepth int) *scanner {
 
 // next reads the next tag. After tokenOpen, name and attrs describe it.
 func (s *scanner) next() (tokenKind, error) {
+	// A self-closing tag gives two tokens, so that callers need not tell <a/> from <a></a>. This is the second.
 	if s.empty {
 		s.empty = false
 		s.pop()
@@ -128,6 +129,7 @@ func (s *scanner) skipText() (atEnd bool, err error) {
 	for {
 		// ReadSlice returns what it has read even with an error, so the chunk counts even at the end of the file.
 		chunk, err := s.r.ReadSlice('<')
+		// Only the first chunk of a file can have a byte order mark, or the signature of another format.
 		if !s.begun && len(chunk) > 0 {
 			s.begun = true
 			chunk, err = s.checkStart(chunk, err)
@@ -145,6 +147,7 @@ func (s *scanner) skipText() (atEnd bool, err error) {
 			s.mark(s.line, s.col)
 			return false, s.locate(newError("this is not XML: there is text outside the root element"))
 		}
+		// The text is not kept, but it is held to the same limit as a tag.
 		if size > s.max {
 			return false, s.tooLong()
 		}
@@ -196,6 +199,7 @@ func (s *scanner) readTag() error {
 		}
 		reachedBracket := err == nil // and did not just fill the buffer
 
+		// Comments, CDATA sections and instructions have terminators of their own, and may hold unpaired quotes.
 		var mayEnd bool
 		if bytes.HasPrefix(s.raw, []byte("!")) || bytes.HasPrefix(s.raw, []byte("?")) {
 			mayEnd, err = isSpecialComplete(s.raw)
@@ -422,7 +426,7 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 // decodeReference decodes a reference such as &lt; or &#10; at the start of raw and
 // returns its length.
 func decodeReference(raw []byte) (char rune, length int, err error) {
-	const maxLength = 16
+	const maxLength = 16 // more than &#x10FFFF; needs; a semicolon further on is taken for unrelated text
 	end := bytes.IndexByte(raw[:min(len(raw), maxLength)], ';')
 	if end < 0 {
 		return 0, 0, newError("& must be written as &amp;")
@@ -443,6 +447,7 @@ func decodeReference(raw []byte) (char rune, length int, err error) {
 		return '\'', length, nil
 	}
 
+	// XML predefines only the five names above. Any other would need a declaration, which the scanner refuses.
 	char, ok := parseCharacterNumber(string(name))
 	if !ok {
 		return 0, 0, newError("the entity &%s; is not allowed", string(name))

@@ -272,6 +272,7 @@ func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 			folder = filepath.Dir(folder)
 			free, size, err = diskSpace(folder)
 		}
+		// On a platform that diskSpace does not support, an error would keep the alert diskFailure on for good.
 		if err != nil {
 			continue
 		}

@@ -51,6 +51,7 @@ const (
 // before a new certificate does.
 func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) (*authority, error) {
 	auth := &authority{host: host, now: now}
+	// An IPv6 address has colons, which Windows does not allow in a file name.
 	file := filepath.Join(folder, strings.ReplaceAll(host, ":", "-")+".pem")
 
 	stored, err := os.ReadFile(file)
@@ -58,6 +59,7 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 		return nil, err
 	}
 	if err == nil {
+		// A damaged file is reported and not replaced, because every desk would have to install the new root.
 		if err := auth.decode(stored); err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}

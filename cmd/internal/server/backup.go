@@ -87,8 +87,9 @@ type Rescued struct {
 	At   time.Time // when it was saved
 }
 
-// FindRescued returns the newest rescued file beside db. It reports false if there is none that is at least as new as
-// the nightly backups in folder, or if db is on PostgreSQL, where nothing is rescued.
+// FindRescued returns the newest rescued file beside db. It reports false if there is none, or if a nightly backup in
+// folder is newer: the rescued file is then left over from an earlier loss, and lacks the work done since. It also
+// reports false if db is on PostgreSQL, where nothing is rescued.
 func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	if cli.IsPostgres(db) {
 		return newest, false
@@ -103,7 +104,7 @@ func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	// The rescued files come last, so that one of them wins over a backup with the same time of modification.
 	for _, file := range slices.Concat(backupFiles(folder), rescued) {
 		info, err := os.Stat(file)
-		if err != nil {
+		if err != nil { // such as a file that was removed after the listing; without a time it cannot be ranked
 			continue
 		}
 		if !info.ModTime().Before(newest.At) {
@@ -123,7 +124,8 @@ func (r Rescued) Advice(db string) i18n.Text {
 // of them come from another set-up. The database has then taken the place of a lost one, and would issue its numbers
 // again.
 func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) error {
-	// A district's secret tells it from one that was set up again under the same name.
+	// A district's secret tells it from one that was set up again under the same name. A file that cannot be read has
+	// no secrets to compare, so its error is not needed.
 	hasOwn := false
 	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, _ error) (isOfOtherSetup bool) {
 		for district, theirs := range backup.Secrets {
@@ -140,6 +142,8 @@ func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) e
 		return isOfOtherSetup
 	})
 
+	// A backup of this very set-up shows that it has been in use with this folder before. The other files then only
+	// raise the alert backup_foreign, and do not keep the server from starting.
 	if hasOwn || command == "" {
 		return nil
 	}
@@ -169,13 +173,15 @@ func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 		return i18n.T("The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
 	}
 
+	// The command is advice to follow, so it must not name a backup that is unreadable or empty. CheckNoBackups counts
+	// an unreadable one, because it asks whether data may exist.
 	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, err error) bool {
 		if err != nil {
 			return false
 		}
 		return backup.HasData
 	})
-	if command == "" {
+	if command == "" { // the operator may keep a backup elsewhere, and fills in its name
 		command = `motcua restore FILE --db "` + db + `"`
 	}
 	return i18n.T("If --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s", command)
@@ -218,7 +224,7 @@ func (b *Backups) run(ctx context.Context) {
 	}
 
 	for ctx.Err() == nil {
-		// If UntrustedClock fails, the system clock is used.
+		// If UntrustedClock fails, the backup is tried by the system clock rather than skipped.
 		now := time.Now()
 		if untrusted, _ := admin.UntrustedClock(ctx, b.Engine); untrusted != nil {
 			now = untrusted.Trusted.Local()
@@ -244,6 +250,7 @@ func (b *Backups) run(ctx context.Context) {
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	stem := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupStem))
 	isOfToday := func(file string) bool { return strings.HasPrefix(file, stem) && exists(file) }
+	// Most calls end here, and are spared opening each backup in the folder.
 	if newest := b.newest.Load(); newest != nil && isOfToday(*newest) {
 		return nil
 	}
@@ -259,7 +266,7 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 
 	// Today's backup may exist all the same, made before a restart or by another server.
 	own := b.ownFiles(ctx)
-	if len(own) > 0 {
+	if len(own) > 0 { // the alert about the age of the backup needs this one even if today's fails below
 		b.newest.Store(&own[len(own)-1])
 	}
 	if i := slices.IndexFunc(own, isOfToday); i >= 0 {
@@ -282,7 +289,7 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	}
 	b.newest.Store(&file)
 
-	if mayBeCopy {
+	if mayBeCopy { // own may then have the original's backups, which the copy must not delete
 		return nil
 	}
 	surplus := max(0, len(own)+1-backupsKept) // own lacks the new backup

@@ -23,6 +23,7 @@ func takeTurnsWhenCrowded(s *http.Server, limit int) {
 		isCrowded bool
 	)
 	s.ConnState = func(_ net.Conn, state http.ConnState) {
+		// These are the states between a connection's beginning and its end, which do not change the count.
 		if state == http.StateActive || state == http.StateIdle {
 			return
 		}

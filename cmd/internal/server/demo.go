@@ -93,6 +93,8 @@ func demoPace(
 			return ctx.Err()
 		}
 
+		// Visitors are let in when warm is closed. The clock and the background work are first brought up to that
+		// morning, so that the first pages are up to date.
 		if endsWarmUp := last.IsZero(); endsWarmUp {
 			if err := eng.Advance(ctx, demoMorning); err != nil {
 				return err

@@ -38,10 +38,13 @@ func (s *Settings) checkHTTPS() (faults []i18n.Text) {
 	if s.HTTPS != "" && !isHostPort(s.HTTPS) {
 		fault("--https must be an address like :8443, or off if there is no --acme")
 	}
+	// A demo lets anyone sign in, so it must not serve other machines. --certificate is the other way to serve HTTPS,
+	// on --listen.
 	if s.Demo || s.Certificate != "" {
 		fault("--https and --acme cannot be used with --demo or --certificate")
 	}
 	public, hasPublicURL := httpapi.ParsePublicURL(s.PublicURL)
+	// The public URL is then that of this listener, which serves TLS and has the pages at its root.
 	if hasPublicURL && (public.Scheme != "https" || public.Path != "") {
 		fault("with --https or --acme, --public-url must begin with https:// and have no path")
 	}
@@ -52,6 +55,7 @@ func (s *Settings) checkHTTPS() (faults []i18n.Text) {
 	if s.ACME != letsEncrypt && parseWebURL(s.ACME) == nil {
 		fault("--acme must be letsencrypt, or the URL of an authority's directory")
 	}
+	// autocert gets certificates for DNS names, and refuses a name without a dot.
 	hasDomainName := hasPublicURL && net.ParseIP(public.Hostname()) == nil && strings.Contains(public.Hostname(), ".")
 	if !hasDomainName {
 		fault("--acme needs a domain name in --public-url, like https://motcua.ward.example")
@@ -69,6 +73,7 @@ func OwnAddress() netip.Addr {
 		return conn.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()
 	}
 
+	// A network without a gateway has no default route.
 	addresses, _ := net.InterfaceAddrs() // none if it fails
 	for _, address := range addresses {
 		network, err := netip.ParsePrefix(address.String())

@@ -86,7 +86,7 @@ func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (ready Read
 	defer cancel()
 
 	health, err := s.Engine.Health(ctx)
-	if err == nil {
+	if err == nil { // a store that has just failed is not asked again
 		progress, _ := admin.Progress(ctx, s.Engine) // districts that do not answer leave the node ready
 		for _, lag := range progress.Lags {
 			ready.Behind = max(ready.Behind, lag.Behind)
@@ -96,13 +96,14 @@ func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (ready Read
 		ready.Backup = &last
 	}
 
+	// An alert about one district does not count, because the server can still do the work of the others.
 	stopsAllWrites := func(a view.Alert) bool { return a.IsDue() && a.District == "" && isAboutWrites(a) }
 	stopper := slices.IndexFunc(alerts, stopsAllWrites)
 	switch {
 	case err != nil:
 		s.Log.Error("the store is unavailable", "error", err)
 		ready.Error = errStoreDown.Error()
-	case health.UntrustedClock != nil:
+	case health.UntrustedClock != nil: // the engine then rejects commands
 		doubt := health.UntrustedClock.Doubt()
 		ready.Error = i18n.T("%v; put the clock right or, if it is right, run motcua recover clock", doubt).EN
 	case stopper >= 0:

@@ -70,6 +70,7 @@ func (s *Settings) Notifications(site string) (config notification.Config, fault
 		}
 	}
 
+	// The people of the sample city are invented, and notices to them must not reach a real mail server or gateway.
 	if s.Demo && (config.Mail != nil || config.Gateway != nil) {
 		fault("--demo sends no notifications; omit --smtp and --notification-gateway")
 	}

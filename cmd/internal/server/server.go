@@ -195,7 +195,7 @@ const shutdownTimeout = 20 * time.Second
 // releases the engine's leases. If listener fails, Run stops the background work and returns the error without waiting
 // for requests.
 func (s *Server) Run(ctx context.Context, listener net.Listener) error {
-	if s.durations == nil { // the Server was not made by New
+	if s.durations == nil { // tests build a Server without New
 		s.durations = metrics.NewSet()
 	}
 	s.isServing.Store(true)
@@ -219,7 +219,8 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	worked := make(chan error, 1)
 	go func() { worked <- s.runBackgroundWork(working) }()
 
-	// Of the three listeners, only the main one ends Run when it fails.
+	// Of the three listeners, only the main one ends Run when it fails. The failure of another is logged, and the users
+	// of the main one and the background work carry on.
 	if s.Manage != nil {
 		go func() {
 			if err := serve(manage, s.Manage); err != nil {
