@@ -224,9 +224,6 @@ func (f *sampleFlags) parse(cmd *cobra.Command) (_ *view.Sampling, err error) {
 	if err != nil {
 		return nil, notSealsError(f.sealFile)
 	}
-	if len(seals) == 0 {
-		return nil, notSealsError(f.sealFile)
-	}
 
 	for _, s := range seals {
 		f.Seals = append(f.Seals, s.Checkpoint)

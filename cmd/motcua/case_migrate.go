@@ -69,10 +69,8 @@ func (s *session) migrateCases(ctx context.Context, migration engine.Migration, 
 	if err := s.advanceTo(ctx, at); err != nil {
 		return err
 	}
-	if district != "" {
-		if err := s.within(ctx, &district); err != nil {
-			return err
-		}
+	if err := s.within(ctx, &district); err != nil {
+		return err
 	}
 
 	bar := s.app.Progress(-1, s.app.Say("migrating cases"))
