@@ -97,6 +97,7 @@ func (req *request) deskBanner() (*banner, error) {
 func (req *request) deskUndoButton(c *view.CaseDetail, seq int64) *moveButton {
 	isLatest := seq == c.Seq
 	var undo *view.Option
+	// A claim is undone by releasing the case, which leaves any later entry in place, so it need not be the latest.
 	switch {
 	case c.Journal[seq-1].Event == engine.Claim:
 		undo = findOption(c.Next, engine.Release)
@@ -110,6 +111,7 @@ func (req *request) deskUndoButton(c *view.CaseDetail, seq int64) *moveButton {
 		button.Title = req.say("Undo")
 		return &button
 	}
+	// A hand-over that cannot simply be taken back is undone by asking to reopen the case.
 	if isLatest {
 		return req.undoHandOver(c)
 	}
@@ -141,6 +143,7 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 	}
 	hasNoWork := errors.Is(err, engine.ErrDenied)
 
+	// The count of findings to follow up is an extra. A user who may not list the district's cases goes without it.
 	followUp, err := b.client.Within(b.home.District).Cases(b.ctx(), engine.Query{FollowUp: true})
 	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return err
@@ -168,6 +171,7 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 		{waitingTab, b.say("tab::Waiting elsewhere"), byTab[waitingTab]},
 		{explainTab, b.say("tab::To explain"), byTab[explainTab]},
 	}
+	// Empty tabs are hidden, but the unit's tab also shows a head the workload of the team, so they keep it.
 	tabs = slices.DeleteFunc(tabs, func(tab deskTab) bool {
 		showsTeam := tab.name == unitTab && team != nil
 		return len(tab.cases) == 0 && !showsTeam
@@ -249,6 +253,7 @@ func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.ListedCase, toExp
 		page.Counts = append(page.Counts, rowTag{Text: b.say("worklist::%d due today", n)})
 	}
 
+	// The browser's tab shows the title, so the user sees that work is waiting while they are in another tab.
 	if total := len(toDo) + toExplain; total > 0 {
 		page.Title = "(" + strconv.Itoa(total) + ") " + page.Title
 	}
@@ -333,7 +338,7 @@ func (req *request) noteVisit() time.Time {
 // complete adds the applicants to the cases that the desk shows and, with details, their moves
 // and latest entries. The work list leaves these out, because each costs a read.
 func (req *request) complete(cases []*view.ListedCase, details bool) error {
-	if len(cases) == 0 {
+	if len(cases) == 0 { // a query without IDs would not be limited to these cases
 		return nil
 	}
 

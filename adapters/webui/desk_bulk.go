@@ -92,6 +92,8 @@ func (req *request) postBulk() error {
 		return req.renderDesk(web.Status(web.CodeInvalid), notice, nil)
 	}
 
+	// A claim or an assignment changes only who has a case. Before a move, the user should see the applicants and
+	// the drafts. "do" is empty if the user has yet to choose an action, which confirmBulk then offers.
 	event := form.Get("do")
 	isImmediate := event == engine.Claim || event == engine.Assign
 	isConfirmed := event != "" && form.Has("confirmed")
@@ -204,6 +206,7 @@ func (req *request) recordBulk(selection []selectedCase) error {
 			if err == nil {
 				continue
 			}
+			// A refusal concerns one case. Any other failure ends the request, and what was recorded stays recorded.
 			if !isRefusal(err) {
 				return err
 			}
@@ -235,6 +238,8 @@ func newBatches(form url.Values, selection []selectedCase) (batches []engine.Bat
 	cmd.ID = fmt.Sprintf("%x/%s", digest, cmd.Event)
 
 	for _, s := range selection {
+		// A check box names the principal of the case's moves, who need not be the one who may assign or forward it.
+		// For those two events Command.For stays empty, so that the engine finds whom the user acts for.
 		switch cmd.Event {
 		case engine.Assign:
 			cmd.Officer = form.Get("officer")

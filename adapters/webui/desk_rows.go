@@ -36,7 +36,8 @@ func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 		row.Duty = b.say("For %s: %s", listed.ForName, view.Uncapitalise(row.Duty))
 	}
 
-	// A case of an official system is only known from its lists, so its row has no moves.
+	// A case of an official system is only known from its lists, so its row has no moves. It has at most one prompt.
+	// Without one, the remark warns if the row comes from an earlier day's list, and so may be out of date.
 	if external := listed.External; external != nil {
 		if len(listed.Prompts) > 0 {
 			row.Remark = view.Capitalise(listed.Prompts[0].Message)
@@ -65,7 +66,8 @@ func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 
 // addRemark says in a row why the case needs the user, or what has just happened to it.
 func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
-	// A row has only one remark, so the order below is that of priority.
+	// A row has room for one remark. What the case needs or lacks comes first, then a leader's newest prompt, and
+	// then what has last happened to it.
 	switch {
 	case c.Confirms:
 		row.Tags = append(row.Tags, rowTag{Text: b.say("Correction to confirm")})
@@ -80,7 +82,7 @@ func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
 		row.Remark = b.say("Still to bring: %s", strings.Join(c.Lacks, "; "))
 	case len(c.Prompts) > 0:
 		row.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
-	case row.IsNew && c.Latest.Actor == casefile.Parent:
+	case row.IsNew && c.Latest.Actor == casefile.Parent: // there is no officer to name
 		row.Remark = b.say("From an interlinked case")
 	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "":
 		row.Remark = quoteReason(&c.Latest)
@@ -120,6 +122,7 @@ func (b *deskBuilder) addMove(row *caseRow, c *view.ListedCase) {
 		row.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#findings"}
 	case option != nil:
 		row.Move = b.deskButton(c, option)
+		// The button makes such a move in one click, so a second link is needed to reach its optional fields.
 		hasOnlyOptionalFields := row.Move.FormURL == "" && len(option.Fields) > 0
 		if hasOnlyOptionalFields {
 			row.ExtrasURL = rowFormURL(row.Move.From, c.Number, option.Event)

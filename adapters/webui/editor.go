@@ -298,6 +298,7 @@ func (req *request) compareWithLast(file engine.File, draft *view.Procedure) (*s
 		return since, nil
 	}
 
+	// If the look back is denied or refused, its headline says why, and the editor is still shown with the draft.
 	lookBack, err := admin.For(req.client.Within("")).LookBack(req.ctx(), file, admin.LookBackOptions{})
 	switch {
 	case errors.Is(err, engine.ErrDenied):
@@ -369,6 +370,7 @@ func placeholderFaults(file engine.File) (faults []source.Fault) {
 	if draft.Name == skeleton.Name || draft.Name == plain.Name {
 		report("procedure")
 	}
+	// A title in one language fills both sides, so the Vietnamese side also shows the placeholder of the plain skeleton.
 	if isPlaceholderTitle(draft.Title.VI) {
 		report("title")
 	}
@@ -376,7 +378,8 @@ func placeholderFaults(file engine.File) (faults []source.Fault) {
 		report("legal.basis")
 	}
 	for _, clock := range draft.Clocks {
-		_, isWritten := positions["clocks."+clock.Name] // and not added by a template
+		// A clock that a template has added is not in the file, so the author has no line there to correct.
+		_, isWritten := positions["clocks."+clock.Name]
 		if isWritten && isPlaceholderBasis(clock.Basis) {
 			report("clocks." + clock.Name + ".basis")
 		}
@@ -413,7 +416,7 @@ func (req *request) publishFile() error {
 	_, err = admin.For(req.client).Publish(req.ctx(), file)
 	var sourceErr *source.Error
 	switch {
-	case errors.As(err, &sourceErr):
+	case errors.As(err, &sourceErr): // these faults have positions, so the editor can show them at their lines
 		return req.renderEditor(file, nil, sourceErr.Faults...)
 	case isRefusal(err) || errors.Is(err, engine.ErrDenied):
 		req.withheld = err // an error page would lose the text

@@ -81,6 +81,7 @@ func (req *request) showAnnex() error {
 		}
 	}
 
+	// Stale says that the user has confirmed an outdated preview. The page has one banner, and a refusal goes first.
 	page.Notice = cmp.Or(page.Notice, page.Stale)
 	return req.render(status, "editor_annex.html", page)
 }
@@ -203,6 +204,7 @@ func (req *request) addAnnexDrafts(page *annexPage, form *inputs, bodies map[int
 	var choices []view.Choice
 	var sound []string // the tables that have no problems and lose nothing, which are ticked at first
 	for _, table := range page.Report.Procedures {
+		// An unchanged table gives the user nothing to choose, so it is just counted, and its problems are remarks.
 		if table.IsUnchanged {
 			page.Unchanged++
 			page.Remarks = slices.Compact(append(page.Remarks, table.Problems...))
@@ -210,7 +212,7 @@ func (req *request) addAnnexDrafts(page *annexPage, form *inputs, bodies map[int
 		}
 
 		draft := annexDraft{Procedure: table, ID: strconv.Itoa(table.Index), Body: bodies[table.Index]}
-		if table.Amends == 0 {
+		if table.Amends == 0 { // there is no earlier version to compare it with
 			page.New++
 		} else {
 			page.Amended++

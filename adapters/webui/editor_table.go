@@ -81,12 +81,14 @@ func (req *request) addTable(page *editorPage, cells *source.Table) {
 		}
 	}
 
+	// "add" is the button that inserts a step. A table without steps gets a row anyway, to type the first one into.
 	if after, err := strconv.Atoi(req.r.PostForm.Get("add")); err == nil {
 		table.insertEmptyStep(after)
 	} else if len(table.Rows) == 0 {
 		table.insertEmptyStep(0)
 	}
 	table.Documents = append(table.Documents, source.TableItem{})
+	// A new field starts out as personal, the safer default: its values stay out of the journal, and can be erased.
 	table.Fields = append(table.Fields, source.TableItem{Type: string(procedure.String), IsPersonal: true})
 	for _, fieldType := range fieldTypes {
 		table.Types = append(table.Types, view.Choice{Value: string(fieldType.name), Title: fieldType.title.In(req.lang)})
@@ -104,6 +106,7 @@ func (req *request) addTable(page *editorPage, cells *source.Table) {
 		page.Warnings -= before - len(page.Faults)
 	}
 
+	// The linter tells the author to write the key "decides", which the user of a table does not see.
 	if table.Decides == 0 {
 		req.askForDecidingStep(page)
 	}
@@ -162,7 +165,7 @@ func (req *request) applyCells(form url.Values) error {
 		return nil
 	}
 	table := source.ReadTable([]byte(form.Get("text")), req.lang)
-	if table == nil {
+	if table == nil { // the editor sends cells only with a text that fits a table, so the form was altered
 		return unreadableForm(nil)
 	}
 

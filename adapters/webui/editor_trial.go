@@ -56,7 +56,7 @@ func (req *request) runTrial() error {
 	if err != nil {
 		return err
 	}
-	if req.redirectToGet() {
+	if req.redirectToGet() { // the run then happens on the GET, so that Back does not ask to resubmit
 		return nil
 	}
 
@@ -118,6 +118,7 @@ func (t *trialRun) advance(form url.Values) (trialPage, error) {
 		}
 	}
 
+	// If the step was refused or only its form was opened, the page keeps the actor and the time that the user chose.
 	hasAdvanced := len(t.steps) > replayed
 	if hasAdvanced || onlyNavigates {
 		return t.buildPage(notice, open, "", "") // suggest a new actor and time
@@ -170,7 +171,7 @@ func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err 
 	step.Set("at", form.Get("at"))
 	step.Set("case", t.current.Number)
 
-	if event != "" {
+	if event != "" { // a step that only lets time pass has no form
 		t.user.Officer = form.Get("actor")
 		if open, err = t.buildForm(event, step); err != nil {
 			return nil, nil, err
@@ -379,7 +380,7 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 			return page, err
 		}
 		page.Since = t.cal.Local(t.now).Format(dateTimeLocal)
-	} else if open == nil {
+	} else if open == nil { // opening the case is all that can be done, so its form is shown at once
 		if open, err = t.buildForm(procedure.OpenEvent, url.Values{}); err != nil {
 			return page, err
 		}
@@ -443,7 +444,7 @@ func (t *trialRun) optionsOf(actor string) ([]view.Option, error) {
 // suggestTime proposes a time for the next step, usually a little later than now. If only time can advance the case
 // and the step's limit is still ahead, it proposes the minute after that limit.
 func (t *trialRun) suggestTime(idle bool) time.Time {
-	if t.current.ID == "" {
+	if t.current.ID == "" { // the case is yet to be opened, which is proposed for office hours
 		return t.cal.NextOpen(t.now)
 	}
 	due := deref(t.current.StepDue)
@@ -456,7 +457,7 @@ func (t *trialRun) suggestTime(idle bool) time.Time {
 	at := t.now.Add(time.Minute)
 	for _, minutes := range []int64{5, 15, 60} {
 		later, _, err := t.cal.Due(calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, t.now, nil)
-		if err != nil {
+		if err != nil { // the delay ends outside the calendar, so a shorter one stands
 			continue
 		}
 		if !hasLimitAhead || later.Before(due) {

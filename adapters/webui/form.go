@@ -213,6 +213,7 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 	form.HasNoDraft = req.isElsewhere(form.receivedFor)
 	form.Title = option.Title
 	form.Warning = req.warning(option)
+	// Other options have previews too, but the correction page and the note of a pending request show those.
 	if option.Event == engine.Decline {
 		form.Preview = option.Preview
 	}
@@ -301,10 +302,13 @@ func (req *request) newField(asked *view.FormField) formField {
 		field.Input = "file"
 		field.OnPaper = onPaperPrefix + asked.Name
 		field.IsAwaited = asked.IsAwaited
+		// A document that the applicant was asked for is not shown as optional, even if the move can do without it.
 		field.Optional = field.Optional && !asked.IsAwaited
+		// The office's own papers are not received, so they need no box "received on paper". A required one keeps
+		// the box, because otherwise the move could not be made without a file.
 		isWrittenByOffice := asked.Name == procedure.Draft || asked.Name == procedure.Signed
 		if field.Optional && isWrittenByOffice {
-			field.OnPaper = "" // nothing is received
+			field.OnPaper = ""
 		}
 	case casefile.LacksField:
 		field.Name = "lacks"
@@ -335,6 +339,7 @@ func (req *request) adaptToType(field *formField, asked *view.FormField) {
 	case procedure.Integer, procedure.Money, procedure.Decimal:
 		field.Name = numberPrefix + asked.Name
 		field.Input = "number"
+		// Money has no currency of its own, so one is shown only in Viet Nam, and not if the title already names it.
 		currency := req.say("VND")
 		isInVND := valueType == procedure.Money && req.cal.Zone().IsVietnam()
 		if isInVND && !strings.Contains(asked.Title, "("+currency+")") {

@@ -29,10 +29,11 @@ const (
 // however often the form is shown again. A file that cannot be stored withholds the form.
 func (req *request) parseForm() error {
 	r := req.r
-	if r.PostForm != nil {
+	if r.PostForm != nil { // the body can be read only once
 		return nil
 	}
 
+	// Only a multipart form can have files, so any other gets the far smaller limit of text.
 	if !strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") {
 		r.Body = http.MaxBytesReader(req.w, r.Body, maxTextBytes)
 		if err := r.ParseForm(); err != nil {

@@ -74,12 +74,12 @@ func (req *request) showDocs() error {
 	req.lang = i18n.EN
 	name := cmp.Or(req.r.PathValue("name"), docsIndex)
 	file, source, err := req.readDoc(name)
-	if err != nil {
+	if err != nil { // the name comes from the URL, so a file that cannot be read is taken for a wrong address
 		return errNoPage
 	}
 
 	if path.Ext(name) != ".md" {
-		// An SVG has its own styles.
+		// The file is a picture. An SVG has inline styles, which the policy of the pages would block.
 		req.w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
 		http.ServeFileFS(req.w, req.r, req.Docs, name)
 		return nil

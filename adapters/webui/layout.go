@@ -63,7 +63,8 @@ func (req *request) addNavigation(header *layout, current string) {
 
 	district := req.user.District
 	audit := link("/audit", req.say("Audit"))
-	// The main bar gets at most one of these two tabs. An administrator who may audit finds that page in the menu.
+	// The main bar gets the tab of the user's own job: Admin for an administrator, or else Audit for an auditor, who is
+	// known by the right to export. Anybody else who may audit finds that page in the menu.
 	switch {
 	case req.can(auth.OpDistrictLoad, district):
 		header.Tabs = append(header.Tabs, link("/admin", req.say("Admin")))
@@ -71,6 +72,7 @@ func (req *request) addNavigation(header *layout, current string) {
 		header.Tabs = append(header.Tabs, audit)
 	}
 
+	// The register lists the cases that are received here, and a district that runs no procedure receives none.
 	if len(req.home.Procedures) > 0 && req.can(auth.OpCaseList, district) {
 		header.Menu = append(header.Menu, link("/register", req.say("Case register")))
 	}

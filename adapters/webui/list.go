@@ -85,8 +85,8 @@ func (req *request) loadLists(part *listsPart) error {
 	}
 
 	// A list with warnings always gets a line. While the lists are doubted nothing is loaded, so the others get none.
-	// After a load, a line is also given to each list that was not simply added, and to the last one in the order of
-	// system, day and file.
+	// An upload can have the lists of many days, and a line for each would bury the unusual ones. So of those that were
+	// simply added, only the last list of the upload, in the order of system, day and file, gets a line.
 	for i, list := range doc.Lists {
 		isNoteworthy := list.Effect != external.ListAdded || i == len(doc.Lists)-1
 		if len(list.Warnings) > 0 || (isNoteworthy && !part.IsDoubted) {
@@ -117,6 +117,8 @@ func (req *request) completeLists(part *listsPart, district string) error {
 	part.MayLoad = isHome && req.can(auth.OpCaseExternal, district)
 	part.MayMatch = req.can(auth.OpDistrictLoad, district)
 
+	// The date of the latest list has two sources, because a user may be allowed to load lists but not to see the
+	// report, or the other way round.
 	var latest calendar.Date
 	if part.MayLoad {
 		stored, err := client.CheckLists(req.ctx(), "", nil) // without lists, it describes the stored ones

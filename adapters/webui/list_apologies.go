@@ -49,7 +49,9 @@ func (req *request) showApologies() error {
 		if err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return err
 		}
-		isOnRecord := slip.Due != "" // only the apology for one of the engine's own cases has a date already
+		// The URL can also name one of the engine's own cases. Its apology is on record, which shows in its having a
+		// date already, and must not be printed with another date or reason.
+		isOnRecord := slip.Due != ""
 		if errors.Is(err, engine.ErrNotFound) || isOnRecord {
 			ticked.refuse("Case %s needs no apology.", code)
 			continue
@@ -100,7 +102,7 @@ func (req *request) askApologyCases(form *inputs, report *view.DailyReport) *inp
 	isFirstVisit := !form.posted.Has("case") && !form.posted.Has("reason")
 	for _, worklist := range report.Worklists() {
 		for _, row := range worklist.Rows {
-			if row.Doubted {
+			if row.Doubted { // the list may be wrong about this case, so there may be no delay to apologise for
 				continue
 			}
 			title := externallist.Number(row.Code) + ", " + row.When(*report).In(req.lang)

@@ -119,6 +119,7 @@ func (p *lookupPage) fill(req *request, progress *view.Progress) {
 
 	// Fold drops spaces and punctuation, including a plus sign, so Viet Nam's country code first becomes the prefix 0.
 	p.Dial = i18n.Fold(strings.Replace(progress.Desk.Phone, "+84", "0", 1))
+	// NextOpen is zero if the calendar has no working day ahead. The page then gives no hours.
 	if open := cal.NextOpen(progress.Now); !open.IsZero() {
 		day := cal.DateOf(open)
 		weekday := i18n.Weekday(day.Weekday()).In(req.lang)
@@ -173,6 +174,7 @@ func (req *request) applicantStages(progress *view.Progress) []stage {
 	result := stage{Title: req.say("Collect the result"), Ahead: true}
 
 	switch {
+	// An applicant who must still bring documents is not yet told to collect the result.
 	case progress.IsReady && len(progress.Lacks) == 0:
 		result.Current = true
 		result.Ahead = false
@@ -189,7 +191,7 @@ func (req *request) applicantStages(progress *view.Progress) []stage {
 		latest := progress.Stages[len(progress.Stages)-1]
 		waiting.Note = req.say("Since %s", day(latest.Since))
 		work.Ahead = true
-		if progress.Promised == nil {
+		if progress.Promised == nil { // no time limit gives a date while the case waits
 			result.Note = req.say("You will get a date once the case is complete")
 		}
 		return []stage{received, waiting, work, result}

@@ -31,11 +31,14 @@ func (req *request) supply() error {
 // renderFailedSupply shows the look-up page with the reason why no document was received.
 func (req *request) renderFailedSupply(page lookupPage, err error) error {
 	code, status := web.Classify(err)
-	if code == web.CodeSignedOut || code == web.CodeTooManyAttempts { // the receipt was not accepted
+	// The receipt was not accepted, so there is no case to show, and the body of a stranger is left unread.
+	if code == web.CodeSignedOut || code == web.CodeTooManyAttempts {
 		status, page.Error = req.lookupFailure(err)
 		return req.renderLookup(status, page)
 	}
 
+	// An applicant can act on what is wrong with a file, so that is passed on. For the engine's other refusals, such as
+	// that the case has changed since the page was shown, they are told what to do instead.
 	var reason string
 	switch {
 	case errors.Is(err, engine.ErrInvalid):

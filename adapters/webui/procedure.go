@@ -140,7 +140,7 @@ func (req *request) showProcedure() error {
 // last by name, at the district.
 func (req *request) addDistrictUse(page *procedurePage, version int, adoption view.Adoption) {
 	use := districtUse{District: adoption.DistrictTitle}
-	if !adoption.Since.IsZero() {
+	if !adoption.Since.IsZero() { // zero means that the district has run it from the beginning
 		use.Since = req.cal.Zone().Format(adoption.Since, "{date}")
 	}
 

@@ -125,7 +125,7 @@ func (req *request) askAdoption(page *adoptPage, form *inputs) (admin.Adoption, 
 		Cancel:    page.Undo == "cancel",
 		Withdraw:  page.Undo == "withdraw",
 	}
-	if !adoption.Cancel {
+	if !adoption.Cancel { // cancelling drops a scheduled change, so it has no date of its own
 		page.On = form.ask("on", "date", req.say("From"), "").hint(req.say("empty: as soon as possible"))
 		adoption.On = page.On.date()
 	}
@@ -140,7 +140,9 @@ func (req *request) askAdoption(page *adoptPage, form *inputs) (admin.Adoption, 
 	}
 
 	// Without districts, the engine chooses among all of them. That is for a central administrator, so anybody
-	// else names their own wards. An adoption also names the ward if there is only one.
+	// else names their own wards. If there is only one ward, the user was not asked where, and the engine's choice
+	// could leave it out, so an adoption names it. A central undo does not, because a withdrawal bars the version
+	// only if it is for all districts.
 	isCentral := req.can(auth.OpProcedurePublish, "")
 	adoptsInOnlyWard := len(wards) == 1 && page.Undo == ""
 	if !isCentral || adoptsInOnlyWard {

@@ -61,6 +61,7 @@ func (req *request) reassign() error {
 
 	isPreview := req.r.Method != http.MethodPost
 	result, err := req.client.Reassign(req.ctx(), engine.Reassignment{From: from, To: to, DryRun: isPreview})
+	// The user can choose another receiver, or try again once the clock is confirmed, so these errors keep the form.
 	if errors.Is(err, engine.ErrInvalid) || web.IsClockUntrusted(err) {
 		status, notice := req.rejection(err)
 		page.Notice = notice

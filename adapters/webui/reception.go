@@ -82,7 +82,7 @@ func (req *request) addDistricts(p *reception) error {
 	chosen := req.r.FormValue("district")
 	if i := slices.IndexFunc(p.Districts, func(d view.Choice) bool { return d.Value == chosen }); i >= 0 {
 		p.Elsewhere = p.Districts[i]
-	} else if req.isElsewhere(chosen) {
+	} else if req.isElsewhere(chosen) { // the request names a district that the page does not offer
 		return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("you cannot receive cases for that district")}
 	}
 
@@ -107,6 +107,7 @@ func (req *request) addProcedures(p *reception) error {
 			return err
 		}
 		for _, version := range all.Procedures {
+			// The client is confined to the other district, so Districts is empty unless that one runs the version.
 			if len(version.Districts) > 0 {
 				p.Procedures = append(p.Procedures, view.Choice{Value: version.Procedure, Title: version.Title})
 			}
@@ -171,7 +172,7 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 		return err
 	}
 	warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone())
-	if page.Notice == nil && !warning.IsZero() {
+	if page.Notice == nil && !warning.IsZero() { // there is one banner, and the result of the user's action goes first
 		page.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
 	}
 	// Only the competent district's own desk may open such a case, so there is no district to choose.
@@ -208,6 +209,7 @@ func (p *reception) arrange(form *moveForm) {
 		switch {
 		case field.Input == "file":
 			p.Documents = append(p.Documents, field)
+		// Most cases need neither an optional yes-or-no answer nor a named officer, so these are folded away.
 		case field.Optional && (field.IsYesOrNo || field.Name == "officer"):
 			p.Circumstances = append(p.Circumstances, field)
 		case len(field.Choices) > 0:
@@ -219,6 +221,7 @@ func (p *reception) arrange(form *moveForm) {
 			p.Inputs = append(p.Inputs, field)
 		}
 
+		// The part for an earlier time of receipt asks for a reason too, and must not add a second input of that name.
 		if field.Name == valuePrefix+engine.Reason {
 			p.HasReason = true
 		}

@@ -94,7 +94,8 @@ func (req *request) setUp() error {
 		return err
 	}
 
-	// The form may have lists, and the link stands for a sign-in. Not every connection supports deadlines.
+	// An anonymous caller gets only seconds to send a body. The link stands for a sign-in, and the form may have lists,
+	// so a request with a body gets longer. Not every connection supports deadlines.
 	if req.r.ContentLength != 0 {
 		_ = http.NewResponseController(req.w).SetReadDeadline(time.Now().Add(time.Minute))
 	}
@@ -237,7 +238,8 @@ func (s *setup) askStaff() {
 
 	rows := s.keptRows()
 	pasted, skipped := parseStaff(s.posted.Get("pasted"))
-	// A row that is pasted twice at once is reported. A row that the table already has is dropped silently.
+	// Two equal rows in one paste may be namesakes, so the user is told that only one was taken. A row that the table
+	// already has is dropped silently, so that a sheet can be pasted again with additions.
 	for i, row := range pasted {
 		if slices.Contains(pasted[:i], row) {
 			s.page.Repeated = append(s.page.Repeated, row.Name)
@@ -390,7 +392,8 @@ func (s *setup) askUnits() {
 				continue
 			}
 			merge := view.Choice{Value: unit.ID + " " + other.Title.VI, Title: other.Title.VI}
-			// A title that abbreviates another probably names the same unit, so that merge is offered as likely.
+			// A title that abbreviates another probably names the same unit, so that merge is offered as likely. A merge
+			// keeps the other unit's title, so the likely one must not lead to a shorter title.
 			if len(merge.Title) >= len(row.Title) && organisation.Abbreviates(row.Title, merge.Title) {
 				row.Likely = append(row.Likely, merge)
 			} else {
@@ -443,6 +446,8 @@ func (s *setup) askProcedures() error {
 	}
 	s.page.Procedures = ticked
 
+	// The catalogue is long, so only the ticked and the common procedures are shown at once. def is nil for a procedure
+	// that motcua does not ship.
 	for _, choice := range ticked.Choices {
 		switch def := shipped()[choice.Value]; {
 		case def != nil && slices.Equal(def.Open.By, []string{procedure.ByParent}): // it comes with its parent
@@ -484,7 +489,7 @@ func (s *setup) completeStaff() {
 		hasRole := slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(member.Login) })
 		if !hasRole {
 			s.file.SetPost(member.unit, member.Login, []string{organisation.ListReader})
-			if len(s.page.Roles) > 0 {
+			if len(s.page.Roles) > 0 { // until roles are asked for, nearly every row would get this remark
 				remarks = append(remarks, s.say("has no role in any procedure; can only read"))
 			}
 		}

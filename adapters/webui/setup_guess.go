@@ -36,7 +36,7 @@ var outsideRoles = []string{"elsewhere", "verifier", "fire_police", "infrastruct
 // suggest returns the likely answer for a role, in the form of [change.fillRoles], or "".
 func (s *setup) suggest(role neededRole) string {
 	found := s.usuallyHolding(role.Name)
-	if found == nil {
+	if found == nil { // nobody on the staff fits, so suggest an outside body if the role usually belongs to one
 		if slices.Contains(outsideRoles, role.Name) {
 			return outsideUnit
 		}
@@ -56,7 +56,8 @@ func (s *setup) suggest(role neededRole) string {
 		return first.post()
 	}
 
-	// A unit as the answer gives the role to all its officers, which suits a unit in which several of them match.
+	// A role that only receives child cases is answered with a unit. For any other, a unit as the answer gives the role
+	// to all its officers, which suits a unit in which several of them match.
 	severalInUnit := len(found) > 1 && found[1].unit == first.unit
 	if !role.needsPerson || severalInUnit {
 		return first.unit

@@ -154,6 +154,7 @@ func columnsOf(cells []string) map[string]int {
 		delete(columns, "name")
 	}
 
+	// A person's row can have a cell that looks like the heading of a unit or a post, so a heading needs a name column.
 	_, hasName := columns["name"]
 	_, hasGiven := columns["given"]
 	if !hasName && !hasGiven {
@@ -185,6 +186,7 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 
 	joinedName := strings.TrimSpace(cell("family") + " " + cell("given"))
 	row.Name = leadingNumber.ReplaceAllString(cmp.Or(cell("name"), joinedName), "")
+	// Staff lists often have names in capitals. Any other name keeps the spelling that it was given.
 	if row.Name == strings.ToUpper(row.Name) {
 		row.Name = cases.Title(language.Vietnamese).String(row.Name)
 	}

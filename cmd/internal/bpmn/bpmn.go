@@ -154,6 +154,7 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 		// "everywhere", because its arrow would be repeated at nearly every task.
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
 			c.notes = append(c.notes, g.say("Also possible: %s", move.Title))
+		// A move that the passing of time makes is a boundary timer in BPMN. Other automatic moves are plain arrows.
 		case move.Automatic() && slices.Contains(timeTriggers, move.After.Kind):
 			c.timers = append(c.timers, timer{move.After.Text().In(g.lang), exits})
 		default:
@@ -277,7 +278,7 @@ func (g *drawing) writeDiagram(out *xmlLines) {
 	}
 	for _, n := range g.nodes {
 		attrs := ""
-		if n.kind == "exclusiveGateway" {
+		if n.kind == "exclusiveGateway" { // without the attribute, a tool may draw an empty diamond instead of the X
 			attrs = ` isMarkerVisible="true"`
 		}
 		shape(n.id, attrs, n.box, n.label)

@@ -237,6 +237,7 @@ func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
 		label = box{l.labelX, row - textHeight(name) - 4, labelWidth, textHeight(name)}
 	}
 
+	// Each exit that ends the case gets an end event of its own, so that it needs no line across the diagram.
 	if way.to.Final() {
 		end := l.addEvent(l.column, "endEvent", way.to.Title.In(l.lang), point{l.labelX + labelWidth + 44, row})
 		l.connect(from, end, name, label, append(points, end.left())...)
@@ -245,6 +246,7 @@ func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
 
 	turn := point{l.gutterX, row}
 	l.gutterX += gap
+	// Only the level way to the next column has nothing in its path. Any other takes a track above the tasks.
 	isDirect := row == lane.level && way.to == l.next
 	l.later = append(l.later, func() {
 		task := l.taskOf(way.to)

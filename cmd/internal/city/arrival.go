@@ -115,7 +115,7 @@ func (c *City) openCase(at site, actor string, filed application, script func(*p
 	for range maxAttempts {
 		c.fillCommand(&opening.Command, at, at.Open, at.target(at.Open, ""))
 		maps.Copy(opening.Values, filed.values)
-		if c.Live {
+		if c.Live { // visitors see the cases, so the applicants give their address and telephone number
 			for _, need := range at.Open.Contact {
 				opening.Values[need.Name] = contact(need.Name, c.applicants)
 			}

@@ -85,7 +85,7 @@ func demandRework(p *process) {
 		p.advanceUntil(afterReading, p.addOptional, anotherUnitCanReturn)
 		lastReturner = p.latest.Holder.Unit
 		reworkedState = p.returnTarget()
-		if round == 0 {
+		if round == 0 { // the label begins with the first returner's visit, not with the steps that led there
 			since = p.activeSince
 		}
 		p.mustWait(afterReading)
@@ -291,7 +291,7 @@ func bounceBetweenDivisions(p *process) {
 			theirs = append(theirs, u.ID)
 		}
 	}
-	p.require(len(ours) > 0 && len(theirs) > 1)
+	p.require(len(ours) > 0 && len(theirs) > 1) // two units a side, with the holder, or just a pair of units would loop
 	ours = append(ours, here.ID)
 	since := p.activeSince
 	for i := range 2*p.city.intParameter("ping-pong", "returns", 2) + 1 {

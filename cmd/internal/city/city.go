@@ -184,7 +184,7 @@ func (c *City) addDistrict(ctx context.Context, file File, parsed *organisation.
 	if err != nil {
 		return err
 	}
-	if len(parsed.Procedures) == 0 {
+	if len(parsed.Procedures) == 0 { // it opens no cases, so there is nothing to play in it
 		return nil
 	}
 
@@ -279,6 +279,7 @@ func (c *City) runEvent(next event) {
 			return
 		}
 	}
+	// A sweep fires the engine's timers and delivers child cases, so an event must not run long after the last one.
 	if c.now.Sub(c.lastSweep) >= sweepInterval {
 		c.err = c.sweep()
 		if c.err != nil {

@@ -34,6 +34,7 @@ func (p *process) declareClosure(day calendar.Date) {
 	c, d := p.city, p.district
 	isWorkingDay := len(d.cal.Hours(day)) > 0
 	p.require(!c.Live) // the district's file lacks what visitors have changed
+	// Closing a day off would move no due date. The gap keeps closures rare, however often the scenario is drawn.
 	p.require(isWorkingDay && (d.lastClosure == 0 || day > d.lastClosure+20))
 
 	// The timers are compared before and after the closure, to find the delays that it has lifted.
@@ -98,6 +99,7 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 				list = append(list, overdueTimer{p, clock.Name, clock.Due})
 			}
 		}
+		// While a case waits for somebody else, the limit of its step is not the holder's to meet.
 		isStepOverdue := seen.WaitsFor == "" && !seen.Due.IsZero() && seen.Due.Before(c.now)
 		if isStepOverdue {
 			list = append(list, overdueTimer{p, procedure.VisitClock, seen.Due})

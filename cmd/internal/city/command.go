@@ -56,7 +56,7 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 	if len(entry.ChildRequests) > 0 || entry.Outcome != "" {
 		p.must(p.city.sweep()) // delivers the requests for child cases, or the outcome, at once
 	}
-	if entry.Kind == casefile.Stayed {
+	if entry.Kind == casefile.Stayed { // the holder keeps the case but has worked on it, so it is not shelved
 		p.hasWorked = true
 	}
 
@@ -73,7 +73,7 @@ func (p *process) noteMove(option *casefile.Option, cmd *engine.Command, entry *
 	p.movesMade[option.Event] = true
 	p.noteActor(cmd)
 
-	branch := &option.Move.Branches[max(entry.Branch, 1)-1]
+	branch := &option.Move.Branches[max(entry.Branch, 1)-1] // Branch counts from 1, and is 0 if the move has only one
 	if branch.SendsBack {
 		p.returns++
 	}
@@ -83,7 +83,7 @@ func (p *process) noteMove(option *casefile.Option, cmd *engine.Command, entry *
 	if slices.Contains(entry.Issued, procedure.Apology) {
 		p.apologised = true
 	}
-	if entry.To != "" {
+	if entry.To != "" { // the visit ends; if the case comes back, chooseOfficer prefers the same officer
 		p.lastAssignee[p.visitKey()] = p.assignee
 	}
 }
@@ -113,6 +113,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 		if field := at.Field(need.Name); field != nil && field.FromParent { // only a parent case may set it
 			continue
 		}
+		// Simulated officers give a reason whenever a move takes one. Other optional inputs vary from case to case.
 		isAlwaysGiven := !need.Optional || need.Name == procedure.NeedReason
 		if isAlwaysGiven || c.chance(50) {
 			c.addInput(cmd, at, need.Name)
@@ -127,6 +128,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 		cmd.Unit = pick(c, units)
 	}
 	for _, child := range next.Opens {
+		// A child without At goes to the unit that its own procedure is bound to.
 		if units := at.unitsOf(child.At); child.At != "" && len(units) > 1 {
 			cmd.ChildUnits[child.Name] = pick(c, units)
 		}
@@ -180,7 +182,7 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 		for _, name := range refusal.Names {
 			c.addInput(cmd, at, name)
 		}
-		return countInputs() > before
+		return countInputs() > before // otherwise the refusal was not about an input that addInput could add
 
 	case casefile.CodeNameTheUnit:
 		// The refusal may list the units among which the command must choose.
@@ -195,9 +197,10 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 		}
 
 	case casefile.CodeGuard:
+		// Other values may pass the guard, if the move takes any. One time in five, the actor gives up instead.
 		isField := func(need procedure.Need) bool { return at.Field(need.Name) != nil }
 		if slices.ContainsFunc(mv.Needs, isField) && c.chance(80) {
-			c.redrawChoices(cmd, at, mv) // other values may pass the guard
+			c.redrawChoices(cmd, at, mv)
 			return true
 		}
 	}
