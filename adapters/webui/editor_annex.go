@@ -111,7 +111,7 @@ func (req *request) processAnnexForm(page *annexPage) error {
 	if err := req.readAnnex(page, &form); err != nil {
 		return err
 	}
-	if !page.CanPublish || page.Report == nil {
+	if !page.CanPublish {
 		return nil
 	}
 	return req.adoptAnnex(page, &form)
