@@ -42,8 +42,7 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 		return nil, err
 	}
 
-	// On a retry, the case that this very opening has made exists, and is not its duplicate. Its id is derived as in
-	// openCase: from the key if there is one, and otherwise from the command's id.
+	// On a retry, the case that this very opening has made exists, and is not its duplicate.
 	if o.Key != "" {
 		self = lookup.KeyedID(described.File.District, o.Key)
 	}

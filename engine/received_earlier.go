@@ -215,8 +215,8 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 		return nil
 	}
 
-	// If only the version in force is confidential, the case gets that one, or an earlier receipt would show the case to
-	// officers who may not see it. inForce is 0 if the district has dropped the procedure since the receipt.
+	// If only the version in force is confidential, the case gets that one, so that an earlier receipt cannot widen
+	// who sees it. inForce is 0 if the district has dropped the procedure since the receipt.
 	inForce := state.Timeline.At(req.now).Version(atReceipt.Name)
 	if inForce > 0 && !atReceipt.Confidential {
 		current, err := x.Districts.Procedure(ctx, atReceipt.Name, inForce)

@@ -97,7 +97,7 @@ func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) 
 			return slip, false, err
 		}
 	}
-	// The slip of a child case shows the applicant and the values of its root. The right to those is not required:
+	// A slip that is addressed to the root shows the root's applicant and values. The right to those is not required:
 	// without it, the slip keeps the child's own applicant.
 	if subject.Root != nil {
 		if err := c.Read.AddPrivate(ctx, subject.Root); err != nil {

@@ -137,7 +137,7 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 	}
 
 	// Cases are counted in every district, because the best one is chosen among all. Rights decide what is shown.
-	// Whoever adopts versions sees the open cases even without the right to reports, since those keep their old version.
+	// Whoever adopts versions sees the open cases even without the right to reports, since those keep their version.
 	withPost := districts.NamesOf(scope)
 	for i := range covered {
 		d := &covered[i]
