@@ -65,6 +65,7 @@ func (p *process) slowestUnit(from, to time.Time) (unit string, isOver bool) {
 	for _, period := range p.owed {
 		minutes := p.staffedMinutes(period.unit, calendar.Later(period.from, from), calendar.Sooner(period.to, to))
 		usedByUnit[period.unit] += minutes
+		// A wait for others has no unit to blame, and a step without a limit cannot be overrun.
 		if period.unit != "" && period.allowed > 0 {
 			usedInStep[period.step] += minutes
 			allowedInStep[period.step] = max(allowedInStep[period.step], period.allowed)
@@ -115,12 +116,14 @@ func (p *process) currentRun() (started time.Time) {
 // mergeDelays leaves one label for each episode of delay: one run of a clock, for one unit. It drops a delay that
 // began during a loop of the same unit in that case.
 func mergeDelays(labels []Label) []Label {
+	// A delay that no unit is blamed for belongs to no unit's episode, and is kept as it is.
 	isDelay := func(l Label) bool {
 		return (l.Indicator == "overdue" || l.Indicator == "idle") && len(l.Units) > 0
 	}
 
 	merged := slices.DeleteFunc(slices.Clone(labels), isDelay)
 	for _, label := range labels {
+		// The engine reports a delay inside a loop as part of the loop's finding, so no finding would match its label.
 		if !isDelay(label) || slices.ContainsFunc(labels, label.liesInside) {
 			continue
 		}

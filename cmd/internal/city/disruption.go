@@ -148,6 +148,7 @@ func mergeOffices(text string) string {
 	var oldUnits, writers, keptLines []string
 	for line := range strings.Lines(text) {
 		before, officers, isUnit := strings.Cut(line, "officers: {")
+		// The offices are recognised by their writers. Each unit takes one line of the file.
 		if !isUnit || !strings.Contains(officers, "[writer]") {
 			keptLines = append(keptLines, line)
 			continue

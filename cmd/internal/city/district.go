@@ -281,7 +281,8 @@ func (c *City) replaceOfficer(d *district) {
 	newcomer := &newcomers[i]
 	leaver := pick(c, candidates)
 
-	// The file lists an officer either with roles only, or with a name and a login.
+	// The file lists an officer either with roles only, or with a name and a login. The first character of the match
+	// is a space or a brace, so that an id which merely ends like the leaver's is left alone.
 	post := regexp.MustCompile(`[ {]` + leaver + `: (?:\[|\{name: [^,]+, login: [^,]+,)`)
 	d.text = post.ReplaceAllStringFunc(d.text, func(match string) string {
 		delimiter := match[:1]
@@ -333,8 +334,10 @@ func (c *City) reload(d *district) error {
 		return err
 	}
 
+	// handOverLeaversCase would label the unit's later work as ambiguous, but neglect after a disruption must still be
+	// found. The scripts of the cases find new officers by themselves; see takeOn.
 	if !d.disruptedAt.IsZero() {
-		return nil // a disruption is announced, so it excuses nothing here
+		return nil
 	}
 	for _, moved := range loaded.Districts[0].Reorganised {
 		if err := c.handOverLeaversCase(d, moved.Case, moved.To.Unit); err != nil {
@@ -362,6 +365,7 @@ func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 		return err
 	}
 	if !isAssigned {
+		// No officer has the case through no fault of the unit, so this label blames nobody.
 		label.Case = id
 		label.Indicator = "idle"
 		label.Units = nil
@@ -379,6 +383,8 @@ func (d *district) reassign(id, unitID string) (bool, error) {
 		return false, nil // the unit has no head, or nobody stands in for an absent one
 	}
 
+	// Units list their heads first, so going backwards leaves the head as the last resort. The engine decides who may
+	// take the case, and a refusal only means that the next officer is tried.
 	for _, officer := range slices.Backward(unit.Officers) {
 		cmd := engine.Command{Event: engine.Assign, Actor: actor, For: onBehalfOf, Officer: officer.ID, At: c.now}
 		_, refusal, err := c.send(func() (engine.Result, error) { return d.client.Do(c.ctx, id, cmd) })

@@ -48,7 +48,7 @@ func HabitDistricts(framework *finding.Framework, only string) (files []File) {
 func (h habit) schedule(all *workload) {
 	town := all.City
 	starts := h.periodStarts(all)
-	isControl := all.chance(50) && len(starts) > 1
+	isControl := all.chance(50) && len(starts) > 1 // a single period must not be spent on the control
 
 	for _, from := range starts {
 		period := &workload{all.site, town, from}
@@ -58,8 +58,10 @@ func (h habit) schedule(all *workload) {
 			label.Control = true
 		} else {
 			h.misconduct(period)
-			label.Control = finding.FamilyOf(h.indicator) != finding.OfficeHabits // see voidOld
-			if h.unit != "" {
+			// The one habit whose indicator is of another family is voidOld. No indicator judges the move that it uses,
+			// so even its misconduct must give no finding.
+			label.Control = finding.FamilyOf(h.indicator) != finding.OfficeHabits
+			if h.unit != "" { // some habits are not the work of one unit
 				label.Units = []string{h.unit}
 			}
 		}

@@ -171,16 +171,17 @@ func extendOnce(p *process) {
 // extendUnduly extends a limit without a reason, or after it has expired, or twice.
 func extendUnduly(p *process) {
 	edit := p.addOptional
+	// The extension must not come before this instant. It matters only for the extension after the expiry.
 	over := func() time.Time { return p.city.now }
 	switch p.city.between(0, 2) {
-	case 0:
+	case 0: // without a reason
 		p.runUntilCanExtend()
 		edit = p.omitOptional
-	case 1:
+	case 1: // after the expiry
 		p.runUntilCanExtend()
 		over = p.firstClockDue()
 		p.idlePast(over, 1, 8)
-	default:
+	default: // twice
 		extendOnce(p)
 	}
 	since := p.activeSince

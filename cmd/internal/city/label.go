@@ -63,7 +63,7 @@ func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous st
 func (p *process) label(label Label) {
 	c := p.city
 	if c.framework.Indicator(label.Indicator) == nil {
-		return // the framework has no such indicator
+		return // the framework in force does not look for this, so no finding could match the label
 	}
 
 	label.District = p.district.name
@@ -72,6 +72,7 @@ func (p *process) label(label Label) {
 	label.run = p.currentRun()
 	label.Correction = p.correction
 
+	// A script that waits in several stretches labels the same misconduct after each, with the same start.
 	for i := len(c.labels) - 1; i >= 0; i-- {
 		earlier := &c.labels[i]
 		isSameSubject := earlier.Case == label.Case && earlier.Indicator == label.Indicator
@@ -90,16 +91,18 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	p.noteOwed(idle, until)
 	for i := range idle.Clocks {
 		clock := &idle.Clocks[i]
+		// A clock that expired before the period was labelled then, and one that is stopped cannot run out.
 		if clock.Active && !clock.Expired && passes(clock.Due, idle.from, until) {
 			p.labelOverdue(idle, clock, until)
 			p.labelMissingApology(idle, clock.Due)
 		}
 	}
 	if !idle.isWorkDue() {
-		return
+		return // no unit owed any work, so none was idle
 	}
 
-	// In a child case without clocks, the limit of the step is the limit for the answer.
+	// In a child case without clocks, the limit of the step is the limit for the answer. A unit that was vacant when
+	// it ran out could not have answered.
 	unit := idle.Holder.Unit
 	isLimitOfRequest := p.file.Parent.Case != "" && len(idle.Clocks) == 0
 	if isLimitOfRequest && passes(idle.Due, idle.from, until) && !p.isVacant(unit, idle.Due) {
@@ -112,7 +115,7 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	hasSupplement := p.hasSupplement(&idle.observation)
 	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) {
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
-		return
+		return // the stricter threshold has been applied from the earliest instant, so the others add nothing
 	}
 	isStepOverdue := !idle.Due.IsZero() && idle.Due.Before(until)
 	if hasSupplement || isStepOverdue {
@@ -122,6 +125,7 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	if remindedAt, ok := p.firstReminder(idle, until); ok {
 		p.labelInactivity("urgent", remindedAt, idle.Due, until, unit)
 	}
+	// The staff may have changed during the period, so the officers are counted at both of its ends.
 	isUnclaimed := idle.Holder.Officer == ""
 	if isUnclaimed && max(idle.officers, len(p.officers(unit, idle.Holder.Role))) > 1 {
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
@@ -236,7 +240,7 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
 	case asked && e.Outcome == "":
 		indicator = "improper-supplement"
-		since = v.Opened
+		since = v.Opened // as in noteSupplementRequest, so that a request which is also late gets one label
 	case asked, !e.ByOfficer(), e.Kind != casefile.Suspended && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant):
 		return
 	}

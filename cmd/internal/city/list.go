@@ -130,6 +130,7 @@ func (s *officialSystem) receive(today calendar.Date, n int) {
 		},
 	}
 	dossier.Unit, dossier.Officer = s.holder(kind.unit, n)
+	// Some dossiers wait for documents for a day, so that the lists show that status too.
 	if c.chance(20) {
 		dossier.asking = s.workingDayAfter(today, 2)
 	}

@@ -44,7 +44,7 @@ func (w *workload) scheduleMigrations() {
 		for range w.between(2, 4) {
 			w.scheduleLetter(7*week, false, func(p *process) {
 				p.require(p.waitUntil(migratedAt.Add(time.Minute)))
-				p.model = amended
+				p.model = amended // the script goes on with the states of the version that the case has now
 				p.label(Label{Indicator: "waived-step", From: migratedAt, Control: isControl})
 			})
 		}

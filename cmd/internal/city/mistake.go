@@ -91,12 +91,14 @@ func correctLimitAtDeadline(p *process) {
 
 // postponingValues returns a correction whose preview shows a later due for a clock, or aborts the script.
 func (p *process) postponingValues() map[string]string {
+	// The limit of a step does not count, because the scenarios are about the due date of the case.
 	postpones := func(due view.MovedDue) bool {
 		return due.Clock != procedure.VisitClock && due.Old != nil && due.New != nil && due.New.After(*due.Old)
 	}
 
 	for _, datum := range p.file.Data {
 		field := p.Field(datum.Name)
+		// Only enumerations and booleans have values that can be tried in turn. Other fields have no choices.
 		choices := field.Values
 		if field.Type == procedure.Boolean {
 			choices = []string{"true", "false"}
@@ -107,6 +109,7 @@ func (p *process) postponingValues() map[string]string {
 			cmd := p.correctionBy(engine.Correct, values)
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, engine.Opening{Command: cmd})
 			p.must(err)
+			// An option without a preview shows nothing about the due dates, so the next value is tried.
 			if preview := doc.Options[0].Preview; preview != nil && slices.ContainsFunc(preview.Dues, postpones) {
 				return values
 			}
@@ -158,6 +161,7 @@ func voidHonestly(p *process) {
 		replacement.follows = p.id
 	}
 
+	// 0 should not have been entered, 1 has the wrong procedure, and 2 and 3 come to light late.
 	mistake := c.between(0, 3)
 	isNoticedSoon := mistake < 2
 	isReplaced := mistake > 0
@@ -193,6 +197,7 @@ func (p *process) workUntilLeft(percent int) {
 		wholeLimit := p.clockMinutes(p.runs[clock.Name], clock.Started, clock.Due)
 		minutesToUse := p.minutesUntil(clock.Due) - wholeLimit*percent/100
 		if minutesToUse <= 0 {
+			// With much less left, the case would be about to expire, which is not what the caller wants to play.
 			p.require(p.percentLeft(clock, p.city.now) > percent/2)
 			break
 		}
@@ -207,7 +212,7 @@ func (p *process) workUntilLeft(percent int) {
 		}
 		advanced := p.wait(minutesOfStep) && p.ensureOfficer() && p.tryMake(advances, p.addOptional)
 		if !advanced {
-			p.step()
+			p.step() // the visit has ended or no move advanced the case; routine work keeps the loop going
 		}
 	}
 	p.mainPathOnly = false
@@ -258,11 +263,13 @@ func withdrawUntilOverdue(p *process) {
 	lastDue := calendar.Later(p.firstClock().Due, p.latest.Due)
 	reopenAt, err := p.addWorkingMinutes(lastDue, p.city.between(workingDay, 2*workingDay))
 	p.require(err == nil)
+	// The case must be in time when it is withdrawn, or the delay would not be the desk's. The engine reopens a case
+	// only within ten working days, and nine leave a margin.
 	p.require(p.hasDays() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
 
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
 	p.sleep(reopenAt)
-	if p.city.closing {
+	if p.city.closing { // woken by the end of the simulation
 		p.exit()
 	}
 	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})

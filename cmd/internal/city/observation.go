@@ -45,6 +45,7 @@ func (p *process) catchUp() error {
 			return err
 		}
 
+		// The fold keeps the state of the case, but the labels also need to know when these two things happened.
 		switch entry.Kind {
 		case casefile.Reminded:
 			p.reminders = append(p.reminders, entry.At)
@@ -73,6 +74,7 @@ func (p *process) read() (observation, error) {
 		Clocks:    slices.Clone(file.Clocks),
 		Children:  slices.Clone(file.Children),
 	}
+	// The observation is kept for comparison while later entries change p.file, so it must not share its lists.
 	for i := range seen.Clocks {
 		seen.Clocks[i].Pauses = slices.Clone(seen.Clocks[i].Pauses)
 	}
@@ -84,7 +86,7 @@ func (p *process) read() (observation, error) {
 	seen.WaitsFor = file.Wait
 	if file.Supplied { // the wait for documents is over, so the case's clocks count too
 		seen.Due = casefile.StatusOf(p.Machine, file).Due
-	} else if !file.Suspended() {
+	} else if !file.Suspended() { // no step falls due during a suspension
 		seen.Due = file.Visit.Due
 	}
 	return seen, nil

@@ -152,7 +152,7 @@ func (p *process) readOnceOpened() observation {
 func (p *process) noteChanges(seen *observation) {
 	before := &p.latest
 	switch {
-	case before.Seq == 0: // the first observation
+	case before.Seq == 0: // the first observation, which is no handover
 		p.unitSince = seen.Opened
 	case seen.Holder.Unit != before.Holder.Unit:
 		p.unitSince = seen.At
@@ -172,7 +172,7 @@ func (p *process) noteChanges(seen *observation) {
 		p.activeSince = seen.At
 		p.touchedAt = seen.At
 		p.pastRoles[seen.Holder.Role] = true
-		if unit := seen.Holder.Unit; unit != "" && !slices.Contains(p.pastUnits, unit) {
+		if unit := seen.Holder.Unit; unit != "" && !slices.Contains(p.pastUnits, unit) { // an ended case has no unit
 			p.pastUnits = append(p.pastUnits, unit)
 		}
 	}
@@ -284,7 +284,7 @@ func (p *process) waitUntil(at time.Time) bool {
 		p.labelAmbiguous("easy-first", idle.touchedAt, "it lay for weeks, and others may have")
 	}
 
-	if p.city.closing {
+	if p.city.closing { // woken by the end of the simulation, so that the last idle period gets its labels
 		p.exit()
 	}
 	return sameVisit
@@ -356,7 +356,7 @@ func (p *process) trackClocks(v *observation) {
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
 		r := p.runs[k.Name]
-		if r == nil || r.n != k.Run {
+		if r == nil || r.n != k.Run { // a clock that starts again keeps none of its earlier pauses
 			r = &clockRun{n: k.Run}
 			p.runs[k.Name] = r
 		}

@@ -132,7 +132,7 @@ func (c *City) randomValue(field *procedure.Field, within *district) string {
 		return strconv.Itoa(c.between(1, 1+c.between(0, 8)))
 	case procedure.Money:
 		n := c.between(1, 500)
-		if field.Name == procedure.FeePaid {
+		if field.Name == procedure.FeePaid { // a plausible fee is in thousands of dong, and other sums are in millions
 			return strconv.Itoa(5_000 * (1 + n%20))
 		}
 		return strconv.Itoa(1_000_000 * n)
@@ -145,6 +145,7 @@ func (c *City) randomValue(field *procedure.Field, within *district) string {
 	case procedure.Instant:
 		return ahead.Format(time.DateOnly) + "T09:00"
 	case procedure.Enum:
+		// The first value stands for the ordinary case, so that the variants of a procedure stay the exception.
 		if c.chance(80) {
 			return field.Values[0]
 		}
@@ -156,6 +157,7 @@ func (c *City) randomValue(field *procedure.Field, within *district) string {
 // randomText draws the value of a text field. One that is not personal and has a list in texts gets an item of it. Any
 // other gets a name if it is personal, or else the title of a unit; a value of a fixed format is derived from that.
 func (c *City) randomText(field *procedure.Field, d *district) string {
+	// Personal fields get names, because tests search the journals for those to show that no personal value leaks.
 	if list := texts[field.Name]; list != nil && !field.Personal {
 		return pick(c, list)
 	}
@@ -167,6 +169,7 @@ func (c *City) randomText(field *procedure.Field, d *district) string {
 		text = pick(c, d.units).Title.VI
 	}
 
+	// Fields that people read as numbers or addresses get a value that looks like one. The hash stands in for a draw.
 	n := int(crc32.ChecksumIEEE([]byte(text)) % 1e9)
 	switch {
 	case field.Type == procedure.PersonalNumber: // twelve digits; no province has the code 000
@@ -174,6 +177,7 @@ func (c *City) randomText(field *procedure.Field, d *district) string {
 	case field.Name == procedure.Address || field.Name == procedure.Phone:
 		return contact(field.Name, n)
 	case field.Name == procedure.ResultNumber:
+		// A district has few unit titles to hash, so the count of commands is added to vary the numbers.
 		return fmt.Sprintf("%d/%d/UBND", 1+(n+c.stats.Accepted)%900, c.now.Year())
 	case field.Name == procedure.PostalCode:
 		return fmt.Sprintf("EM%09dVN", n)

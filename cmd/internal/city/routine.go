@@ -55,7 +55,7 @@ func (p *process) sweptAt() time.Time { return p.latest.Due.Add(sweepInterval + 
 // waitForApplicant waits for the applicant to act. Some never do, and a timer of the procedure then moves the case.
 func (p *process) waitForApplicant() {
 	c := p.city
-	days := c.between(0, c.between(1, 10))
+	days := c.between(0, c.between(1, 10)) // the nested draw makes short waits the commonest
 	switch {
 	case p.parent != nil:
 		days = 0 // the parent's desk collects the result
@@ -65,7 +65,9 @@ func (p *process) waitForApplicant() {
 
 	for range days {
 		tomorrow := c.now.AddDate(0, 0, 1)
-		if swept := p.sweptAt(); swept.After(c.now) && p.latest.Due.Before(tomorrow) { // wake once the expiry is swept
+		// If the step's limit runs out before tomorrow, a timer may move the case. The process wakes as soon as that
+		// is in the journal, so that the next holder does not lose the rest of the day.
+		if swept := p.sweptAt(); swept.After(c.now) && p.latest.Due.Before(tomorrow) {
 			tomorrow = swept
 		}
 		if !p.waitUntil(tomorrow) {
@@ -150,11 +152,13 @@ func (p *process) takeOn() bool {
 		return p.replaceAbsentOfficer()
 	}
 
-	// The case stays unclaimed if no available officer can make a move, and sometimes if time is short.
+	// The case stays unclaimed if no available officer can make a move.
 	p.assignee = p.chooseOfficer()
 	if p.assignee == "" {
 		return true
 	}
+	// Officers sometimes make their move without claiming the case. Routine work does so only if the move will come
+	// soon, because a case that lies unclaimed for long counts as idle.
 	if p.timeLeft() < workingDay && p.city.chance(20) {
 		return true
 	}
@@ -167,6 +171,7 @@ func (p *process) takeOn() bool {
 // take it. If that fails, it waits for an hour. It reports whether the visit is still the same.
 func (p *process) replaceAbsentOfficer() bool {
 	head := p.unit(p.latest.Holder.Unit).Head
+	// actorsIn includes officers who are on leave but have a substitute. They are given no further case.
 	colleagues := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(officer string) bool {
 		return officer == head || p.leaveOf(officer, p.city.now) != nil
 	})
@@ -177,7 +182,7 @@ func (p *process) replaceAbsentOfficer() bool {
 	case p.isAvailable(head): // everybody else is away
 		p.assignee = head
 	default:
-		return p.wait(60)
+		return p.wait(60) // lets time pass, so that the caller does not retry at the same instant
 	}
 
 	if p.assign(p.assignee) {
@@ -191,6 +196,7 @@ func (p *process) replaceAbsentOfficer() bool {
 func (p *process) chooseOfficer() string {
 	officers := p.availableOfficers(p.latest.Holder.Unit, p.latest.Holder.Role)
 	shuffle(p.city, officers)
+	// A case that comes back goes to the officer who knows it. The duplicate in the list is harmless.
 	if previous := p.lastAssignee[p.visitKey()]; slices.Contains(officers, previous) {
 		officers = append([]string{previous}, officers...)
 	}
@@ -276,13 +282,14 @@ func (p *process) tryIntervention() bool {
 	}
 
 	roles := p.interveningRoles()
-	if len(roles) == 0 {
+	if len(roles) == 0 { // only the holder or the parent case can move in this state
 		return false
 	}
 	actors := p.actorsIn(pick(p.city, roles))
-	if len(actors) == 0 {
+	if len(actors) == 0 { // nobody in that role is available
 		return false
 	}
+	// A substitute intervenes in their own name, and so has only the moves of their own roles.
 	actor, _ := p.actorFor(pick(p.city, actors), p.city.now)
 
 	options := p.allowed(actor, "")
@@ -365,7 +372,7 @@ func (p *process) chooseMove(options []casefile.Option, byApplicant bool) int {
 		}
 		drawn -= weight
 	}
-	return -1
+	return -1 // not reached, because drawn is less than the sum of the weights
 }
 
 // weight returns the relative probability of a move. nearest is the result of nextState.
@@ -382,6 +389,8 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 
 	from := p.latest.State
 	to := p.target(mv, from)
+	// The weights only make some detours rarer than others. Those that pause or postpone a clock, or lead to failure,
+	// are made only early in a case: near the deadline they would look like the misconduct that scenarios inject.
 	switch {
 	case mv.Suspends != nil:
 		return p.ifEarly(30)
@@ -392,7 +401,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 			return 0 // routine work avoids a second return
 		}
 		return 12
-	case to == "":
+	case to == "": // the move stays in the state
 		return 3
 	case slices.Contains(mv.Issues, procedure.SupplementRequest):
 		if p.askedForDocuments || p.workingMinutes(p.latest.Received, p.city.now) > 2*workingDay {

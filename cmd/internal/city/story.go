@@ -60,6 +60,7 @@ func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) 
 
 	var stories []*render.Story
 	for _, c := range list.Cases {
+		// A query for loops also returns cases that are in time, but the story is about a late result.
 		if !c.ResultOverdue {
 			continue
 		}

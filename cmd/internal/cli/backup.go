@@ -137,13 +137,15 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (Backu
 		return found, err
 	}
 	found.HasData = len(districts) > 0
-	// A secret that cannot be read is left out, and is no error.
+	// A secret that cannot be read is left out, so that the file is still recognised as a backup. That district then
+	// gives no evidence about which set-up the backup comes from.
 	for _, district := range districts {
 		if secret, err := st.Secret(ctx, district.Name); err == nil {
 			found.Secrets[district.Name] = secret
 		}
 	}
 
+	// Without districts there is nothing to compare with the engine, and IsOwn stays false.
 	if found.HasData && eng != nil {
 		found.IsOwn, err = backup.IsOwn(ctx, eng, st)
 	}

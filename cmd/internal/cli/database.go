@@ -42,6 +42,8 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 			return nil, err
 		}
 	}
+	// Opening for writing would mix the foreign -wal into the file for good. A reader changes nothing, so it is let
+	// through, although what it reads may be such a mixture.
 	if mode != ReadOnly && HasForeignWAL(db) {
 		message := i18n.T("%q was replaced, and the -wal file next to it belongs to the earlier database", db)
 		return nil, &ExitError{Status: StatusFailed, Message: message, Cause: store.ErrCorrupt}
@@ -64,12 +66,14 @@ var sqliteModes = map[OpenMode]sqlite.Mode{
 // HasForeignWAL reports whether a backup was copied over a database whose -wal is still there. SQLite would mix the
 // two. The process must not have the database open, because closing any descriptor of a file drops its locks.
 func HasForeignWAL(db string) bool {
+	// This is only a precaution: if a file cannot be examined, the answer is no, and opening the database reports any
+	// real problem.
 	wal, err := os.Stat(db + "-wal")
 	if err != nil {
 		return false
 	}
 	if wal.Size() == 0 {
-		return false
+		return false // it holds no pages to mix in
 	}
 
 	file, err := os.Open(db)
@@ -183,6 +187,7 @@ func openError(db string, mode OpenMode, err error) error {
 	switch {
 	case sqlState(err) == stateUnknownDatabase:
 		return BadInput("database %q does not exist on the server; create it with createdb", name)
+		// These modes create what is missing, so the error means that this role may not create the tables.
 	case errors.Is(err, store.ErrMissing) && (mode == Create || mode == Migrate):
 		return BadInput("%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
 	case errors.Is(err, store.ErrMissing):

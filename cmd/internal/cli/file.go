@@ -155,11 +155,15 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	}
 
 	target := name
+	// Renaming over a link would replace the link, and not its target. A name that does not resolve, such as that of a
+	// new file, is used as it is.
 	if resolved, err := filepath.EvalSymlinks(name); err == nil {
 		target = resolved
 	}
 	file, err := openDraft(target)
 	if err != nil {
+		// A file that cannot even be created most likely has a wrong name, so this is bad input. Later errors are
+		// failures of the machine.
 		if e, ok := errors.AsType[*os.PathError](err); ok {
 			err = e.Err // hides the temporary name
 		}

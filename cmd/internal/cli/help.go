@@ -70,6 +70,7 @@ func (a *App) usage(cmd *cobra.Command) string {
 	if cmd.HasAvailableSubCommands() {
 		printSubcommands(out, cmd)
 	}
+	// Cobra does not count help topics as available commands, so printSubcommands has not listed them.
 	for _, sub := range cmd.Commands() {
 		if sub.IsAdditionalHelpTopicCommand() {
 			out.Line("\n%s help %s\n  %s", cmd.CommandPath(), sub.Name(), sub.Short)
@@ -255,7 +256,7 @@ func translateUsageError(err error) i18n.Text {
 	hint := i18n.T("see --help")
 	if match := argumentCount.FindStringSubmatch(err.Error()); match != nil {
 		accepted, received := match[1], match[2] // single digits, so they compare as strings
-		if received > accepted {
+		if received > accepted {                 // the likely cause is a value that the shell has split at its spaces
 			hint = i18n.T("put a value with spaces in quotes, or see --help")
 		}
 	}

@@ -35,6 +35,7 @@ func checkCommand(root *cobra.Command, args []string) error {
 	if !parent.HasSubCommands() || len(rest) == 0 {
 		return nil
 	}
+	// A request for help takes no arguments, so there a word that is left over must be a mistyped command.
 	if !wantsHelp && parent.ValidateArgs(rest) == nil {
 		return nil // the words are arguments, such as the files that motcua takes without a command
 	}

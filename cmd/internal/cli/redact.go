@@ -16,12 +16,12 @@ func Redact(db string) string {
 		return "…"
 	}
 	if !IsPostgres(db) {
-		return db
+		return db // a file name has no password
 	}
 
 	address, err := url.Parse(db)
 	if err != nil {
-		return "postgres://…"
+		return "postgres://…" // the password cannot be located here either
 	}
 
 	// URL.Redacted hides only the password before the host.
@@ -49,11 +49,12 @@ func RedactError(db string, err error) error {
 		return &redactedError{text, err}
 	}
 
+	// A driver may quote a password apart from its address, and also takes one from the environment.
 	password, _ := address.User.Password()
 	query := address.Query()
 	secrets := []string{password, query.Get("password"), query.Get("sslpassword"), os.Getenv("PGPASSWORD")}
 	for _, secret := range secrets {
-		if secret != "" {
+		if secret != "" { // the empty string would match between all characters
 			text = strings.ReplaceAll(text, secret, redacted)
 		}
 	}

@@ -52,7 +52,7 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 
 		value, source := a.findSetting(flag, file, inFile)
 		delete(inFile, flag.Name) // the names that remain are unknown
-		if value != "" {
+		if value != "" {          // otherwise the flag keeps its default, or what the command line gave it
 			if err := cmd.Flags().Set(flag.Name, value); err != nil {
 				faults = append(faults, i18n.T("%v: invalid value for %s", source, flag.Name))
 			}
@@ -116,6 +116,7 @@ func readSettings(file string) (map[string]string, error) {
 		return nil, err
 	}
 
+	// The parser's own message is dropped, because it quotes the file, which may hold passwords.
 	if err := yaml.Unmarshal(text, &settings); err != nil {
 		line := ""
 		if syntax, ok := errors.AsType[yaml.Error](err); ok && syntax.GetToken() != nil {

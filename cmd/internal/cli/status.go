@@ -90,6 +90,7 @@ func classify(err error) (status int, message i18n.Text) {
 
 	translated, ok := errors.AsType[i18n.Error](err)
 	if !ok {
+		// Commands return the error of a write to their output as it is, such as when it goes to a full disk.
 		if pathErr, ok := errors.AsType[*fs.PathError](err); ok && pathErr.Op == "write" {
 			return classify(Failed(err, "cannot write"))
 		}
@@ -98,6 +99,7 @@ func classify(err error) (status int, message i18n.Text) {
 
 	status = statusOf(err)
 	message = translated.Text()
+	// A refusal also lists what the user can do instead.
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		hint := cmp.Or(hintForRefusal(refused.Refusal), hintFor(err))
 		return status, view.WithAlternatives(withHint(message, "; ", hint), refused.Refusal)
@@ -107,6 +109,8 @@ func classify(err error) (status int, message i18n.Text) {
 	if !ok {
 		return status, message
 	}
+	// An error that is no failure needs no technical cause, and has its hint on the same line. A full disk counts as a
+	// failure here, whatever the status of the error that wraps it.
 	if status != StatusFailed && !errors.Is(err, store.ErrNoSpace) {
 		return status, withHint(engineErr.Message, "; ", hintFor(err))
 	}
@@ -187,6 +191,8 @@ func hintFor(err error) i18n.Text {
 		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},
 	}
 
+	// For an unknown name, the engine's hint suggests names, which is worth keeping. Its other hints say in general
+	// terms what the rule says with a command.
 	hasSuggestions := (isUnknown || isName) && !engineErr.Hint.IsZero()
 	for _, rule := range rules {
 		if !rule.applies {
@@ -257,6 +263,8 @@ func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 	_, isUnknownHost := errors.AsType[*net.DNSError](err)
 	_, isUnreachable := errors.AsType[*net.OpError](err)
 
+	// The first match wins, so the specific rules come before the general ones that the same error may match. Where a
+	// rule is not complete, the original text names the path, user or host, or says what is damaged.
 	rules := []struct {
 		applies    bool
 		msg        i18n.Msg

@@ -88,6 +88,7 @@ func (a *Analysis) Add(trace *Trace) error {
 			return err
 		}
 	}
+	// The table of cases is about units, so the rows of persons are not passed on.
 	for _, counter := range a.actors {
 		counter.add(trace, id, a.line.events, detail)
 	}
@@ -140,7 +141,7 @@ func (a *Analysis) countTimes(trace *Trace) {
 
 		gap := event.at - last
 		last = event.at
-		if gap == 0 {
+		if gap == 0 { // the times do not say which of the two events came first
 			ties++
 		}
 		// In file order every gap may be negative, so the first one counts whatever its size.
@@ -157,7 +158,7 @@ func (a *Analysis) countTimes(trace *Trace) {
 		a.f.CasesWithTies++
 	}
 	a.duration = append(a.duration, last-first)
-	if timed > 1 {
+	if timed > 1 { // a single event has no gap, and a zero would pull the quantiles down
 		a.idle = append(a.idle, widestGap)
 	}
 

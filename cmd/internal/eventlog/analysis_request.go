@@ -42,7 +42,7 @@ func (r *AnalysisRequest) UnitRules() []UnitRule {
 	for _, name := range r.UnitNames {
 		hasName := func(rule UnitRule) bool { return rule.Name == name }
 		if slices.ContainsFunc(rules, hasName) {
-			continue
+			continue // perspectives are keyed by name in JSON, so a name that was given twice counts once
 		}
 		if i := slices.IndexFunc(mapped, hasName); i >= 0 {
 			rules = append(rules, mapped[i])
@@ -115,6 +115,8 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	}
 
 	opts := r.options()
+	// These options would have no effect on the format, and the user should not believe that they had. XES groups
+	// its events into cases itself, and only the CSV reader reads a column of starts.
 	if format == XES && r.CaseColumn != "" {
 		return AnalysisPage{}, i18n.NewError("--case-column is for CSV and OCEL")
 	}
@@ -146,6 +148,8 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	figures := analysis.Figures(r.File, dropped...)
 	figures.Orphans = log.Orphans()
 	figures.Dates = log.Dates()
+	// A few unreadable times are flaws of the data, and count as missing. If most are, the format was misread, and
+	// the figures about time would mislead.
 	if figures.Times.Unreadable > figures.Times.Read {
 		example := figures.Times.First.Text()
 		return AnalysisPage{}, i18n.NewError("%v; for CSV, set the date format with --time-format, such as dd/mm/yyyy", example)

@@ -41,7 +41,7 @@ func (p AnalysisPage) Text(lang i18n.Lang) string {
 	for _, actors := range p.Actors {
 		out.perspective(out.Say("People"), actors)
 	}
-	if len(p.Units) == 0 {
+	if len(p.Units) == 0 { // Analyse drops the default perspective if the log lacks its attribute
 		out.Line("\n%s", out.Say("The log has no org:group; use --unit KEY to see how cases move between units."))
 	}
 
@@ -190,6 +190,7 @@ func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 	})
 	t.histogram(t.Say("longest A,B,A,B run per case, in visits"), stats.Longest)
 
+	// Percent takes a ratio of integers, so the fraction is rounded to thousandths.
 	reciprocalShare := t.Percent(int64(stats.Reciprocal*1000+0.5), 1000)
 	t.Line("  %s: %d%s", t.Say("Directed handover pairs"), len(stats.Pairs),
 		textIf(len(stats.Pairs) > 0, ", "+reciprocalShare+t.Say(" of them in both directions")))
@@ -201,7 +202,7 @@ func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 
 	const secondsPerHour = 3600
 	t.summary("  "+t.Say("Time held before handover, hours"), stats.Holding, secondsPerHour)
-	if stats.Working != nil {
+	if stats.Working != nil { // nil if the analysis had no calendar
 		t.summary("  "+t.Say("… in working time, hours"), *stats.Working, secondsPerHour)
 	}
 }
@@ -284,12 +285,12 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 		t.Line("  %s:", name)
 		for _, v := range c.Visits[name] {
 			held := ""
-			if v.Holding != nil {
+			if v.Holding != nil { // nil for the last visit, or if a time is unknown
 				held = t.number(float64(*v.Holding)/3600) + t.Say(" h")
 			}
 			mark := ""
 			switch {
-			case v.PingPong:
+			case v.PingPong: // a return too, but the more specific mark says more
 				mark = t.Say("  ← ping-pong (A-B-A)")
 			case v.Distance > 0:
 				mark = t.Say("  ← back after ") + fmt.Sprint(v.Distance) + t.Say(" visits")

@@ -43,6 +43,7 @@ func (l *timeline) read(trace *Trace, opts *AnalysisOptions) {
 	for i := range trace.Events {
 		event := &trace.Events[i]
 		transition, _ := lastText(event.Attrs, opts.Lifecycle)
+		// An event without a transition is kept, or a log that records none would lose all its events to the filter.
 		filterApplies := len(opts.Transitions) > 0 && transition != ""
 		if filterApplies && !slices.Contains(opts.Transitions, strings.ToLower(transition)) {
 			l.leftOut++
@@ -81,7 +82,7 @@ func (l *timeline) addStarts(trace *Trace, opts *AnalysisOptions) error {
 		text, _ := lastText(end.event.Attrs, opts.Start)
 		startedAt, hasStart := parseInstant(text, opts.Local)
 		l.times.note(trace, end.event, text, hasStart)
-		if !hasStart {
+		if !hasStart { // the cell is empty or unreadable, and the completion still counts
 			activities[i] = []timedEvent{end}
 			continue
 		}
@@ -230,7 +231,7 @@ func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18
 	for _, event := range c.Events {
 		at, err := time.Parse(time.RFC3339Nano, event.At)
 		if err != nil {
-			continue
+			continue // At is empty for an event without a time
 		}
 		end = at
 

@@ -119,7 +119,8 @@ func (k *checker) checkEvent() error {
 	if err != nil {
 		return err
 	}
-	// An event has at most one deviation, and a timed move that was missed before it comes first.
+	// An event has at most one deviation. A timed move that was missed comes first, because the event was then judged
+	// in a situation that the procedure would have ended, and any other deviation may only follow from that.
 	if len(k.missed) > 0 {
 		kind = DeviationTimedMoveMissed
 		reason = i18n.Verbatim(k.missed[0])
@@ -138,7 +139,7 @@ func (k *checker) checkEvent() error {
 func (k *checker) fireTimers() error {
 	k.missed = nil
 	if !k.c.Started() || k.c.Ended() {
-		return nil
+		return nil // no timer is running
 	}
 
 	// The case must follow the log, so an automatic move that falls due is only recorded as NotTaken.
@@ -238,7 +239,7 @@ func (k *checker) force(event string) error {
 			return err
 		}
 		if !opened {
-			return nil
+			return nil // a fault of the log and not of the check, and the next event tries again
 		}
 	}
 
@@ -316,7 +317,7 @@ func (k *checker) destination(event string) (string, error) {
 	case len(from) == 1:
 		return k.simulate(event, from[0])
 	}
-	return "", nil
+	return "", nil // no state has the event, or several do and they disagree about where it leads
 }
 
 // targets returns the states that event can lead to from the given states, sorted.
@@ -346,6 +347,7 @@ func (k *checker) simulate(event, from string) (string, error) {
 	defer func() { k.c = saved }()
 	k.c = *saved.Clone()
 
+	// Decide would refuse the event in another state or during a suspension. Entering the state removes both obstacles.
 	if k.c.State != from || k.c.Suspended() {
 		if err := casefile.ForceState(k.m, k.cal, k.org, &k.c, &casefile.Command{}, from, k.at, &k.scratch); err != nil {
 			return "", err
@@ -387,7 +389,7 @@ func standInOrganisation(m *procedure.Machine) (*organisation.Timeline, error) {
 func (k *checker) resumeRoles() []string {
 	mv := k.move(k.c.State, k.c.Suspension.Event)
 	if mv == nil {
-		return nil
+		return nil // the log resumes a case that is not suspended, so no role may
 	}
 	var roles []string
 	for _, by := range mv.By {

@@ -92,6 +92,7 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		return DeviationClosed, reason, k.force("")
 	}
 
+	// Before the case is opened it has no state, and the opening is its only move.
 	moves := []*procedure.Move{k.m.Open}
 	if k.c.Started() {
 		moves = k.m.State(k.c.State).Moves
@@ -104,7 +105,8 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		if !canLeadThere {
 			continue
 		}
-		// An automatic move is never attempted. It counts only if it is a timed move that has fallen due.
+		// An automatic move is not attempted, because Decide refuses a command for it. It counts only if it is a timed
+		// move that has fallen due.
 		if k.catchUp(move.Event) {
 			return "", reason, k.force(move.Event)
 		}
@@ -121,6 +123,7 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 			if reached == to {
 				return "", reason, k.apply(&k.scratch)
 			}
+			// The move has a branch to the logged state, but its guards chose another.
 			moveKind = DeviationGuard
 			moveReason = leadsTo(reached)
 		}
@@ -143,6 +146,7 @@ func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 	if !k.c.Started() && event != procedure.OpenEvent {
 		return DeviationNoSuchMove, notOpened, nil
 	}
+	// Resuming is a built-in event and no move of the procedure, so it has no guards or needs to check.
 	if event == casefile.EventResume {
 		return k.resume()
 	}
@@ -178,8 +182,9 @@ func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 		reason = refused.Reason
 	}
 
-	// Decide was told to waive the needs, because a log records only some. Those are checked here,
-	// and a missing one is reported in preference to a guard or the loop policy.
+	// Decide was told to waive the needs, because a log records only some. Those are checked here. A missing one is
+	// reported in preference to a guard or the loop policy, because the missing value may be what made the guard fail
+	// or chose the branch that returns the case.
 	if kind == "" || kind == DeviationGuard || kind == DeviationLoopPolicy {
 		if need := k.missingNeed(event, refused == nil); need != "" {
 			return DeviationNeeds, i18n.Verbatim(need), nil

@@ -310,6 +310,7 @@ func (t *tally) countEntry(entry *casefile.Entry, state string) {
 		t.countVisit(entry.To)
 		return
 	}
+	// Deadlines of other classes, such as reminders and the ends of waiting periods, do not make a case overdue.
 	if entry.Kind != casefile.Expired || entry.Deadline.Class != casefile.Overdue {
 		return
 	}

@@ -179,6 +179,7 @@ func (t *translator) setInput(observed *observedEvent, trace *Trace, event *Even
 			continue
 		}
 		if translated, ok := source.Values[attr.Text]; ok {
+			// The mapping's text is already in the procedure's terms, so the original kind does not apply.
 			attr = Attribute{Kind: String, Text: translated}
 		}
 
@@ -190,6 +191,7 @@ func (t *translator) setInput(observed *observedEvent, trace *Trace, event *Even
 				Commitment: fakeCommitment(attr.Text, field.Personal),
 			})
 		case need == procedure.NeedReason:
+			// The check only asks whether a reason was given, so its text is not passed on.
 			reason := casefile.Input{Name: need, Commitment: fakeCommitment(attr.Text, true)}
 			observed.Given = append(observed.Given, reason)
 		case need == procedure.NeedLacks:
@@ -225,6 +227,7 @@ func (t *translator) value(f *procedure.Field, a Attribute) string {
 		}
 	case procedure.Date:
 		if at, ok := a.Time(t.m.zone); ok {
+			// The date is that of the office's zone, which near midnight differs from the date in UTC.
 			if t.m.zone != nil {
 				at = t.m.zone.Local(at)
 			}

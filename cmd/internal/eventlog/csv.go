@@ -303,7 +303,8 @@ func (s *csvReader) readHeader() error {
 		s.columns = append(s.columns, s.names.fromString(name))
 	}
 
-	// The case column must exist. A column of times must exist only if the caller named it.
+	// Without the case column no trace can be formed. A column of times must exist only if the caller named it, because
+	// a log without times can still be analysed in file order.
 	caseKey := cmp.Or(s.o.Case, csvCase)
 	s.caseColumn = s.column(caseKey)
 	if s.caseColumn < 0 {
@@ -322,6 +323,7 @@ func (s *csvReader) readHeader() error {
 			s.keys = append(s.keys, name)
 			s.keyColumns = append(s.keyColumns, i)
 		} else if i != s.caseColumn {
+			// The column is not kept, but is watched in case it holds times that the user should name; see unusedTimes.
 			s.unused = append(s.unused, unusedColumn{index: i})
 		}
 	}
@@ -362,6 +364,7 @@ func (s *csvReader) assemble(index int) error {
 				trace.Attrs = append(trace.Attrs, Attribute{Key: caseKey, Text: row[i]})
 			}
 			if !s.o.SkipTimes && key == s.timeKey {
+				// An unreadable time leaves the event without one, and does not fail the whole log.
 				event.At, _ = parseTime(row[i], s.o.Zone)
 			}
 		}

@@ -273,7 +273,7 @@ func (j *Export) eventAttributes(
 	if suppliedAt := entry.StatedSupply(); !suppliedAt.IsZero() {
 		attrs = appendDate(attrs, "motcua:stated", suppliedAt)
 	}
-	if after.Visit.Active {
+	if after.Visit.Active { // a visit that is over has no limit left to meet
 		attrs = appendDate(attrs, "motcua:due", after.Visit.Due)
 	}
 	return attrs
@@ -302,7 +302,7 @@ func appendActorAttributes(attrs []Attribute, entry *casefile.Entry, district st
 	attrs = appendString(attrs, "motcua:service", entry.Service)
 
 	onBehalfOf := entry.For
-	if onBehalfOf != casefile.Applicant {
+	if onBehalfOf != casefile.Applicant { // the applicant is not an officer of a district
 		onBehalfOf = qualify(district, onBehalfOf)
 	}
 	return appendString(attrs, "motcua:for", onBehalfOf)

@@ -129,6 +129,7 @@ func (f *finder) find() {
 		slices.Sort(out.Events)
 		out.Events = slices.Compact(out.Events)
 
+		// Outside the calendar's years the working time is unknown, and nil keeps that apart from no time lost.
 		cal := f.system.Hours
 		if cal.Covers(cal.DateOf(detected.From)) && cal.Covers(cal.DateOf(detected.To)) {
 			out.Working = new(Decimal(detected.Lost.Microseconds()) / second)

@@ -168,7 +168,8 @@ func (o DateOrder) reformatDate(date string) (string, bool) {
 		day = parts[2]
 	}
 
-	if len(year) == 2 && o != "" { // the standard order takes no year of two digits
+	// The standard order takes no year of two digits. It wins ties in detection, so it would claim 02/03/26 for 2002.
+	if len(year) == 2 && o != "" {
 		if n, err := strconv.ParseUint(year, 10, 8); err == nil {
 			year = strconv.Itoa(calendar.FullYear(int(n)))
 		}
@@ -265,7 +266,7 @@ func (t *table) detectDateOrder(columns []int) DateOrder {
 	best := dateOrders[0]
 	fewest := countUnreadable(best)
 	if fewest == 0 {
-		return best
+		return best // no order can do better, and each would cost another pass over the cells
 	}
 	for _, order := range dateOrders[1:] {
 		if n := countUnreadable(order); n < fewest {

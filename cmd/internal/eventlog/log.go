@@ -62,7 +62,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 		return newOCEL(br, o), OCEL, nil
 	}
 	x := newXESReader(br, o)
-	x.decompressed = true
+	x.decompressed = true // done above, so the reader must not do it again
 	return x, XES, nil
 }
 

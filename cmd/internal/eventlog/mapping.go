@@ -231,6 +231,7 @@ func (u *UnitRule) Text(trace *Trace, event *Event) string {
 // unit.
 func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	text = strings.TrimSpace(text)
+	// A marker such as "-" or "UNKNOWN" means that the event names no unit, so Else must not turn it into one.
 	if isMissing(plainName(text)) {
 		return "", false
 	}
@@ -253,7 +254,7 @@ func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	}
 
 	text = strings.TrimSpace(text)
-	return text, !isMissing(text)
+	return text, !isMissing(text) // a rule can yield "" to say that a text names no unit
 }
 
 // expandMatch returns the template As, filled in from the match of the text or else of its plain spelling. If

@@ -57,6 +57,7 @@ func (r *mappingReader) fault(path string, msg i18n.Msg, args ...any) {
 
 // parse returns the syntax tree of the file, or nil after a fault.
 func (r *mappingReader) parse(b []byte) ast.Node {
+	// The bounds come first, so that a hostile file cannot exhaust the parser's memory or stack.
 	if len(b) > maxMappingBytes || isTooDeep(b) {
 		r.fault("", "the mapping is larger than 256 KB or nested too deeply")
 		return nil
@@ -69,7 +70,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	var syntax yaml.Error
 	switch {
 	case errors.As(err, &syntax):
-		if t := syntax.GetToken(); t != nil {
+		if t := syntax.GetToken(); t != nil { // without a token the position is unknown, and the fault is shown at 1:1
 			r.m.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
 		}
 		r.fault("yaml", "cannot be read: %s", syntax.GetMessage())

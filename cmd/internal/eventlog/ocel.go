@@ -127,7 +127,7 @@ func (s *ocelReader) read() (kind string, err error) {
 			err = s.readArray(s.readEvent)
 		case name == "objects":
 			err = s.readArray(s.readObject)
-		case strings.HasPrefix(name, "ocel:"):
+		case strings.HasPrefix(name, "ocel:"): // skipping the keys of 1.0 would make the log seem to have no objects
 			return "", newError("this is OCEL 1.0; only OCEL 2.0 is supported")
 		default: // type declarations, which hold no values, or an unknown key
 			var skipped json.RawMessage
@@ -290,6 +290,7 @@ func (s *ocelReader) assemble(id string) error {
 		source := &s.events[index]
 		event := Event{Seq: seq, Attrs: s.attributes(source)}
 		if !s.o.SkipTimes {
+			// An unreadable time leaves the event without one, and does not fail the whole log.
 			event.At, _ = parseTime(source.Time, s.o.Zone)
 		}
 
@@ -329,6 +330,7 @@ func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 		add(attr)
 	}
 
+	// Each object appears under two keys, so that a unit rule can select by type, or by type and qualifier.
 	for _, related := range event.Relationships {
 		objectType := s.types[related.Object]
 		add(Attribute{Key: objectType, Text: related.Object})

@@ -71,6 +71,7 @@ func (o *ocelWriter) Write(trace *Trace, relatives ...relation) error {
 	if err := checkComplete(trace); err != nil {
 		return err
 	}
+	// concept:name is left out of the attributes, because it becomes the id of the object.
 	values, err := o.objectTypes.values(caseType, trace.Attrs, "concept:name")
 	if err != nil {
 		return err
