@@ -39,7 +39,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	}
 	plan := &plans[i]
 
-	// Rights are the other districts in which the author needed the right. Cancelling takes the same authority.
+	// Rights are the districts of the file that its author administered. Cancelling takes the same authority.
 	for _, other := range plan.Rights {
 		if err := call.Rights.Check(ctx, auth.OpDistrictLoad, other, ""); err != nil {
 			return err

@@ -332,7 +332,8 @@ func (r *rollout) keepConcerned() {
 	}
 
 	// A new version goes to the districts that run the procedure, and a calendar to those whose own is based on an
-	// edition of it. A new procedure goes to the districts that handle cases themselves.
+	// edition of it. A new procedure goes to the districts that handle cases themselves, with the exceptions in
+	// goesEverywhere and skipsDepartment.
 	isConcerned := (*target).runsProcedure
 	switch {
 	case r.req.Calendar != nil:

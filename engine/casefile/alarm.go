@@ -114,8 +114,8 @@ func (d *decider) offer(first *alarm, a alarm) {
 // offerTimerAlarms offers the expiry, the missed target and the warnings of an active
 // timer.
 func (d *decider) offerTimerAlarms(first *alarm, t *Timer, warnings []procedure.Warning) error {
-	// Work at the due time itself is in time, so these alarms come one tick later. A timer has no due time while an
-	// open pause defers it, or if it has no limit. It has no target unless the district has tightened its limit.
+	// Work at the due time itself is in time, so these alarms come one tick later. A timer may have no due time; see
+	// limitDue. It has no target unless the district has tightened its limit.
 	if !t.Due.IsZero() && !t.Expired {
 		d.offer(first, alarm{at: t.Due.Add(calendar.Tick), rank: rankExpiry, name: t.Name, timer: t})
 	}

@@ -13,7 +13,7 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
 	isAwaited := func(child Child) bool { return child.Open() && !child.IsDropped }
 	// A suspension, an awaited child and a pending correction were each begun under the old version's rules, and would
-	// have to be finished under the new ones. The case can migrate once they are over.
+	// have to be finished under the new ones. They are obstacles only until they are over.
 	switch {
 	case to.Confidential != d.m.Confidential || hasOtherOpeners:
 		return "other_readers", textOtherReaders
@@ -243,7 +243,7 @@ func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *p
 
 	is := to.State(was.Name)
 	// A move that led to a waived step has to lead elsewhere, so neither its name nor its destination need match. This
-	// applies within a step that both versions have; the moves of a removed step are matched by relocatedMoves.
+	// applies only within a step that both versions have.
 	for _, old := range was.Moves {
 		isGone := is != nil && is.Move(old.Event) == nil
 		if isGone && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
