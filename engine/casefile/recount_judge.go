@@ -101,8 +101,8 @@ func (r *recounter) resolveShare(step *recordedRun) error {
 	began := step.timer.Started
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
 
-	// Find the last run of the total that had started by then. A pause that ended later was not known when the step
-	// got its time. If there is no such run, total stays inactive and allowedOf gives the published time.
+	// Find the last run of the total that had started by then, with only the pauses that were over when the step got
+	// its time. If there is no such run, total stays inactive and allowedOf gives the published time.
 	var total Timer
 	for _, run := range r.runs {
 		if run.Timer == r.m.Clocks[0].Name && run.seq <= step.seq && !run.IsUnknown {

@@ -224,7 +224,7 @@ func (r *runner) printReplay(result engine.Result, err error) error {
 }
 
 // setArgument sets the field of a command that key=value names. unit:CHILD chooses the unit of a child case, and
-// add:CLOCK the amount of an extension. Any other key is taken for a field of the procedure, which the engine checks.
+// add:CLOCK the amount of an extension. An unknown key is taken for a field of the procedure, which the engine checks.
 func setArgument(cmd *engine.Command, key, value string) {
 	kind, name, _ := strings.Cut(key, ":")
 	switch {

@@ -410,7 +410,7 @@ func hostUnits(defs []*procedure.Definition) map[string][]string {
 
 				host := unitOf(child.At)
 				for _, role := range ownerRoles(defs, child.Procedure) {
-					// A role needs no host in its own unit. districtFile would then leave that unit out.
+					// A role's own unit must not be listed as its host, or districtFile would leave that unit out.
 					if unitOf(role) != host && !slices.Contains(hosts[role], host) {
 						hosts[role] = append(hosts[role], host)
 					}

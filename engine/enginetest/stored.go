@@ -26,7 +26,6 @@ func CloneCase(original *store.Change) (store.Change, error) {
 		if err != nil {
 			return clone, err
 		}
-		// The original's command ids and case id belong to the original, so the clone's own id replaces them.
 		entry.Command = id.String()
 		if entry.Opening != nil {
 			entry.Opening.Case = id.String()

@@ -196,7 +196,7 @@ func (repeatedConsultation) repetition(s *search, e *history.Entry) Finding {
 	for i := range e.ChildRequests {
 		request := &e.ChildRequests[i]
 		answers, lastAnswered := s.earlierAnswers(e, request)
-		// Without at_most, a move may ask once. Until a unit has given that many answers, asking it is no repetition.
+		// Asking a unit is no repetition until it has given as many answers as at_most allows, or one without at_most.
 		if len(answers) < max(1, atMost(e)) {
 			continue
 		}

@@ -62,8 +62,8 @@ func (s *search) findLatest(d caseDetector) {
 	s.skip = last - 1
 	d.find(s)
 
-	// The first pass cannot see the earlier findings that share an entry with a new one, and so may decide its id. If a
-	// finding of the last entry cites earlier entries, search again from the first of those.
+	// The first pass cannot see earlier findings, although one that shares an entry with a new finding may decide its
+	// id. If a finding of the last entry cites earlier entries, search again from the first of those.
 	for _, f := range s.found[s.first:] {
 		if f.Seq == last {
 			s.skip = min(s.skip, f.Cites[0]-1)

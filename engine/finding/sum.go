@@ -282,7 +282,7 @@ func (s *Sum) countStep(count *caseCount, entry *history.Entry) {
 		s.unit(count.lateUnit).Late++
 	}
 
-	// A suspension or a change of unit ends a span but not its step, and a wait for somebody else is no step of the unit.
+	// A suspension or a forward ends a span but not its step, and a wait for somebody else is no step of the unit.
 	if !entry.Kind.ChangesState() || !isWorkState(before) {
 		return
 	}

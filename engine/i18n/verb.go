@@ -113,7 +113,7 @@ func isFormat(text string) bool {
 // fitsVerbs reports whether a translation prints the arguments of the English, with suitable verbs, and no others.
 // The translation of a plural message may leave out the count, which is the first argument.
 func fitsVerbs(translation, english string, isPlural bool) bool {
-	// Such a message gets no arguments, so a verb in its translation would be shown as it is written.
+	// A message that is not a format gets no arguments, so a verb in its translation would be shown as it is written.
 	if !isFormat(english) {
 		return !isFormat(translation)
 	}
