@@ -140,8 +140,7 @@ func NewProjector(n *Node, until time.Time, isPast bool) *projection.Projector {
 }
 
 // build makes the parts that the node does not share with another; the shared ones are set already. [Node.Over] calls
-// it for a single query, so it must stay cheap. That node sets instantDelivery, so that a message between cases arrives
-// at the instant it was sent, and no answer depends on when a scheduler ran.
+// it for a single query, so it must stay cheap. Over also sets instantDelivery; see [txn.Config].
 func (n *Node) build(instantDelivery bool) {
 	if n.Machines == nil {
 		n.Machines = catalogue.New(n.Store)

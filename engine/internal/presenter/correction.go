@@ -199,7 +199,7 @@ func (c *Case) Doubt() string {
 			strings.Join(children, ", "), decider)
 	}
 
-	// This adds to the sentence above: the child has since answered against what the case went on to do.
+	// This adds to the sentence above: one of those children has since answered again.
 	if slices.ContainsFunc(file.Children, func(ch casefile.Child) bool { return ch.IsInDoubt() && file.Objects(&ch) }) {
 		add("The new answer is an objection")
 	}

@@ -27,8 +27,8 @@ func (c *Case) Queue() view.Queue {
 	}
 
 	// The applicant is awaited either to bring something or to collect the result. The moves of the state tell which.
-	// It is a supplement if the case can go on from here, but cannot be completed. Otherwise there is something to
-	// collect: the result if a move completes the case, or a refusal if every move ends it in another way.
+	// It is a supplement if the case can go on from here, but cannot be completed. Anything else counts as a result to
+	// collect, even if no move completes the case, as with a refusal.
 	continues := func(move *procedure.Move) bool { return machine.NextOpenState(move) != nil }
 	completes := func(move *procedure.Move) bool {
 		return slices.ContainsFunc(move.Branches, func(b procedure.Branch) bool {

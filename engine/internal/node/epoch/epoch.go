@@ -306,7 +306,7 @@ func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, 
 		return register.Epoch{}, err
 	}
 	// After a recent loss, the new district copies that loss, so that its numbers are kept apart from the lost ones.
-	// Otherwise it inherits only the wait for approval, from the last epoch that ended sessions.
+	// Otherwise all districts await approval, and it copies the last epoch that ended sessions.
 	original := state.LastSignOut()
 	if allLostLately {
 		original = state.LossBefore(register.EndOfLog)

@@ -18,7 +18,7 @@ const LogRepeatInterval = 15 * time.Minute
 func (m *Monitor) ReportFailure(
 	ctx context.Context, recent *FailureLog, district string, err error, message string, attrs ...any,
 ) {
-	if ctx.Err() != nil { // the work was stopped on purpose, so its result says nothing about the node's health
+	if ctx.Err() != nil { // the work was cut off, so its result says nothing about the node's health
 		return
 	}
 

@@ -401,8 +401,8 @@ func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([
 		return nil, err
 	}
 
-	// A value belongs to an entry, and is hidden with it. For the present, only a concurrent commit can be hidden, so
-	// the row is not read and the values of such a commit stay in.
+	// A value belongs to an entry, and is hidden with it. For the present the row is not read, so the values of a
+	// concurrent commit stay in, and so do those of the entries that EndAt hides.
 	if s.past {
 		stored, err := s.Store.Rows(ctx, []store.Key{key})
 		if err != nil {

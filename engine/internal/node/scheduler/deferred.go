@@ -291,7 +291,7 @@ func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now ti
 	}
 	w.mu.Unlock()
 
-	// The difference is negative if the clock has been set back, which must not put off the next try.
+	// The difference is negative if the clock has been set back, which must not put off the next try for long.
 	wasTriedLately := now.Sub(w.childrenTriedAt).Abs() < summary.RenewalInterval
 	if !isDue && wasTriedLately {
 		return nil

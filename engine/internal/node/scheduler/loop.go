@@ -339,7 +339,7 @@ func (s *Scheduler) work(ctx context.Context, w *districtWorker, summaryLag time
 	}
 
 	// Corrections and new children come first, so that the sweep and the delivery of this same pass can take up the
-	// timers and messages that they cause. What those two steps cause in turn needs another pass, and so sets again.
+	// timers and messages that they cause. What the sweep and the delivery cause in turn may need another pass.
 	_, correctErr := s.correct(ctx, w, now)
 	childErr := s.retryChildren(ctx, w, now)
 	fired, sweepErr := s.sweep(ctx, w, now)
