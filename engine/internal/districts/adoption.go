@@ -214,7 +214,7 @@ func (a *Adoption) facts(state *register.State) (facts []organisation.Fact) {
 		adopted.IsCommon = adopted.IsCommon || last.IsCommon
 		adopted.IsEverywhere = adopted.IsEverywhere || isStillEverywhere
 	}
-	// A register takes no fact that is already in force, so an adoption that is repeated adds nothing.
+	// A register must not be given a fact that is already in force, so an adoption that is repeated adds nothing.
 	if last == nil || jsonOf(last) != jsonOf(adopted) {
 		facts = append(facts, organisation.Fact{Kind: organisation.AdoptionFact, Key: a.Procedure, Body: jsonOf(adopted)})
 	}

@@ -76,7 +76,7 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Fa
 func (svc *Service) loadCalendar(
 	file *organisation.File, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Calendar, keptOverrides, error) {
-	if adopted != nil { // a file cannot undo an adoption; adoptedCalendar warns if it tries to
+	if adopted != nil { // a file cannot undo an adoption; see adoptedCalendar for the warning
 		return withOverrides(adopted, file.Overrides())
 	}
 

@@ -181,7 +181,7 @@ func (o *organisations) resolveOfficer(district, typed string) (id string, found
 // not valid yet and the district runs another, the district stays on that one, so the file must suit it too.
 func (o *organisations) checkDates(file *checkedFile, procedures fileProcedures) error {
 	on := file.opts.On
-	if on == 0 { // the file is not scheduled, so it takes effect today
+	if on == 0 { // without a date, the file is checked as of today
 		now, err := o.service.Now(o.ctx)
 		if err != nil {
 			return err

@@ -122,8 +122,8 @@ func (svc *Service) fileOf(
 		}
 	}
 
-	// Only the register of a continued district knows which unit took over from those of its units that are gone. The
-	// file must say that too, because it is recorded in those registers as well.
+	// The register of a continued district may be alone in knowing which unit took over from one of its former units.
+	// The file must say that too, because it is recorded in those registers as well.
 	orgs := &organisations{service: svc, ctx: ctx}
 	for _, continued := range file.Continues {
 		if org := orgs.find(continued); org != nil {

@@ -39,7 +39,7 @@ func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, err
 		}
 
 		// Finding the cases means reading them, so it is left to a dry run: preview also checks scheduled files, by
-		// whose date the cases will be others. A new district has no cases, and a file that adds no record changes none.
+		// whose date the cases will differ. A new district has no cases, and a file that adds no record changes none.
 		mayTouchCases := trial.before.Position != 0 && len(trial.records) > 0
 		if !file.opts.DryRun || !mayTouchCases {
 			continue

@@ -387,7 +387,7 @@ func (svc *Service) withdrawalWarnings(
 		}
 
 		open, readErr := svc.OpenByVersion(ctx, file.District, listed.Name, time.Time{}, time.Time{})
-		err = errors.Join(err, readErr) // the file is recorded already, so the other procedures still get their warnings
+		err = errors.Join(err, readErr) // the file is recorded already, so the other procedures are still checked
 		if open[previous] > 0 {
 			warning := i18n.Rewordable(
 				"open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d",

@@ -32,8 +32,8 @@ func Wrap(err error) error {
 	untrusted, isUntrusted := errors.AsType[*clock.UntrustedClockError](err)
 	_, isBroken := errors.AsType[*casefile.FoldError](err)
 
-	// Each case gives the caller the kind on which to act, and the user a hint. An error of package errs has both
-	// already. A cancelled command may have been stored, so it is sent again with the same id, which prevents a double.
+	// Each case gives the caller the kind on which to act, which an error of package errs has already. A cancelled
+	// command may have been stored, so it must be sent again with the same id, which prevents a duplicate.
 	switch {
 	case isError || isRefusal:
 		return err

@@ -290,8 +290,8 @@ func (h *History) beginHoldingPeriods(entry *Entry) {
 	for level, holder := range [NumLevels]string{entry.Holder.Officer, entry.Holder.Unit, entry.Holder.Division} {
 		periods := h.HoldingPeriods[level]
 		isUnchanged := len(periods) > 0 && periods[len(periods)-1].Holder == holder
-		// A level has no holder while, for example, the case lies in a pool. The last period then goes on, so an officer
-		// who gets the case back from the pool does not begin another.
+		// A level has no holder while, for example, the case lies in a pool. The last period then goes on, so an
+		// officer who gets the case back from the pool does not begin another.
 		if holder == "" || isUnchanged {
 			continue
 		}

@@ -128,7 +128,7 @@ func (h *History) Append(entry *casefile.Entry) error {
 	h.classify(added)
 	h.trackHolders(added)
 
-	// Only the first such entry counts: the hand-over of a result that awaits collection does not settle the case again.
+	// Only the first such entry counts: handing over a result that awaits collection does not settle the case again.
 	if h.Settled.IsZero() && h.leavesNoWork(entry) {
 		h.Settled = entry.EffectiveAt()
 		added.Settles = true

@@ -244,7 +244,7 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return districts, err
 	}
-	// Logs puts the district itself first. For a date before it existed, Logs returns its predecessors instead.
+	// Logs puts the district itself first. For a date before it existed, it returns its predecessors, if it has any.
 	if existedThen := logs[0] == c.Within; existedThen {
 		return districts, nil
 	}

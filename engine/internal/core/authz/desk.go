@@ -172,7 +172,7 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 	if err != nil {
 		return nil, err
 	}
-	if ours == nil { // home is in no province, so its desk receives for nobody
+	if ours == nil { // home is unknown, closed or in no province, so its desk receives for nobody
 		return nil, nil
 	}
 

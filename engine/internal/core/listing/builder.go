@@ -56,8 +56,8 @@ func (b *builder) page(ctx context.Context, district string) (page []Item, next 
 		return page, next, err
 	}
 
-	// A head is shown the cases in a loop before those with other findings. Only the page can be sorted so, because
-	// the findings are known only once a case is loaded. The cursor was taken before this changes the order.
+	// Follow-ups are ordered by the rank of their first finding. Only the page can be sorted so, because the caller's
+	// findings are known only once a case is loaded. The cursor was taken before this changes the order.
 	if b.query.FollowUp {
 		slices.SortStableFunc(page, func(x, y Item) int {
 			return compareFollowUps(x.View.FollowUp[0], y.View.FollowUp[0])

@@ -113,7 +113,7 @@ func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error
 		return nil
 	}
 	query.Own = true       // a service sees no external case
-	if !who.IsOutsider() { // it acts for an officer, and may ask what that officer may
+	if !who.IsOutsider() { // it acts for an officer, so the limits below do not apply
 		return nil
 	}
 
