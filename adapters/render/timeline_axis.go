@@ -84,7 +84,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 	for _, segment := range timeline.Segments {
 		skipTo(segment.From)
 		s := extend(segment.To)
-		// A pause is not the office's time and may last for weeks, so it is folded to leave the room to the work.
+		// A pause is not the office's time and may last for weeks, so a long one is folded to leave room for the work.
 		if segment.Kind == view.SegmentPaused {
 			s.shown = min(s.actual, maxPauseDays*axis.day, work/3)
 		}

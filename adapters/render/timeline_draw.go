@@ -146,8 +146,8 @@ func (d *drawing) drawBackground() {
 		}
 	}
 
-	// Tint the time for which the applicant waited past the due date: until the result was ready or, if there is none,
-	// to the end of the axis. A zero Due has no place on the axis at which the tint could begin.
+	// Tint the time for which the applicant waited past the due date: until the case was settled or, without such a
+	// time, to the end of the axis. A zero Due has no place on the axis at which the tint could begin.
 	if d.t.IsOverdue && !d.t.Due.IsZero() {
 		end := d.axis.end
 		if !d.t.Result.IsZero() {

@@ -83,7 +83,7 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 		return store.Outcome{Kind: store.Failed, Err: reason}, nil
 	}
 
-	// A decision that missed a change of the register may rest on old posts or calendars, and must be made again.
+	// A decision that missed an earlier register change may rest on old posts or calendars, and must be made again.
 	knewRegister, err := b.knewRegister(change, district)
 	if err != nil {
 		return store.Outcome{}, err

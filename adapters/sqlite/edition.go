@@ -47,7 +47,7 @@ func checkEditionUntouched(ctx context.Context, config Config) error {
 		return nil
 	}
 	// The file's own header settles the matter if it has an id. If it has none, a lone -wal may hold it. Any other -wal
-	// has its -shm already, and is left to probe.
+	// is empty or has its -shm already, and is left to probe.
 	if head.application != 0 || !hasLoneWAL(config.Path) {
 		return head.checkEdition()
 	}

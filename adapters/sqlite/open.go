@@ -227,7 +227,7 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 	}
 
 	// A kill while a new file is switched to WAL mode leaves a rollback journal. SQLite must be allowed to roll it back
-	// before anything can be read. That changes the file, so a reader keeps the mode that chooseReadMode gave it.
+	// before anything can be read. A reader keeps the mode that chooseReadMode gave it.
 	if config.Mode != ReadOnly {
 		if _, err := os.Stat(config.Path + "-journal"); err == nil {
 			config.readMode = "rw"

@@ -71,8 +71,8 @@ func OwnCitus(t testing.TB, settings ...string) *Citus {
 // OwnCitusServers is [OwnCitus] without the extension. Until [Citus.Join], the coordinator has a plain database.
 func OwnCitusServers(t testing.TB, settings ...string) *Citus {
 	t.Helper()
-	// Citus is not part of an ordinary installation of PostgreSQL, so these tests have to be asked for.
 	skipIfShort(t)
+	// Citus is not part of an ordinary installation of PostgreSQL, so these tests have to be asked for.
 	if os.Getenv(EnvCitus) == "" {
 		t.Skipf("SKIPPED: this test starts servers with Citus; install the extension and set %s=1", EnvCitus)
 	}

@@ -179,7 +179,7 @@ func (p *Proxy) forwardRequests(conn *link) {
 		n, err := conn.client.Read(buffer)
 		if err != nil {
 			// After a cut the server keeps the session, with its transaction and locks, for a while, as it does after
-			// a real failure of the network. An ordinary close is passed on at once.
+			// a real network failure, unless CutBeforeSend has closed it. An ordinary close is passed on at once.
 			if wasCut := conn.dropReplies.Load(); wasCut {
 				time.AfterFunc(disconnectDelay, func() { _ = conn.server.Close() })
 			} else {
@@ -194,7 +194,7 @@ func (p *Proxy) forwardRequests(conn *link) {
 			conn.dropReplies.Store(true) // drop the reply, however soon it comes
 		}
 
-		// The other kinds of cut let the statement through, so that it may take effect without the client knowing.
+		// Cuts other than CutBeforeSend let the statement through, so it may take effect without the client knowing.
 		// Once the connection is cut, nothing more gets through. A failed write shows in forwardReplies.
 		isWithheld := triggered && how == CutBeforeSend
 		if !conn.dropRequests.Load() && !isWithheld {
