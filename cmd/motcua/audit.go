@@ -94,8 +94,8 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 		}
 	}
 
-	// The audit compares each district's calendar with a reference from outside the database. That is the built-in
-	// calendar of the same name, unless the auditor gives one for all districts.
+	// The audit compares each district's calendars with a reference. That is the built-in calendar that the district
+	// first named, if there is one, unless the auditor gives a calendar for all districts.
 	calendars := procedures.Calendar
 	if r.calendar != "" {
 		reference, err := loadCalendar(r.calendar)

@@ -34,7 +34,7 @@ func caseListCmd(app *app) *cobra.Command {
 			}
 
 			// A search looks for a particular case, but a common name matches very many, so it shows one page and the
-			// cursor of the next. Changed tells an explicit --limit 0, which asks for all, from no limit.
+			// cursor of the next. Changed tells an explicit --limit 0, which asks for all, from an omitted flag.
 			if flags.Text != "" && !cmd.Flags().Changed("limit") {
 				flags.Limit = searchLimit
 			}

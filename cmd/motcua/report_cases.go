@@ -32,7 +32,7 @@ func reportCasesCmd(app *app) *cobra.Command {
 			case err != nil:
 				return err
 			case format == "csv":
-				// printAsOf is bypassed, because its heading would spoil the CSV. So is its warning of unsettled work.
+				// The heading of printAsOf would spoil the CSV. Its warning of unsettled work is skipped with it.
 				return render.InspectionCSV(app.Out, doc, app.Lang)
 			}
 			return s.printAsOf(doc, doc.AsOf)

@@ -130,8 +130,8 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	}
 	day := calendar.DateOf(at.Date())
 	isDueByThen := func(planned calendar.Date) bool { return planned <= day }
-	// A real clock cannot be moved. Without a planned file, the names are the same now as at that time. A failure is
-	// only a warning, because it may concern other cases than the command's.
+	// A real clock cannot be moved. Unless a planned file is due by then, the officers and units are the same as now.
+	// A failure is only a warning, because it may concern other cases than the command's.
 	if health.IsVirtual && slices.ContainsFunc(health.Planned, isDueByThen) {
 		s.warnUnsettled(s.engine.Advance(ctx, at))
 	}

@@ -44,7 +44,6 @@ func (t *Trace) Sort() {
 	}
 
 	byInstant := func(a, b keyed) int { return a.at.Compare(b.at) }
-	// A trace that is in order already is spared the sorting and the copying back.
 	if slices.IsSortedFunc(order, byInstant) {
 		return
 	}

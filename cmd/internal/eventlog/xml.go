@@ -426,7 +426,7 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 // decodeReference decodes a reference such as &lt; or &#10; at the start of raw and
 // returns its length.
 func decodeReference(raw []byte) (char rune, length int, err error) {
-	const maxLength = 16 // more than &#x10FFFF; needs; a semicolon further on is taken for unrelated text
+	const maxLength = 16 // enough for "&#x10FFFF;", so a semicolon further on is taken for unrelated text
 	end := bytes.IndexByte(raw[:min(len(raw), maxLength)], ';')
 	if end < 0 {
 		return 0, 0, newError("& must be written as &amp;")
