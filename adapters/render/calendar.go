@@ -235,7 +235,7 @@ func (p *Printer) writeClosures(closures []calendar.Closure) {
 		if n > 1 {
 			when += " - " + p.weekdayDate(closures[n-1].Date)
 		}
-		when += view.FormatSpans(first.Hours)
+		when += view.FormatSessions(first.Hours)
 		p.Line("* %s  %s%s", text.Pad(when, 23, ' '), first.Title.In(p.Lang), inParentheses(first.Basis, "; "))
 		closures = closures[n:]
 	}

@@ -75,7 +75,7 @@ func (p *Printer) writeDistrictLeave(district *view.District) {
 		from := district.Zone.FormatDate(leave.From)
 		to := district.Zone.FormatDate(leave.To)
 		substitute := textIf(leave.Substitute != "", ", "+titleOf(district.Names, leave.Substitute)+p.Say(" substitutes"))
-		p.Line("%s", p.Say("  %s  %s to %s%s%s", officer, from, to, view.FormatSpans(leave.Hours), substitute))
+		p.Line("%s", p.Say("  %s  %s to %s%s%s", officer, from, to, view.FormatSessions(leave.Hours), substitute))
 	}
 }
 

@@ -386,7 +386,7 @@ func (a *administration) calendarSection() adminSection {
 			continue
 		}
 		section.Rows = append(section.Rows, adminRow{
-			Title:   a.cal.Zone().FormatDate(closure.Date) + view.FormatSpans(closure.Hours),
+			Title:   a.cal.Zone().FormatDate(closure.Date) + view.FormatSessions(closure.Hours),
 			Detail:  closure.Title.In(a.lang),
 			Actions: []link{a.link("Open it again", "/admin/reopening", "date", closure.Date.String())},
 		})

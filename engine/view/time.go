@@ -181,8 +181,8 @@ func FormatTime(t time.Time, at calendar.Zone) string {
 	return at.Format(t, "{date} 15:04")
 }
 
-// FormatSpans formats opening hours, each with a leading space.
-func FormatSpans(hours []calendar.Session) string {
+// FormatSessions formats opening hours, each with a leading space.
+func FormatSessions(hours []calendar.Session) string {
 	return joinMapped(hours, "", func(h calendar.Session) string { return " " + h.String() })
 }
 

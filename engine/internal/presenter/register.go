@@ -412,7 +412,7 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 }
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
-	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + view.FormatSpans(l.Hours) }
+	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + view.FormatSessions(l.Hours) }
 	substitute := func(l *organisation.Leave) string {
 		return textIf(l.Substitute != "", ", "+r.officer(l.Substitute)+r.Say(" substitutes"))
 	}

@@ -85,7 +85,7 @@ func (r *changeDescriber) closures(what string, list []calendar.Closure) []strin
 			days++
 		}
 
-		when := r.dateRange(first.Date, list[days-1].Date) + view.FormatSpans(first.Hours)
+		when := r.dateRange(first.Date, list[days-1].Date) + view.FormatSessions(first.Hours)
 		why := textIf(!first.Title.IsZero(), " ("+first.Title.In(r.Lang)+")")
 		parts = append(parts, what+when+why)
 		list = list[days:]
@@ -96,7 +96,7 @@ func (r *changeDescriber) closures(what string, list []calendar.Closure) []strin
 func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
 	return joinMapped(sessions, "; ", func(s calendar.Sessions) string {
 		season := s.Season.String()
-		return s.Days.String() + view.FormatSpans(s.Hours) + textIf(season != "", " ("+season+")")
+		return s.Days.String() + view.FormatSessions(s.Hours) + textIf(season != "", " ("+season+")")
 	})
 }
 
