@@ -328,7 +328,7 @@ func (r *round) describeAlert(a alert, lang i18n.Lang) accountNotification {
 		about.to = leave.To
 	}
 	for _, id := range a.Units {
-		title := id // the fallback if the unit cannot be found
+		title := id
 		if unit := r.district.Unit(id); unit != nil {
 			title = unit.Title.In(lang)
 		}

@@ -381,7 +381,7 @@ func (nf *notifier) requeueOpenCases(ctx context.Context, delivery subscription.
 		return err
 	}
 	// An epoch needs no approval if nothing is known to be missing, as after the promotion of a standby. The record of
-	// what was sent then still holds.
+	// what was sent is then taken to hold.
 	if !delivery.Epoch.NeedsApproval {
 		return nil
 	}
@@ -539,8 +539,8 @@ func (a *applicant) describe(isSending bool) *view.ApplicantNotification {
 	wasTold := told.Topic != ""
 	wasRejected := !told.RejectedAt.IsZero()
 
-	// Only the last notification is recorded, so a query as of an earlier time has no answer. Nor is there one while
-	// a part cannot be read, because what the applicant is owed may depend on that part.
+	// Only the last notification is recorded, so a query as of an earlier time has no answer. Nor is there one if what
+	// the applicant is owed may depend on a part that cannot be read.
 	isAboutPast := told.At.After(a.Now) || told.RejectedAt.After(a.Now)
 	if a.isInDoubt() || isAboutPast {
 		return nil

@@ -429,7 +429,7 @@ func (r *round) onlySeemsOverdue(c *view.ListedCase, at time.Time) bool {
 }
 
 // promptsIn returns the reminders and questions that concern an officer in a case on the officer's work list. It omits
-// those that the officer wrote, and so knows of.
+// those that the officer wrote, and so knows of, except in an external case.
 func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer string) (items []keyedItem, err error) {
 	if len(c.Prompts) == 0 {
 		return nil, nil

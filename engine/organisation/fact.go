@@ -65,7 +65,7 @@ func (f *File) Facts() []Fact {
 	}
 
 	for _, unit := range f.Units {
-		// The same units are recorded in each continued district, which must get only the predecessors that it had.
+		// The same units are recorded in each continued district, but district:unit is a predecessor in only one.
 		unit.Succeeds = f.ownUnits(unit.Succeeds)
 		add(UnitFact, unit.ID, unit)
 	}

@@ -264,7 +264,6 @@ func (c *compiler) checkGrounds(move *Move) {
 		asksForMore := slices.Contains(issues, SupplementRequest)
 		apologises := slices.Contains(issues, Apology)
 		content := c.slipContentOf(slices.Concat(move.Needs, branch.Needs))
-		// Each branch gets at most one C33, for the first thing that its slips would lack.
 		switch {
 		case (refuses || asksForMore || apologises) && !content.hasGrounds:
 			c.fault("C33", branch.path)

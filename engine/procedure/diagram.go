@@ -95,7 +95,7 @@ func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 		case slices.Contains(clock.Starts, to), startsAtOpening && from == "":
 			change = i18n.T("starts unless already active (%s)", clock.Within.Text())
 		default:
-			continue // the move does not affect this clock
+			continue
 		}
 
 		lines = append(lines, clock.Title.In(lang)+": "+change.In(lang))

@@ -175,7 +175,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	// walk must precede the type check, because it also rewrites decimal literals as integers.
 	check := &guardCheck{c: c, path: path}
 	check.walk(parsed.NativeRep().Expr(), nil)
-	// The type check would report the same mistakes again, and less clearly.
+	// The type check could report the same mistakes again, and less clearly.
 	if check.faulty {
 		return
 	}

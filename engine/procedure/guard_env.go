@@ -75,8 +75,8 @@ func newCELEnv(def *Definition) *cel.Env {
 		root("data"), root("visits"), root("count"), root("children"), root("clocks"),
 		cel.Variable("outcomes", types.NewListType(types.StringType)),
 	)
-	// The options name nothing from the definition, so an error is a bug here and not a fault of the file.
 	if err != nil {
+		// Only the type provider depends on the definition, and setting it cannot fail, so the file is not at fault.
 		panic("procedure: cannot build the guard environment: " + err.Error())
 	}
 	return celEnv

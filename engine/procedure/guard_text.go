@@ -207,7 +207,7 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	formats, hasFormats := factFormats[kind]
 
 	switch {
-	case !hasTitle || !hasFormats: // such as a test of a child with has()
+	case !hasTitle || !hasFormats: // such as has(children.NAME.outcome)
 		return d.fail()
 	case !affirm:
 		return i18n.T(formats[1], title)

@@ -71,6 +71,6 @@ func defaultWarning(limits []procedure.LimitDef) []procedure.Warning {
 	case lead.N > 1: // a day or less, in hours
 		return []procedure.Warning{{Percent: 50}}
 	}
-	// A warning one day or month before the end of a limit that is no longer would come as soon as the clock starts.
+	// The limit is no longer than the lead, so the warning would come as soon as the clock starts.
 	return nil
 }
