@@ -58,8 +58,8 @@ func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
 		row.Due = cal.DueDate(due)
 	}
 
-	// While a decision awaits collection, the title of the step would read as if the case were done. Both tests are
-	// needed: a decision may be issued while an office still owes work, and a withdrawal settles a case without one.
+	// While a decision awaits collection, the title of the step would read as if the case were done. The case must
+	// be settled too, because a decision may be issued while an office still owes work.
 	isDecided := !own.History.Settled.IsZero() && row.Decided != 0
 	waitsForApplicant := deref(summary.WaitsFor) == string(procedure.WaitsForApplicant)
 	if isDecided && waitsForApplicant {

@@ -145,7 +145,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 	for _, log := range progress {
 		shouldRecount := log.End <= budget || o.isOfPast()
 		isObsolete := false
-		// A log that is too long is still recounted after an upgrade, because it has no summaries that may be shown.
+		// After an upgrade a log gets a larger budget, because its obsolete summaries may not be shown instead.
 		if !shouldRecount {
 			if isObsolete, err = o.Node.Summaries.HasObsolete(ctx, log); err != nil {
 				return errmap.Wrap(err)
@@ -183,7 +183,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
 	}
-	// Stored summaries describe the present. There they are enough, unless some case has changed since.
+	// Stored summaries describe the present. There they are enough, unless some are behind or obsolete.
 	if !o.isOfPast() {
 		changed, err := o.Node.Summaries.Unsummarised(ctx, log)
 		if err != nil {

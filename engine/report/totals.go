@@ -46,7 +46,7 @@ func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err er
 		return StoreTotals{}, errmap.Wrap(err)
 	}
 	metadata, err := host.Node.Districts.ListMetadata(ctx, logs)
-	// With an error, metadata still has the districts that could be read. Damage does not pass as an outage does, so it
+	// With an error, metadata still has the districts that could be read. Unlike an outage, damage lasts, so it
 	// fails the call instead of lowering the figures for good.
 	if errors.Is(err, store.ErrCorrupt) {
 		return StoreTotals{}, errmap.Wrap(err)

@@ -120,7 +120,7 @@ func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) b
 		return false
 	}
 	// A token that is refused already needs no successor. Any other error of checkToken, such as that the district
-	// awaits approval, may pass, so the alert stays.
+	// awaits approval, may be temporary, so the alert stays.
 	if !token.hasHolder(roster) || errors.Is(a.checkToken(ctx, token), engine.ErrUnauthenticated) {
 		return false
 	}

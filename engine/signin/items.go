@@ -86,8 +86,8 @@ func (c *cachedItems) Item(ctx context.Context, kind, district, name string) ([]
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	// Misses are cached too, so guessed names could fill the map without end. Copies expire so soon that dropping all
-	// of them costs little.
+	// An expired copy stays in the map, so the map needs a bound. Copies expire so soon that dropping all of them costs
+	// little.
 	if len(c.copies) == maxItemCopies {
 		clear(c.copies)
 	}

@@ -398,7 +398,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	if err != nil {
 		return engine.Identity{}, err
 	}
-	// The credentials of a district that was merged are honoured only until the officer accepts an invitation to the
+	// The tokens of a district that was merged are honoured only until the officer accepts an invitation to the
 	// continuing one. A token issued since the merger survives a first password, as no password can have earned it.
 	mustEnd := func(token *grant) bool {
 		isFromBeforeMerger := token.district != who.District

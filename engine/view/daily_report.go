@@ -39,8 +39,8 @@ type WorkItem struct {
 	Origin i18n.Text
 }
 
-// Worklists groups by holder the cases that are overdue, or must be finished today or on the next working day. A
-// holder's doubted cases form a list of their own. The lists follow the order of their first cases in workItems.
+// Worklists groups by holder the cases that are overdue, or must be finished today or on the next working day. The
+// doubted cases form a list of their own. The lists follow the order of their first cases in workItems.
 func (m DailyReport) Worklists() []Worklist {
 	type holder struct {
 		officer, unit string
@@ -50,7 +50,7 @@ func (m DailyReport) Worklists() []Worklist {
 	var lists []Worklist
 	index := map[holder]int{}
 	for _, item := range m.workItems() {
-		// The list may be wrong about a doubted case, so it is kept apart from those that its holder has to answer for.
+		// A doubted case names no holder, but must not be mixed with the cases for which the list itself names none.
 		key := holder{item.Officer, item.Unit, item.Doubted}
 		i, ok := index[key]
 		if !ok {

@@ -210,7 +210,7 @@ func (r *reader) strings(n *node, path string) []string {
 			}
 		}
 
-		if s != "" { // the item is empty, or str could not read it and the fault is recorded
+		if s != "" { // otherwise the item is empty, or str could not read it and the fault is recorded
 			list = append(list, s)
 		}
 	})

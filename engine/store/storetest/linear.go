@@ -249,8 +249,8 @@ func (c *caller) readCommand() error {
 	key := changedKey(&ch)
 	called := c.now()
 	entry, err := c.shared.s.Command(ctx, key.District, command)
-	// A change that is still in flight, or that lost, has no entry. That is observed as the zero entry, for the model
-	// to judge.
+	// A change that has lost, or has not won yet, has no entry. That is observed as the zero entry, for the model to
+	// judge.
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("command: %w", err)
 	}
@@ -333,7 +333,7 @@ func (c *caller) draw() store.Change {
 
 	key := c.key()
 	command := cmd(1 + len(c.shared.sent))
-	if c.rnd.Intn(8) == 0 { // a change without a command id cannot be replayed, so its retry must conflict
+	if c.rnd.Intn(8) == 0 { // a change without a command id cannot be replayed, so a retry after a win must conflict
 		command = uuid.Nil
 	}
 
