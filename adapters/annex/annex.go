@@ -222,7 +222,7 @@ func (r *Report) addActors(t *table, unconfirmed []Actor, index map[string]int) 
 	// to be an outside body, so those are listed with it.
 	for _, s := range t.steps {
 		i, isListed := index[s.proposedActor().Key]
-		// A confirmed actor is not in the report, and the entry of one that names its body already says if it is outside.
+		// A confirmed actor is not in the report. The entry of one that names its body already says if it is outside.
 		if !isListed || !s.IsOutside || s.namesBody() {
 			continue
 		}

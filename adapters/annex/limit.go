@@ -283,8 +283,8 @@ func (t *table) readTotalAbove() amount {
 
 		amounts, _ := amountsIn(text, "")
 		isTitle := r.line == t.line
-		// A stated total that was not taken is always noted. Any other amount is noted only outside the title, where
-		// it cannot be part of the procedure's name.
+		// A stated total that was not taken is always noted. Any other amount is noted only outside the title, because
+		// in the title it may be part of the procedure's name.
 		if stated != nil || (len(amounts) > 0 && !isTitle) {
 			t.note("line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(text, 200))
 		}

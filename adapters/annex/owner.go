@@ -179,8 +179,8 @@ func (t *table) complete(agency body, own mention) body {
 		return body{kind: agency.kind, name: "tinh"}
 	}
 
-	// An actor without a kind means the first agency that a row names with a leader, a clerk, a desk or a division. An
-	// agency with a mere officer may only be consulted, and a committee may only receive the table's submission.
+	// An actor without a kind means the first agency that a row names with a leader, a clerk, a desk or a division: one
+	// with a mere officer may just be consulted. A committee does not count, as it may just receive the submission.
 	for _, s := range t.steps {
 		other := s.agency
 		isOwn := (s.isLeaderOrClerk() || s.rank == desk || !s.division.isZero()) && !other.isCommittee()
@@ -617,7 +617,7 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 
 	// Propose again, because the steps that have only a rank may take their body from those now settled.
 	t.propose(own)
-	// No district binds an outside body to its officers, so none of them could record the hand-over.
+	// No district binds an outside body to its officers, so the hand-over needs another owner.
 	if last := &t.steps[len(t.steps)-1]; last.name == collect && last.IsOutside {
 		t.note("line %d: «%s» is an outside body, so the desk hands over the result", last.line, shorten(last.Role, 80))
 		last.Answer = Answer{Owner: desk}

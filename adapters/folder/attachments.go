@@ -154,7 +154,7 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 				if err := root.Remove(path.Join(incoming, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 					return translate(err)
 				}
-			} else if store.CheckAttachmentName(name) == nil { // Put wrote no other file, so those are left alone
+			} else if store.CheckAttachmentName(name) == nil { // any other file is not Put's, and is left alone
 				names = append(names, name)
 			}
 		}

@@ -179,7 +179,7 @@ func (s *server) verifyCallback(r *http.Request) (next string, who engine.Identi
 	}
 	code := r.URL.Query().Get("code")
 	tokens, err := config.Exchange(withHTTPClient(r.Context()), code, oauth2.VerifierOption(flow.verifier))
-	// A RetrieveError means that the provider has answered, and has not accepted the code. A new sign-in gets a new one.
+	// A RetrieveError means that the provider has answered without accepting the code. A new sign-in gets a new one.
 	if _, isRefused := errors.AsType[*oauth2.RetrieveError](err); isRefused {
 		return flow.next, who, notVerified(err)
 	}

@@ -68,7 +68,7 @@ func NewSender(allowed []netip.Prefix) *Sender {
 	s.proxied.DialContext = nil
 	s.proxied.Proxy = func(req *http.Request) (*url.URL, error) {
 		proxy, err := s.proxyFor(req)
-		if err != nil { // it may quote the proxy's setting, which is not for the user who reads the failure
+		if err != nil {
 			return nil, errProxy
 		}
 		if proxy == nil {

@@ -75,7 +75,7 @@ func parseWritten(text string) (externallist.Moment, bool) {
 // findDate finds a date in lower-case text and returns its byte range. The range is -1 if nothing looks like a date,
 // or if the match is a day that does not exist.
 func findDate(text string) (date calendar.Date, from, to int) {
-	// The year comes first in this search, because dayFirst would find 12 October 2008 in "2026-12-10 08:30".
+	// yearFirst is tried first, because dayFirst would find 12 October 2008 in "2026-12-10 08:30".
 	match := yearFirst.FindStringSubmatchIndex(text)
 	isYearFirst := match != nil
 	if !isYearFirst {

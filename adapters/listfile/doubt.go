@@ -192,8 +192,8 @@ func (e *evidence) doubts(cases []externallist.Case) (all []externallist.Doubt) 
 
 	var swapped, hidden []string
 	for _, c := range cases {
-		// These two doubts keep a case or its holder from being wrongly called late, and the daily report calls a case
-		// late only while it is in progress.
+		// These two doubts keep a case or its holder from being wrongly listed as overdue, and a due date runs only
+		// while the case is in progress.
 		if c.Condition != externallist.InProgress {
 			continue
 		}

@@ -210,7 +210,7 @@ func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Ro
 	found := r.readCase(code, sheet, row)
 	r.seen.rows++
 	r.seen.addDue(r.layout.raw(row.Cells, Due), found.Due)
-	// If the list turns out to put the month first, evidence.doubts counts this date among the swapped ones.
+	// If the list turns out to put the month first, evidence.doubts may count this date among the swapped ones.
 	if found.Due.IsZero() && r.layout.value(row.Cells, Due) != "" {
 		r.seen.unreadableDue[found.Code] = true
 	}

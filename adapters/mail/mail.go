@@ -151,7 +151,6 @@ func (s *Sender) SendNotification(ctx context.Context, notification view.Notific
 	if failure, ok := errors.AsType[*mail.SendError](err); ok {
 		return classify(failure, notification.To.Email)
 	}
-	// err is left out, because its text could name the recipient.
 	return &errs.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
 }
 

@@ -87,7 +87,7 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
 			}
 
-			// Putting a definition again changes nothing. The same rules with other texts are a definition of their own.
+			// Putting a definition again changes nothing. The same rules with other texts are another definition.
 			isStored := slices.ContainsFunc(all, func(other store.Definition) bool {
 				return other.RulesHash == def.RulesHash && other.TextsHash == def.TextsHash
 			})

@@ -132,7 +132,7 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 		case object.First:
 			run(sqlDistributeTable, object.Name, "none") // colocated with no other table
 			run(sqlDropLocalRows, object.Name)           // Citus leaves the copied rows on the coordinator
-			run(sqlFillDirectory)                        // Append lists new districts there only once they are distributed
+			run(sqlFillDirectory)                        // Append lists a district only if the tables are distributed
 		case object.IsTable:
 			run(sqlDistributeTable, object.Name, "motcua.district")
 			run(sqlDropLocalRows, object.Name)

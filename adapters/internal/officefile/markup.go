@@ -167,7 +167,7 @@ func ReadHTML(text string) (*Book, error) {
 	var open []*table // the tables that have not ended, the innermost last
 	err := walk(strings.NewReader(text), true, func(token *markup) error {
 		if token.opens("table") {
-			if len(open) == maxNestedTables { // each open table takes memory, and no real export nests so deeply
+			if len(open) == maxNestedTables { // each open table takes memory
 				return ErrDamaged
 			}
 			book.addSheet("")
