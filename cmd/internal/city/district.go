@@ -365,7 +365,7 @@ func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 		return err
 	}
 	if !isAssigned {
-		// No officer has the case through no fault of the unit, so this label blames nobody.
+		// It is not the unit's fault that no officer has the case, so this label blames nobody.
 		label.Case = id
 		label.Indicator = "idle"
 		label.Units = nil

@@ -91,7 +91,7 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	p.noteOwed(idle, until)
 	for i := range idle.Clocks {
 		clock := &idle.Clocks[i]
-		// A clock that expired before the period was labelled then, and one that is stopped cannot run out.
+		// A clock that had already expired did not run out in this period, and one that is stopped cannot run out.
 		if clock.Active && !clock.Expired && passes(clock.Due, idle.from, until) {
 			p.labelOverdue(idle, clock, until)
 			p.labelMissingApology(idle, clock.Due)

@@ -197,7 +197,7 @@ func (p *process) workUntilLeft(percent int) {
 		wholeLimit := p.clockMinutes(p.runs[clock.Name], clock.Started, clock.Due)
 		minutesToUse := p.minutesUntil(clock.Due) - wholeLimit*percent/100
 		if minutesToUse <= 0 {
-			// With much less left, the case would be about to expire, which is not what the caller wants to play.
+			// With much less left, the case may be about to expire, which is not what the caller wants to play.
 			p.require(p.percentLeft(clock, p.city.now) > percent/2)
 			break
 		}

@@ -389,8 +389,8 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 
 	from := p.latest.State
 	to := p.target(mv, from)
-	// The weights only make some detours rarer than others. Those that pause or postpone a clock, or lead to failure,
-	// are made only early in a case: near the deadline they would look like the misconduct that scenarios inject.
+	// The weights only make some detours rarer than others. Those that go through ifEarly could, near the deadline,
+	// look like the misconduct that scenarios inject.
 	switch {
 	case mv.Suspends != nil:
 		return p.ifEarly(30)

@@ -187,7 +187,7 @@ func openError(db string, mode OpenMode, err error) error {
 	switch {
 	case sqlState(err) == stateUnknownDatabase:
 		return BadInput("database %q does not exist on the server; create it with createdb", name)
-		// These modes create what is missing, so the error means that this role may not create the tables.
+	// These modes create what is missing, so the error means that this role may not create the tables.
 	case errors.Is(err, store.ErrMissing) && (mode == Create || mode == Migrate):
 		return BadInput("%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
 	case errors.Is(err, store.ErrMissing):

@@ -162,8 +162,7 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	}
 	file, err := openDraft(target)
 	if err != nil {
-		// A file that cannot even be created most likely has a wrong name, so this is bad input. Later errors are
-		// failures of the machine.
+		// A file that cannot even be created most likely has a wrong name, so this is bad input.
 		if e, ok := errors.AsType[*os.PathError](err); ok {
 			err = e.Err // hides the temporary name
 		}

@@ -256,7 +256,8 @@ func translateUsageError(err error) i18n.Text {
 	hint := i18n.T("see --help")
 	if match := argumentCount.FindStringSubmatch(err.Error()); match != nil {
 		accepted, received := match[1], match[2] // single digits, so they compare as strings
-		if received > accepted {                 // the likely cause is a value that the shell has split at its spaces
+		if received > accepted {
+			// The likely cause is a value that the shell has split at its spaces.
 			hint = i18n.T("put a value with spaces in quotes, or see --help")
 		}
 	}

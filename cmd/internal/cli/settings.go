@@ -52,7 +52,8 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 
 		value, source := a.findSetting(flag, file, inFile)
 		delete(inFile, flag.Name) // the names that remain are unknown
-		if value != "" {          // otherwise the flag keeps its default, or what the command line gave it
+		// Without a value, the flag keeps its default, or what the command line gave it.
+		if value != "" {
 			if err := cmd.Flags().Set(flag.Name, value); err != nil {
 				faults = append(faults, i18n.T("%v: invalid value for %s", source, flag.Name))
 			}

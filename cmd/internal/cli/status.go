@@ -191,8 +191,6 @@ func hintFor(err error) i18n.Text {
 		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},
 	}
 
-	// For an unknown name, the engine's hint suggests names, which is worth keeping. Its other hints say in general
-	// terms what the rule says with a command.
 	hasSuggestions := (isUnknown || isName) && !engineErr.Hint.IsZero()
 	for _, rule := range rules {
 		if !rule.applies {
@@ -263,8 +261,7 @@ func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 	_, isUnknownHost := errors.AsType[*net.DNSError](err)
 	_, isUnreachable := errors.AsType[*net.OpError](err)
 
-	// The first match wins, so the specific rules come before the general ones that the same error may match. Where a
-	// rule is not complete, the original text names the path, user or host, or says what is damaged.
+	// The first match wins, so the specific rules come before the general ones that the same error may match.
 	rules := []struct {
 		applies    bool
 		msg        i18n.Msg

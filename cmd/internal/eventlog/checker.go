@@ -119,8 +119,8 @@ func (k *checker) checkEvent() error {
 	if err != nil {
 		return err
 	}
-	// An event has at most one deviation. A timed move that was missed comes first, because the event was then judged
-	// in a situation that the procedure would have ended, and any other deviation may only follow from that.
+	// An event has at most one deviation. A timed move that was missed comes first, because any other deviation may
+	// merely be its consequence.
 	if len(k.missed) > 0 {
 		kind = DeviationTimedMoveMissed
 		reason = i18n.Verbatim(k.missed[0])
@@ -239,7 +239,7 @@ func (k *checker) force(event string) error {
 			return err
 		}
 		if !opened {
-			return nil // a fault of the log and not of the check, and the next event tries again
+			return nil // the next event tries again
 		}
 	}
 
@@ -347,7 +347,7 @@ func (k *checker) simulate(event, from string) (string, error) {
 	defer func() { k.c = saved }()
 	k.c = *saved.Clone()
 
-	// Decide would refuse the event in another state or during a suspension. Entering the state removes both obstacles.
+	// Decide may refuse the event in another state or during a suspension. Entering the state removes both obstacles.
 	if k.c.State != from || k.c.Suspended() {
 		if err := casefile.ForceState(k.m, k.cal, k.org, &k.c, &casefile.Command{}, from, k.at, &k.scratch); err != nil {
 			return "", err

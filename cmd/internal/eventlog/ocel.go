@@ -330,7 +330,7 @@ func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 		add(attr)
 	}
 
-	// Each object appears under two keys, so that a unit rule can select by type, or by type and qualifier.
+	// An object with a qualifier appears under two keys, so that a unit rule can select by type alone or by both.
 	for _, related := range event.Relationships {
 		objectType := s.types[related.Object]
 		add(Attribute{Key: objectType, Text: related.Object})
