@@ -389,7 +389,7 @@ func (c *Case) timerChange(change *casefile.TimerChange) string {
 	case casefile.TimerExtend, casefile.TimerFollow:
 		return what + c.say(" extended until ") + due()
 	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate, casefile.TimerMigrate:
-		if change.Due.Equal(change.OldDue) { // something else of the timer changed, such as the district's target
+		if change.Due.Equal(change.OldDue) { // a migration, for one, lists a timer even if its due date stays
 			return ""
 		}
 		return what + c.say(" moved to ") + due()

@@ -27,8 +27,8 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 	}
 	c.previewOutcome(doc, preview)
 
-	// The applicant needs a new receipt if what it shows changes, unless the case ends and nothing is promised any more.
-	// It shows the due date of a clock, but not that of a step.
+	// The applicant needs a new receipt if what it shows changes, unless the case ends and nothing is promised any
+	// more. The receipt shows the due date of a clock, but not that of a step.
 	movesClock := slices.ContainsFunc(doc.Dues, func(due view.MovedDue) bool { return due.Clock != procedure.VisitClock })
 	doc.Reprint = !after.Ended() && (movesClock || c.changesValueOnReceipt(after))
 	if doc.Reprint {

@@ -300,7 +300,7 @@ func (ca *caseAudit) migrationActs() []act {
 
 		before := former[0]
 		former = former[1:]
-		// versionActs lists such a migration as the act of whoever stated or declined the earlier receipt.
+		// versionActs examines such a migration as the act of whoever confirmed or declined the earlier receipt.
 		if migration.ForReceipt {
 			continue
 		}

@@ -168,7 +168,6 @@ func isForSearch(p store.PrivateValue) bool {
 func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	unmatched := ca.deriveSearchValues(values)
 	for _, stored := range values {
-		// An erased search value keeps its empty row, but the value from which it was derived is gone.
 		isErased := len(stored.Value) == 0
 		if !isForSearch(stored) || isErased {
 			continue

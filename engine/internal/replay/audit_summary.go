@@ -165,7 +165,7 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 
 	// The case that replaces a voided one may have been opened, dropped or reopened since the summary was written.
 	// That excuses a difference only if the summary is due for renewal within maxSummaryLag. A case that has no
-	// replacement now had none before either, so there is nothing else to try for it.
+	// replacement now is taken to have had none before, so nothing else is tried for it.
 	replacements := []finding.Replacement{ca.replacement}
 	isRenewedSoon := hasRefresh && got.RefreshAt.Sub(now) <= maxSummaryLag
 	if ca.replacement != finding.NotReplaced && isRenewedSoon {
