@@ -254,7 +254,7 @@ func (c *change) posts() []view.Choice {
 
 	var posts []view.Choice
 	for _, unit := range c.file.Units {
-		if unit.ID == outsideUnit { // callers offer that unit as a whole, and fillOutside picks its staff from this list
+		if unit.ID == outsideUnit { // fillRoles offers it as a whole, and fillOutside picks its staff from this list
 			continue
 		}
 		for _, officer := range unit.Officers {

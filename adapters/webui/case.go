@@ -429,8 +429,7 @@ func (req *request) addExternal(page *casePage, c *view.CaseDetail) {
 		page.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
 	}
 
-	// The page has one banner. A case in doubt does not count as overdue, so the doubts come before Origin, which says
-	// where an overdue case became late.
+	// One banner is enough: Origin says where an overdue case became late, and a case in doubt is not overdue.
 	if len(c.External.Doubts) > 0 {
 		page.Notice = &banner{Text: req.say("The list is in doubt:"), Lines: c.External.Doubts, IsError: true}
 	} else if c.External.Origin != "" {

@@ -217,7 +217,7 @@ func (req *request) newCorrectionForm(
 		case tried != nil:
 			option = *tried
 		case isWrongCorrection(err): // the untried option is shown; after a POST, the banner has the refusal
-		default: // err is nil if the case has ceased to offer the event; renderCorrect then drops the form
+		default: // err is nil if the case has ceased to offer the event; the form then has no fields
 			return form, err
 		}
 	} else {

@@ -48,7 +48,7 @@ func (req *request) dueDetails(c *view.CaseDetail) []dueDetail {
 	return dues
 }
 
-// newDueDetail describes a time limit for the full journal. If it has no due date, Explanation says why.
+// newDueDetail describes a time limit for the full journal.
 func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) dueDetail {
 	cal := detail.Calendar
 	longDue := func(at time.Time) i18n.Text { return view.LongDue(cal, at, detail.AsOf.At) }

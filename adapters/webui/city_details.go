@@ -44,7 +44,7 @@ func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 		Trend:    b.trend(),
 		Circling: b.figure(total.Circulating, b.district, "circling", ""),
 	}
-	if loop := b.doc.Loop; loop != nil { // the worst loop, if there is any
+	if loop := b.doc.Loop; loop != nil { // the worst loop of the district that has the most cases in a loop
 		page.InLoop = b.figure(loop.Cases, loop.District, "between", loop.Units[0], "and", loop.Units[1])
 	}
 	for _, text := range b.doc.Definitions() {
@@ -115,7 +115,7 @@ func (b *cityBuilder) trend() []trendBar {
 	for i, count := range b.doc.Trend {
 		first, _, _ := count.Month.Dates()
 		year, month, _ := first.Civil()
-		height := max(2, tallest*count.Late()/mostLate) // a month without late results keeps a visible bar
+		height := max(2, tallest*count.Late()/mostLate) // a month whose results were all on time keeps a visible bar
 		bars = append(bars, trendBar{
 			figure:        b.figure(count.Late(), b.district, "settled", string(count.Month), "late", ""),
 			Month:         fmt.Sprintf("%d/%d", month, year),

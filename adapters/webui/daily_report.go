@@ -240,7 +240,7 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 	}
 
 	list := worklist{Name: w.Name().In(b.lang), Rows: collapse(rows, worklistRows)}
-	if w.Officer != "" { // otherwise Name is the unit's already
+	if w.Officer != "" { // otherwise Name is the unit's already, unless the cases are in doubt
 		list.Unit = w.Unit
 	}
 	return list

@@ -119,7 +119,6 @@ func (p *lookupPage) fill(req *request, progress *view.Progress) {
 
 	// Fold drops spaces and punctuation, including a plus sign, so Viet Nam's country code first becomes the prefix 0.
 	p.Dial = i18n.Fold(strings.Replace(progress.Desk.Phone, "+84", "0", 1))
-	// NextOpen is zero if the calendar has no working day ahead. The page then gives no hours.
 	if open := cal.NextOpen(progress.Now); !open.IsZero() {
 		day := cal.DateOf(open)
 		weekday := i18n.Weekday(day.Weekday()).In(req.lang)
