@@ -129,7 +129,7 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 		isItsDescription := isExtraDocument && value.Name == record.ExtraDocumentWords(field)
 		isPartOfApplicant := field == Applicant && identifiesApplicant(value.Name, nameField)
 		isSelected := value.Name == field || isItsDescription || isPartOfApplicant
-		if isSelected && len(value.Value) > 0 { // an empty value is erased already
+		if isSelected && len(value.Value) > 0 { // a salt without a value leaves nothing to erase
 			req.erase = append(req.erase, erasedValue(described.Machine, value))
 		}
 	}
@@ -164,7 +164,7 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 	}
 
 	for _, value := range private {
-		if len(value.Value) == 0 { // it is erased already
+		if len(value.Value) == 0 { // it is only a salt
 			continue
 		}
 		if identifiesApplicant(value.Name, nameField) {

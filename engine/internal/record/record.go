@@ -324,7 +324,7 @@ func EncodeFiles(files []File) (value []byte, public casefile.Files) {
 }
 
 // DecodeFiles returns the files in the private value of a document, and what the journal must hold of
-// them. ok is false for any other value, such as the empty one that an erasure leaves.
+// them. ok is false for any other value, such as the nil that [Find] returns after an erasure.
 func DecodeFiles(value []byte) (files []File, public casefile.Files, ok bool) {
 	if err := json.Unmarshal(value, &files); err != nil {
 		return nil, "", false

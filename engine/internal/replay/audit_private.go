@@ -31,7 +31,7 @@ func (ca *caseAudit) auditPrivate() error {
 			continue
 		}
 
-		// An erased value keeps its row, but not its content. It is not marked as present, so collectAbsent lists it.
+		// A row without its salt or its content counts as erased. It is not marked as present, so collectAbsent lists it.
 		commitment, isRecorded := ca.commitments[value.Seq][value.Name]
 		isErased := len(value.Salt) == 0 || len(value.Value) == 0
 		if isRecorded && isErased {
