@@ -335,7 +335,8 @@ func (d *decider) keepTightenedLimit(migration *Migration, t *Timer, newIndex in
 }
 
 // checkNothingFollows refuses a migration after which, at once, a due date or target would pass, a wait would end, or
-// an automatic move would fall due.
+// an automatic move would fall due. Otherwise an administrator could make an office late, or make a case lapse, merely
+// by moving it to a version with a shorter limit.
 func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
 	trial := decider{m: to, cal: d.cal, c: d.c.Clone()}
 	if err := Apply(trial.c, e); err != nil {

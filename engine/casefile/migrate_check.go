@@ -337,7 +337,8 @@ func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) boo
 		return false
 	}
 
-	// If the case has moved on since the clock stopped, another list of starts might have begun the next run.
+	// If the case has moved on since the clock stopped, another list of starts might have begun the next run. That is
+	// impossible while it is in a step that stops the clock, because stopping takes precedence over starting.
 	timer := d.c.Clock(was.Name)
 	isBetweenRuns := timer != nil && !timer.Active && !slices.Contains(was.Stops, d.c.State)
 	return !isBetweenRuns || areSame(was.Starts, is.Starts)

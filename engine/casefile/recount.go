@@ -194,6 +194,7 @@ func (r *recounter) step(e *Entry) error {
 	// runs, expiries and extensions of every entry from TakesBack on.
 	switch {
 	case e.Kind == Expired && e.Deadline.Class == Overdue:
+		// The test for nil is a safeguard. A timer expires while it is active, and its run then has a record.
 		if run := r.run(r.c.Timer(e.Deadline.Timer)); run != nil {
 			run.overdues = append(run.overdues, e.Seq)
 		}

@@ -52,7 +52,8 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 		if err != nil {
 			return time.Time{}, err
 		}
-		// The run has only the latest date of the field. That it missed an earlier date shows only in WasLate.
+		// The run has only the latest date of the field. That it missed an earlier date shows only in WasLate. A run
+		// that began after the date is due at its start, so it is not late if it ended at that same instant.
 		endsAfterDate := !due.IsZero() && end.After(calendar.Later(due, timer.Started))
 		run.WouldBeLate = run.WasLate || endsAfterDate
 		return due, nil
@@ -76,7 +77,9 @@ func (r *recounter) dueWithExtensions(run *recordedRun, limit procedure.Limit) (
 	}
 
 	for _, ext := range run.extensions {
-		if due.IsZero() || ext.at.After(due) { // an extension after the due date comes too late
+		// An extension after the due date comes too late. A run without a due date, for example because its limit is
+		// stated only in words, has none to extend.
+		if due.IsZero() || ext.at.After(due) {
 			break
 		}
 
@@ -160,7 +163,8 @@ func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool 
 	if !end.After(earlier) {
 		return false
 	}
-	// The gain is measured by the first due date of a clock. Without one, ending after the earlier due date decides.
+	// The gain is measured by the first due date of a clock. A visit stands in for the clock of a case that has none,
+	// and its first due date covers just that step. Without such a measure, ending after the earlier due date decides.
 	if run.timer.Name == procedure.VisitClock || run.timer.FirstDue.IsZero() {
 		return true
 	}
@@ -178,7 +182,8 @@ func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool 
 		return false
 	}
 
-	// The run's own pauses and extensions are in due, so compare amounts of working time and not dates.
+	// The run's own pauses and extensions are in due, so compare amounts of working time and not dates. If starting
+	// again gained five days, a run that ended with two to spare needed the gain, and one with six to spare did not.
 	timeToSpare := r.cal.Between(end, due)
 	timeGained := r.cal.Between(earlier, gained)
 	return timeToSpare <= timeGained

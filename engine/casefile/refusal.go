@@ -206,7 +206,8 @@ func (d *decider) refuseWithNames(code Code, reason reasonFunc, names ...string)
 	return err
 }
 
-// listAllowed adds to a refusal what the actor may do instead. The actor Engine means anybody.
+// listAllowed adds to a refusal what the actor may do instead. The actor Engine means anybody: it stands for a caller
+// who has no part in the case, such as an administrator who migrates it, and would be authorised for no option.
 func (d *decider) listAllowed(r *Refusal, now time.Time) {
 	sender := Command{Actor: d.cmd.Actor, For: d.cmd.For, IsUnwitnessed: d.cmd.IsUnwitnessed, Tasks: d.cmd.Tasks}
 	options := optionsFor(d.m, d.org, d.c, sender, now)

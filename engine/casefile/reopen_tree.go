@@ -45,8 +45,9 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Child = RelativeEvent{ID: child.ID, Seq: sender.Seq}
 	e.Child.WasActedOn = hasMovedOn && isCurrent && !child.isReturnDeclined && !isTooLate
 
-	// The child was once given notice. If it had ended when that was undone, it has yet to learn that it is needed.
-	// An ended parent does not need it, and neither does one that has replaced the request.
+	// Replied means that the child was once given notice and stayed open. If it had ended by itself when that notice was
+	// undone, it was not told, and has yet to learn that it is needed. An ended parent does not need it, and neither
+	// does one that has replaced the request.
 	if child.Replied && !d.c.Ended() && isCurrent {
 		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
@@ -324,6 +325,7 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 
 	// A head who declines a return keeps the move that rests on the false ending. A snapshot from before that move
 	// undoes it anyway, so a decision to decline that was made since must not set the child's answers aside any more.
+	// A snapshot in which the child is in doubt is from after that move, although the child may be open in it.
 	hadNotActed := was.Open() || was.EndedSeq > before.fold.visitSeq
 	if was.doubted == 0 && hadNotActed {
 		child.isReturnDeclined = child.isReturnDeclined && was.isReturnDeclined
@@ -335,7 +337,9 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 		child.replaced = before.valuesNamed(child.replaced)
 
 		answer := c.Data
-		if child.returned != nil && !c.IsCurrent(child) { // c.Data may hold the answer to a later request
+		// If the request has been repeated, c.Data may hold the later answer. returned has what this child had given,
+		// and is nil if it had given nothing by then.
+		if child.returned != nil && !c.IsCurrent(child) {
 			answer = child.returned
 		}
 		for _, datum := range child.replaced {

@@ -25,6 +25,8 @@ func (d *decider) allowedOf(limit procedure.Limit, total *Timer, start time.Time
 	case !total.Active || total.Due.IsZero():
 		// There is no due date to keep, so the published time applies.
 	case limit.IsRest:
+		// If earlier steps have used the total up, the published time stays. What is left would make this step's holder
+		// overdue at once for the delay of others.
 		left := d.cal.Between(start, calendar.Later(start, total.Due))
 		if left >= time.Minute {
 			minutes = int64(left / time.Minute)
@@ -58,7 +60,7 @@ func (d *decider) officeMinutesOfTotal(total *Timer) int64 {
 // the total, or the row has no time of its own.
 func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isExcused bool) {
 	state := m.State(c.State)
-	if state == nil || len(state.Within.Limits) == 0 {
+	if state == nil || len(state.Within.Limits) == 0 { // a case has no state before its opening
 		return calendar.Limit{}, false
 	}
 	share := state.Within.Limits[0].Limit // a share is the only limit of its state

@@ -159,6 +159,7 @@ func (l *stintLog) addGap(e *Entry, before Holder) {
 // stintOf describes who owes work on a case as it stands, without the period. It returns zero if nobody does.
 func stintOf(m *procedure.Machine, c *Case) Stint {
 	state := m.State(c.State)
+	// The test for nil is a safeguard, because the case is opened and m is its version.
 	if state == nil || c.Ended() || c.Suspended() {
 		return Stint{}
 	}
@@ -216,6 +217,7 @@ func (l *stintLog) stints(c *Case, voidedBy string, isRefusalCancelled bool) []S
 		all = appendStint(all, period)
 	}
 
+	// The gap begins where the last stint ends. There may be none, for example if the opening itself refused the case.
 	if isRefusalCancelled && len(all) > 0 {
 		all = appendStint(all, Stint{From: all[len(all)-1].To, To: voided, Holder: l.refuser, Gap: Reopened})
 	}
