@@ -71,6 +71,7 @@ func (e *Engine) Supply(
 
 	applicant := e.core.Operator().ConfinedTo(supplied.File.District).In(lang)
 	applicant.Who.Channel = casefile.ChannelReceipt
+	// Without a base from the applicant, that of the case as read above catches a change made during the upload.
 	cmd := Command{Event: move.Event, Actor: Applicant, Base: cmp.Or(base, supplied.Base()), Documents: documents}
 	if _, err := e.newClient(applicant).Do(ctx, supplied.File.ID, cmd); err != nil {
 		// A descendant's refusal describes that case, which the applicant may not see.
@@ -86,7 +87,7 @@ func (e *Engine) Supply(
 }
 
 // receiveDocuments stores the files of [Engine.Supply], and returns them as Command.Documents. Each file must be for a
-// wanted document, and each wanted document must get a file.
+// wanted document, and each wanted document must get a file, because a single move answers the whole request.
 func (e *Engine) receiveDocuments(
 	ctx context.Context, sender string, wanted []view.Choice, files iter.Seq2[Upload, error],
 ) (map[string]string, error) {
@@ -134,7 +135,7 @@ func (e *Engine) findSupplied(
 	}
 
 	// Without a readable base, the files are for the case whose wait the applicant is shown. The command then rejects
-	// a malformed one.
+	// a malformed one. ParseBase accepts "", so that needs a test of its own.
 	seen, isValidBase := record.ParseBase(base)
 	waiting := root.Waiting()
 	if len(waiting) > 0 && (base == "" || !isValidBase) {
@@ -187,7 +188,8 @@ func changedRequestError() error {
 	return errs.New(ErrConflict, "the request for documents has changed since you looked the case up")
 }
 
-// receiveScan stores a file of [Engine.Supply]. Its kind is told from its first bytes, before any is stored.
+// receiveScan stores a file of [Engine.Supply]. The sender has not signed in, so only a picture or a PDF is accepted.
+// Its kind is told from its first bytes, before any is stored.
 func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (Attachment, error) {
 	name := cleanFileName(file.Name)
 	limited := &io.LimitedReader{R: file.Content, N: MaxSupplyFileSize + 1} // the last byte proves the file too large

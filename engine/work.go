@@ -49,7 +49,8 @@ func (e *Engine) Work(
 
 	name := taskPrefix + task
 	handle := func(ctx context.Context, delivery subscription.Delivery) error {
-		// The subscription also gets the entries of other tasks, and of cases that have moved on.
+		// The subscription also gets the entries of other tasks, and of cases that have moved on. They are dropped here
+		// by a cheap read, so that they are neither reported as deliveries nor postponed while the worker is paused.
 		isWaiting, err := e.awaitsTask(ctx, delivery, task)
 		if err != nil {
 			return err
@@ -57,6 +58,8 @@ func (e *Engine) Work(
 		if !isWaiting {
 			return nil
 		}
+		// CallHandler limits the worker's time. Send pauses the task for all cases if the worker reports that its
+		// destination is unreachable.
 		return e.core.CallHandler(ctx, name, delivery, func(ctx context.Context) error {
 			return e.core.Districts.Send(ctx, name, func() error { return e.runTask(ctx, delivery, task, h) })
 		})
@@ -70,7 +73,8 @@ func (e *Engine) Work(
 	})
 }
 
-// checkTask returns ErrNotFound, with the nearest names, unless a published procedure has a task.
+// checkTask returns ErrNotFound, with the nearest names, unless a published procedure has a task. A worker for a
+// misspelt task would otherwise wait unnoticed.
 func (e *Engine) checkTask(ctx context.Context, task string) error {
 	// Only the files that contain the word "task" are compiled, because compiling a whole catalogue takes seconds.
 	candidates, err := e.core.Node.Machines.Mentioning(ctx, "task")
@@ -134,7 +138,9 @@ func (e *Engine) runTask(
 			return err
 		}
 		switch {
-		case current.Seq < delivery.Seq: // a query sees no entry that is later than this engine's clock
+		case current.Seq < delivery.Seq:
+			// A query sees no entry that is later than this engine's clock, and another engine's may be ahead. The
+			// delivery must be retried, because the older state could lack the task, which would then be dropped.
 			return errs.New(ErrUnavailable, "this engine's clock has not reached the entry yet")
 		case current.Task != task:
 			return nil

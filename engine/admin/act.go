@@ -138,6 +138,7 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 	// To cancel or withdraw, the files only say which versions are meant. Like a dry run, that stores none of them, and
 	// so needs no right to publish.
 	publishes := !x.req.DryRun && !x.req.isUndo()
+	// Prepare reports these faults together with its own, so that the caller sees them in one list.
 	var faults source.Faults
 	if publishes {
 		if faults, err = x.checkPublishing(ctx, files); err != nil {
@@ -190,7 +191,8 @@ func (x *act) check(ctx context.Context) error {
 	for _, r := range x.rollouts {
 		if x.req.Calendar == nil { // a calendar has no versions in the catalogue
 			r.noteRelatedVersions(published)
-			// The subject may not be published yet, but the later procedures must be compared with it too.
+			// The subject may not be published yet, but a later procedure of the list must be refused if it has the
+			// same national code and level; see checkCode.
 			published = append(slices.Clip(published), r.listing())
 		}
 		if err := r.findTargets(ctx); err != nil {
@@ -218,7 +220,8 @@ func (x *act) check(ctx context.Context) error {
 // errNoTarget returns the error for a call that concerns no district.
 func (x *act) errNoTarget() error {
 	what := x.subjectText()
-	// A rollout of a list is amended if one of its districts has a later version already.
+	// A rollout of a list is amended if one of its districts has a later version already. If each one is, that is why
+	// the call has found nothing to adopt, cancel or withdraw, and the messages below would hide it.
 	areAllAmended := !slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return !r.isAmended })
 
 	err := &errs.Error{Kind: errs.ErrNotFound}
@@ -342,6 +345,8 @@ func (x *act) write(ctx context.Context) error {
 		}
 	}
 
+	// The bars come before the districts. If a cancellation failed between the two in the other order, repeating it
+	// would find no plan left to cancel, and so would not lift the bar.
 	if err := x.recordWithdrawals(ctx); err != nil {
 		return err
 	}
@@ -368,7 +373,8 @@ func (x *act) writeLineages(ctx context.Context) error {
 	var group errgroup.Group
 	group.SetLimit(parallelDistricts)
 	if x.Districts.IsVirtual {
-		group.SetLimit(1) // each record moves the clock
+		// Each record moves a virtual clock, so the times of parallel writes would differ from run to run.
+		group.SetLimit(1)
 	}
 
 	for _, l := range x.concerned {
@@ -546,7 +552,8 @@ func (x *act) subjectText() i18n.Text {
 }
 
 // recordWithdrawals records the bars that the act puts on versions, or lifts, in every district that has not left this
-// database, whether or not the act concerns it.
+// database, whether or not the act concerns it. A bar is kept in the registers because they are sealed, and in each of
+// them so that it is still found while some districts do not answer.
 func (x *act) recordWithdrawals(ctx context.Context) error {
 	var changes []register.Withdrawal
 	for _, r := range x.rollouts {
@@ -565,6 +572,7 @@ func (x *act) recordWithdrawals(ctx context.Context) error {
 		return err
 	}
 
+	// The index comes first, because loading a district file does not look for bars while the index is empty.
 	if err := x.Districts.IndexWithdrawals(ctx, changes); err != nil {
 		return err
 	}

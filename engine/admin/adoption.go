@@ -86,6 +86,8 @@ func (c Client) Adopt(ctx context.Context, req Adoption) (Rollout, error) {
 	if err != nil {
 		return Rollout{}, err
 	}
+	// This turns away an officer who may not adopt even in their own district, before any file is compiled. The right
+	// in the districts of the call is checked once they are known; see findTargets.
 	if err := call.Rights.Check(checkCtx, auth.OpProcedureAdopt, call.Who.District, ""); err != nil {
 		return Rollout{}, err
 	}
@@ -125,7 +127,7 @@ func (a *Adoption) check() error {
 		return errs.New(errs.ErrInvalid, "name either a version of a procedure, a decision or a calendar")
 	case a.Cancel && (a.Withdraw || a.On != 0):
 		return errs.New(errs.ErrInvalid, "cancelling takes neither a date nor a withdrawal")
-	case a.Withdraw && a.Calendar != nil:
+	case a.Withdraw && a.Calendar != nil: // a district cannot be left without a calendar
 		return errs.New(errs.ErrInvalid, "a calendar cannot be withdrawn").
 			WithHint("adopt the right edition instead")
 	}

@@ -117,7 +117,7 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 	}
 
 	logs, err := host.Node.Districts.Logs(ctx)
-	// Districts that do not answer are left out, and are not an error.
+	// Districts that do not answer are left out, so that they do not hide the alerts of the others.
 	if _, err = directory.Missing(err); err != nil {
 		return all, errmap.Wrap(err)
 	}
@@ -136,7 +136,8 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 }
 
 // registerAlerts returns the alerts that follow from one register. A district that has moved away or was merged into
-// another can only lack an approval.
+// another opens no cases here, so it gets no alert about its calendar or about lost work. The register of a merged one
+// may still await approval. That is reported for its successor, because [Client.Approve] approves it from there.
 func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
 	// An approval and a loss are due from the start, so their Left is at most AtOnce, and falls as they age.
 	if !meta.UnapprovedSince.IsZero() {

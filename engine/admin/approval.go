@@ -81,6 +81,7 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 		return doc, errApprovalIsStale()
 	}
 
+	// A failure ends the call after its batch. What was approved stays so, and the next call finds the rest waiting.
 	for batch := range slices.Chunk(waiting, approvalsAtOnce) {
 		var appends sync.WaitGroup
 		failures := make([]error, len(batch))

@@ -123,7 +123,8 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 	if err != nil {
 		return err
 	}
-	if current == nil { // it is trusted already
+	// The clock may be trusted already, because it counts the records above as made at a trusted time.
+	if current == nil {
 		return nil
 	}
 	return errmap.Wrap(c.Node.Clock.Trust(ctx, current.Seen))

@@ -108,7 +108,8 @@ type coveredDistrict struct {
 
 // coveredDistricts returns the districts of [Client.Coverage], sorted by id.
 func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict, err error) {
-	// Scope must come first, because it forgets the missing districts in which the caller has no post.
+	// Scope and TitledDistricts both note the districts that do not answer. Scope must come first, because it drops
+	// from that list those in which a delegate has no post, and this report has to name them too.
 	scope, err := c.Scope(ctx)
 	if err != nil {
 		return nil, err
@@ -142,6 +143,7 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 	for i := range covered {
 		d := &covered[i]
 		showOpen := false
+		// The caller has no right outside their scope, and for a delegate, asking would read each district's register.
 		if _, hasPost := slices.BinarySearch(withPost, d.District); hasPost {
 			report, reportErr := c.Rights.Reach(ctx, auth.OpReport, d.District)
 			adopt, adoptErr := c.Rights.Reach(ctx, auth.OpProcedureAdopt, d.District)
@@ -224,7 +226,8 @@ func (c *call) coverageOf(
 		runBy[run.Version]++
 	}
 
-	// A version that some district still runs is in use, and is not shown as withdrawn even if others have left it.
+	// A version counts as withdrawn if a district has gone back from it, or if it is barred everywhere, which it can be
+	// without ever having run. One that some district still runs is in use, and is not shown as withdrawn.
 	for _, v := range versions {
 		doc.Versions = append(doc.Versions, VersionCoverage{
 			Version:     v.Version,
@@ -270,7 +273,7 @@ func (c *call) addOpenCases(
 	run := d.Run(name)
 	var openedBefore time.Time
 	if run.Version != 0 && len(d.Continues) == 0 {
-		openedBefore = d.Since(run).Add(calendar.Tick)
+		openedBefore = d.Since(run).Add(calendar.Tick) // a version is in force only after the instant of its record
 	}
 	older, err := c.Today.Districts.OpenByVersion(ctx, d.District, name, c.RewoundTo, openedBefore)
 	if err != nil {

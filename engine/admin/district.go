@@ -103,11 +103,13 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 	if err != nil {
 		return DistrictFile{}, err
 	}
+	// 0 means the version in force when the file is loaded, so a copy that is kept does not ask for an old version.
 	for i := range file.Procedures {
-		file.Procedures[i].Version = 0 // means the version in force when the file is loaded
+		file.Procedures[i].Version = 0
 	}
 
 	doc := DistrictFile{District: district, Base: file.Base, File: string(source.FormatDistrict(file))}
+	// CurrentFile has just read the register, so it is cached.
 	for key := range call.Node.Registers.Cached(district).Timeline.Adoptions() {
 		// The adoption of a calendar is recorded under this key, beside those of the procedures.
 		if key != organisation.BaseCalendar {
@@ -179,7 +181,8 @@ func (c Client) loadDistrict(ctx context.Context, file engine.File, opts distric
 		return LoadResult{}, err
 	}
 
-	// Count the confidential cases before those that the caller may not read are removed.
+	// The result says how many confidential cases stop being late, whoever may read them. So count them before those
+	// that the caller may not read are removed.
 	confidential := countConfidentialLifts(loaded.Adjusted)
 	loaded.Adjusted, err = call.Rights.WithoutHiddenMoves(ctx, loaded.Adjusted)
 	if err != nil {
@@ -289,6 +292,7 @@ func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on ca
 		c.Assume(loaded.Previewed)
 	}
 	for i := range loaded.Adjusted {
+		// The district is asked for here, because after a dry run or a plan a new one has no register, and no cases.
 		district, err := c.District(ctx, loaded.District)
 		if err != nil {
 			return doc, err
@@ -318,7 +322,9 @@ func (doc *LoadedDistrict) addAdjustment(d *presenter.District, adj *scheduler.A
 	for _, due := range adj.Dues {
 		doc.MovedDues = append(doc.MovedDues, describe(due))
 	}
-	if !adj.IsConfidential { // confidential cases are only counted, in ConfidentialNoLongerLate
+	// A confidential case gets here only if the caller may read it, so the lists above can name it. NoLongerLate leaves
+	// it out all the same, because ConfidentialNoLongerLate has counted it already.
+	if !adj.IsConfidential {
 		for _, due := range adj.Lifted {
 			doc.NoLongerLate = append(doc.NoLongerLate, describe(due))
 		}

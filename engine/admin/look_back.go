@@ -168,7 +168,7 @@ func (c *call) latestDate(ctx context.Context, ids []string) (today calendar.Dat
 }
 
 // eachOpened visits the cases of a procedure that a district opened in a period, with their entries and labels. It
-// leaves out voided and confidential cases.
+// leaves out voided cases. List.Each leaves out confidential ones, which are in no figure.
 func (c *call) eachOpened(
 	ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*presenter.Case) error,
 ) error {
@@ -179,6 +179,7 @@ func (c *call) eachOpened(
 
 	cal := state.LatestCalendar()
 	period := view.TimeRange{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}
+	// Own excludes external cases, which have no journal to recount, and for which found would be nil.
 	query := engine.Query{Own: true, Procedure: procedure, Opened: period}
 
 	var visitErr error

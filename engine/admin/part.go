@@ -116,6 +116,7 @@ func (c partCheck) misfits(ctx context.Context, tgt *target, name string) (list 
 		// The district will not run the part. That counts against an upgrade that begins to open the part. If the
 		// running version opens it too, the upgrade makes nothing worse. A first adoption has no version to compare
 		// with, and passes although its cases cannot open the part until that is adopted too.
+		// Here tgt is for the parent, because a target for the part would have given the district a version of it.
 		isNew, err := c.isNewPart(ctx, tgt, name, part)
 		if err != nil {
 			return nil, err

@@ -186,7 +186,8 @@ func (r *rollout) findTargets(ctx context.Context) error {
 	}
 
 	if isNamed {
-		// The right is needed in every named district, even in one that dropUnaffected is about to remove.
+		// The right is needed in every named district, even in one that dropUnaffected is about to remove. Otherwise
+		// cancelling in a district that the caller does not administer would be denied only if it had a plan to cancel.
 		if err := r.checkRights(ctx); err != nil {
 			return err
 		}
@@ -252,7 +253,7 @@ func (r *rollout) isOfProvince() bool {
 
 // districtsToRead returns the candidate districts for a call that names none. Where the caller has no post, it only
 // matters whether the call concerns any such district, because the call is then denied. One district therefore
-// represents all others that run and have scheduled the same.
+// represents all others that run and have scheduled the same, which saves reading the register of each.
 func (r *rollout) districtsToRead(ctx context.Context) (names []string, err error) {
 	all, err := r.Districts.AllMetadata(ctx)
 	if err != nil {
@@ -345,7 +346,8 @@ func (r *rollout) keepConcerned() {
 		isConcerned = func(t *target) bool { return !t.state.Timeline.Latest().OnlyOversees() && !r.skipsDepartment(t) }
 	}
 
-	// joinsStart comes first, because it also updates the target.
+	// A district that is scheduled to start the procedure does not run it yet, but is kept too, or it would start with
+	// the old version. joinsStart comes first, because it also updates the target.
 	r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return !r.joinsStart(t) && !isConcerned(t) })
 }
 

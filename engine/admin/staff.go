@@ -88,7 +88,7 @@ func (c Client) fileWithStaff(ctx context.Context, staff Staff) (engine.File, er
 	file.Units = units
 	file.Leave = staff.Leave
 	file.Base = cmp.Or(staff.Base, file.Base)
-	if len(staff.Roles) > 0 {
+	if len(staff.Roles) > 0 { // the procedures need their roles bound, so an empty list cannot mean to remove them
 		file.Roles = staff.Roles
 	}
 

@@ -85,7 +85,8 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 	return l, nil
 }
 
-// readTarget reads what a district runs of the procedure, and what it has scheduled.
+// readTarget reads what a district runs of the procedure, and what it has scheduled. For a calendar, r.Procedure is
+// empty, which is also the name under which its adoptions are recorded and planned.
 func (r *rollout) readTarget(ctx context.Context, district string) (*target, error) {
 	l, err := r.readLineage(ctx, district)
 	if err != nil {
@@ -193,7 +194,8 @@ func (r *rollout) rewriteForWithdrawal(ctx context.Context, t *target, plan dist
 		adoption.To = earlier
 		r.warnOfReturn(t, earlier)
 	case endsProcedure && isPlainAdoption:
-		// The plan would be skipped on its date, because the district would seem to have dropped the procedure.
+		// The plan would be skipped on its date, because the district would seem to have dropped the procedure. That
+		// is right for a planned withdrawal, which has nothing left to withdraw, but an upgrade must keep its date.
 		adoption.From = 0
 	}
 
@@ -208,7 +210,8 @@ func (r *rollout) rewriteForWithdrawal(ctx context.Context, t *target, plan dist
 // skipped without this call. A plan that is skipped either way gets no warning.
 func (r *rollout) warnOfPlan(t *target, plan districts.Plan, wasSkipped bool) {
 	planned := plan.Adoption
-	// A plan that returns to an earlier version is named by the decision that it withdraws, not by that version.
+	// A plan that returns to an earlier version is named by the decision that it withdraws, not by that version. One
+	// that withdraws every version has no Withdraws, and is known by its To of 0.
 	what := i18n.T("version %d of «%v»%v", planned.To, r.subject.Title, r.decisionOf(planned.To))
 	if planned.To == 0 || planned.Withdraws != 0 {
 		what = i18n.T("the withdrawal of «%v»%v", r.subject.Title, r.decisionOf(planned.Withdraws))
@@ -218,6 +221,7 @@ func (r *rollout) warnOfPlan(t *target, plan districts.Plan, wasSkipped bool) {
 	// recorded before the change takes effect, so its fate stays the same.
 	isSkipped := wasSkipped
 	if plan.Date() >= t.on {
+		// checkSchedule passes on no plan for the call's own versions, but joinsStart also replaces those of lower ones.
 		isReplaced := slices.ContainsFunc(t.replaced, func(other districts.Plan) bool { return other.ID == plan.ID })
 		isSkipped = planned.IsBehind("", t.To) || isReplaced
 	}
@@ -312,13 +316,15 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) error {
 // completeAdoption fills in what the district gets, and on which date.
 func (r *rollout) completeAdoption(ctx context.Context, tgt *target) (err error) {
 	tgt.IsCommon = r.isCentral
-	tgt.IsEverywhere = r.isEverywhere
+	tgt.IsEverywhere = r.isEverywhere // so that a repeated call can finish an interrupted rollout; see goesEverywhere
 	if r.isList() {
-		// The adoptions of one list share this text, which makes them wait for one another.
+		// The scheduled adoptions of one list share this text. If one is held up on its date, the others then wait for
+		// it, so that the district does not get half of a decision.
 		tgt.Act = cmp.Or(r.req.Decision, r.rollouts[0].Procedure)
 	}
 	if r.req.Calendar != nil {
 		tgt.Calendar = new(r.req.Calendar.Data())
+		// A plan compares this with the edition on its date, to notice that the district has changed its calendar since.
 		tgt.FromEdition = tgt.state.LatestCalendar().Data().Edition
 	}
 
@@ -444,7 +450,8 @@ func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	}
 	published = slices.DeleteFunc(published, t.awaitsVersion)
 
-	// The search runs backwards, so the versions that the district has run come before the other published ones.
+	// The search runs backwards, so the versions that the district has run come before the other published ones. Among
+	// them, 0 stands for a time in which it ran none.
 	candidates := append(published, t.state.Timeline.Versions(r.Procedure)...)
 	candidates = r.withdrawn.Without(r.Procedure, candidates)
 	withdrawnHere := t.state.Timeline.Withdrawn(r.Procedure)
@@ -488,7 +495,9 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 		return t.notBefore, nil
 	case on <= today:
 		return 0, nil
-	case asked == 0 && r.now.IsZero(): // a virtual clock has no date before it starts
+	case asked == 0 && r.now.IsZero():
+		// A virtual clock has no date before it starts, so any legal date would seem to lie ahead. The version is
+		// recorded at once, unless the caller has asked for a date.
 		return 0, nil
 	}
 	return on, nil
@@ -503,7 +512,8 @@ func (r *rollout) checkCalendar(tgt *target) (isSame bool, err error) {
 	if on := max(tgt.on, current.DateOf(r.now)); !r.now.IsZero() && !adopted.Covers(on) {
 		return false, errs.New(errs.ErrInvalid, "%v does not cover %s", r.subjectText(), tgt.state.Zone().FormatDate(on))
 	}
-	// Compare the time zones by the instant at which the same date begins in both calendars.
+	// Another time zone would move every due date of the district. The zones are compared by the instant at which the
+	// same date begins in both calendars, for which the later of their first days is taken.
 	if day := max(current.Data().From, adopted.Data().From); !current.Midnight(day).Equal(adopted.Midnight(day)) {
 		tgt.obstacles.Others = append(tgt.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
@@ -543,7 +553,8 @@ func (t *target) checkEdition(before, after calendar.Data) {
 }
 
 // writeLineage records what a district gets now, and then changes its plans, in separate transactions. Plans that a
-// withdrawal rewrites come first, because a repeated call would no longer find a reason to rewrite them.
+// withdrawal rewrites come first, because a repeated call would no longer find a reason to rewrite them. Replaced plans
+// are removed last, so that they still stand if the adoption that replaces them cannot be recorded.
 func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
 	var immediate []*districts.Adoption
 	var planned, replaced, rewritten []districts.Plan
