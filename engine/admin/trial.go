@@ -54,7 +54,8 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 	}
 	trial := trialHost{core.Unwrap(sandbox)}
 
-	// The published versions of the draft's procedure are not copied, so the draft may reuse a version number.
+	// The published versions of the draft's procedure are not copied, so the draft may reuse a version number. If the
+	// draft is not a procedure at all, name is empty, and Publish reports the error below.
 	name, _ := call.Node.Machines.Declares(draft)
 	others, err := call.copyTrialData(ctx, scratch, district, name)
 	if err != nil {
@@ -181,6 +182,7 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 		}
 		slices.Sort(roles)
 
+		// A unit's fact includes its officers, so recording it again removes the real ones. The head was one of them.
 		unit.Officers = players(unit.ID, unit.Title, slices.Compact(roles))
 		unit.Head = unit.Officers[0].ID
 		file.Units = append(file.Units, unit)
@@ -196,6 +198,7 @@ func (t trialHost) putInForce(ctx context.Context, district string, machine *pro
 	}
 	org := state.Timeline.Latest()
 
+	// Each binding is a fact of its own, so run lists just the vacant roles, and the others keep their units.
 	var units []organisation.Unit
 	run := organisation.Procedure{Name: machine.Name, Version: machine.Version}
 	for _, role := range machine.Roles {

@@ -70,12 +70,13 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err er
 	if err != nil {
 		return doc, err
 	}
-	source.machines = c.Node.Machines
+	source.machines = c.Node.Machines // spares compiling the store's procedures again for a single case
 
 	row, err := c.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
 		return doc, errmap.NotFound(err, errmap.NoCase(ref))
 	}
+	// The source was made for the case's district alone, so live[0] is where that district's log and register end.
 	if doc.Audit, err = replay.AuditCase(source, source.live[0], &row); err != nil {
 		return doc, errmap.Wrap(err)
 	}
@@ -160,6 +161,7 @@ func Sealed(
 	if result, err = replay.Audit(source, seals); err != nil {
 		return result, errmap.Wrap(err)
 	}
+	// The verdict was worded before InUse was set, and would claim more than this audit has checked.
 	result.InUse = true
 	result.Verdict = result.Claim()
 	return result, nil

@@ -47,6 +47,7 @@ type worker struct {
 // runNext runs the oldest queued audit of a district that no other engine is auditing. A district that fails holds up
 // no other. A worker runs one audit at a time, so runNext does nothing while another call is under way.
 func (w *worker) runNext(ctx context.Context) (again bool, err error) {
+	// The scheduler may call a job twice at once, because RunOnce can be called while the engine runs.
 	if !w.busy.TryLock() {
 		return false, nil
 	}
@@ -91,7 +92,8 @@ func (w *worker) run(ctx context.Context, audited scope) error {
 
 	verdict, err := w.replay(ctx, &job)
 	// An interruption is tested first, because the replay's error may only be its consequence. Like an outage it is
-	// temporary, so the job stays queued. Another error would probably recur at every poll, so it ends the job.
+	// temporary, so the job stays queued. Another error would probably recur at every poll, so it ends the job. An
+	// outage has two errors: the store's own from the replay, and the engine's from preparing the source.
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)

@@ -150,8 +150,8 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	return nil
 }
 
-// disclose returns the personal values of a case that have one of the names, if the caller may read them. It returns an
-// empty slice, not nil, if there are no names.
+// disclose returns the personal values of a case that have one of the names, if the caller may read them. If there are
+// no names, it returns an empty slice, so that the proof's JSON has a list and not null.
 func (c *call) disclose(
 	ctx context.Context, key store.Key, found txn.StoredCase, names []string,
 ) ([]view.ProvedValue, error) {
@@ -176,8 +176,10 @@ func (c *call) disclose(
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		before := len(values)
 		for _, p := range private {
+			// The applicant is stored under a reserved name, which no field can have.
 			isNamed := p.Name == name || (name == engine.Applicant && p.Name == record.ApplicantName)
-			// A search value has no salt, and an empty value has nothing to disclose.
+			// A search value has no salt, so no commitment in an entry could prove it. A salt may also be stored
+			// without a value, and then there is nothing to disclose.
 			if isNamed && len(p.Salt) > 0 && len(p.Value) > 0 {
 				values = append(values, view.ProvedValue{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: string(p.Value)})
 			}
@@ -192,7 +194,8 @@ func (c *call) disclose(
 
 // sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the first
 // such seal in seals that agrees with the store, or the current seal if seals is nil. The search ends with ErrConflict
-// at a seal of the current epoch whose hashes differ from the store's.
+// at a seal of the current epoch whose hashes differ from the store's. It returns ErrInvalid if no seal is usable,
+// which includes seals that differ because they are of another epoch.
 func (c *call) sealCovering(
 	ctx context.Context, district string, position int64, seals seal.Archive,
 ) (*logtree.Trees, seal.Seal, error) {

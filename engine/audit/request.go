@@ -46,6 +46,7 @@ const (
 //
 // It needs the right [auth.OpAudit]. It returns [engine.ErrInvalid] if the engine lacks the [Plugin].
 func (c Client) Request(ctx context.Context) (AuditJob, error) {
+	// The request queues a job and adds nothing to a log or register, so it need not wait for a trusted system clock.
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return AuditJob{}, err

@@ -131,7 +131,8 @@ func (s *storeSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {
 	return takeUntil(journal, func(r store.Record) bool { return r.Position > end })
 }
 
-// Read reads the journals last, so that they show every move that may have changed the rest.
+// Read reads the journals last, so that they show every move that may have changed the rest. rows are cases of one
+// district, and there is at least one.
 func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	district := rows[0].District
 	ids := make([]uuid.UUID, len(rows))
@@ -148,7 +149,8 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 		return nil, err
 	}
 
-	// Cut off the entries that were written after the audit began.
+	// Cut off the entries that were written after the audit began. The row and dependents of such a case may be newer
+	// than what is left, and HasMovedOn keeps the audit from reporting that as a discrepancy.
 	end := s.end(district).Log
 	all := make([]replay.StoredCase, len(rows))
 	for i, journal := range journals {

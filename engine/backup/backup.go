@@ -119,6 +119,8 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 	if err := errors.Join(ownErr, backupErr); err != nil {
 		return false, err
 	}
+	// Another database has another secret for a district of the same name. So does an audit copy, which is not given
+	// the original's.
 	if !bytes.Equal(ownSecret, backupSecret) {
 		return false, nil
 	}
@@ -189,6 +191,7 @@ func copyError(err error) error {
 	}
 
 	switch {
+	// Entries from the future would stop the real clock for the districts that the store has already.
 	case errors.Is(err, storecopy.ErrAhead):
 		return errs.New(errs.ErrInvalid, "the backup is dated in the future").
 			WithHint("check the clocks of both machines")

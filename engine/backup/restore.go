@@ -164,6 +164,8 @@ func explainOccupied(
 	ctx context.Context, host *core.Engine, backup store.Store, occupied *storecopy.OccupiedError,
 ) error {
 	name := occupied.District
+	// Opening the engine has itself created the district. The usual advice to use an empty database would not help,
+	// because the same files would create it there too.
 	if isOnlyFromFiles(ctx, host, name) {
 		return errs.New(errs.ErrInvalid, "the district «%s» was created from Config.Files when the engine was opened, so nothing was restored", name).
 			WithHint("restore into a new store with an engine that has no Files, and then open it with them")
@@ -190,7 +192,8 @@ func explainOccupied(
 	}
 
 	// A district that has left is read-only here, so its operator cannot be told to go on working, and is told how to
-	// reopen it instead.
+	// reopen it instead. That loses the work done elsewhere. If the file is merely too old, a newer one can bring that
+	// work back, so the hint suggests this first.
 	reopen := i18n.T("restore the file that this database wrote when the district left; what was done in the other database must be entered again")
 	switch {
 	case isOlder && state.HasLeft():

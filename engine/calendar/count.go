@@ -172,7 +172,9 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 		return result{}, c.rangeError()
 	}
 
-	// Days are indexes in c.open here. Each close that a pause covers moves the target on by one.
+	// Days are indexes in c.open here. Each close that a pause covers moves the target on by one. Closes before the
+	// first counted day do not matter, so a pause that begins on the start's own date is cut to that day, and one that
+	// also ends there adds nothing.
 	first := c.rankOf(base + 1)
 	target := int64(first) + n - 1
 	for i := range pauses {
@@ -223,6 +225,8 @@ func (c *Calendar) countDates(base, target int64, pauses []Pause, isDue bool) (r
 		return endOfTarget, nil
 	}
 
+	// A due date must be within the validity, where it is known whether it is closed. That is required with
+	// NoRollForward too, although the answer would then not depend on it.
 	if !c.covers(target) {
 		return result{}, c.rangeError()
 	}
@@ -291,6 +295,8 @@ func firstEnding(local int64) int64 { return floorDiv(local+day-1, day) - 1 }
 // start.
 func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, error) {
 	startDate := dayOf(start)
+	// openTimeBefore takes the dates outside the validity for closed, although they may have been open. Unlike
+	// countOpenDays, this count makes no exception for a clock that is paused from the start.
 	if !c.covers(startDate) {
 		return result{}, c.rangeError()
 	}

@@ -178,7 +178,8 @@ func ParseMicros(s string, z Zone) (micros int64, ok bool) {
 	return z.utc(local), true
 }
 
-// parseLocal returns the local instant that s shows, and its zone: the offset in s, or else z.
+// parseLocal returns the local instant that s shows, and its zone: the offset in s, or else z. As RFC 3339 allows, "t"
+// and "z" may be in lower case, and a space may separate the date from the time.
 func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 	if len(s) < len("2026-03-02T08:30") || !strings.ContainsRune("Tt ", rune(s[10])) {
 		return 0, z, false

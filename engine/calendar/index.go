@@ -58,6 +58,7 @@ func (c *Calendar) buildIndex() error {
 		}
 	}
 
+	// The validity may begin or end in the middle of a provisional year.
 	for _, year := range c.data.Provisional {
 		first := max(int64(DateOf(year, time.January, 1)), c.first)
 		last := min(int64(DateOf(year, time.December, 31)), c.last)

@@ -208,7 +208,8 @@ func (l Limit) Text() i18n.Text {
 
 // lengthText is Text without the cut-off.
 func (l Limit) lengthText() i18n.Text {
-	// Hours are stored as minutes and years as months, so a whole number of them is shown in the larger unit.
+	// Hours are stored as minutes and years as months, so a whole number of them is shown in the larger unit. Weeks are
+	// stored as days too, but are not converted back: "2 weeks" is shown as "14 days".
 	switch {
 	case l.Unit == SameDay:
 		return i18n.T("time_limit::same day")

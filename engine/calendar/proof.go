@@ -84,6 +84,7 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 	}
 	question.Pauses = pauses
 
+	// restartedRuns would reject an extended "same day", but the questions about a case's clock do not set Restart.
 	if question.Restart {
 		return c.restartedRuns(question)
 	}

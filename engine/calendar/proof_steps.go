@@ -239,6 +239,7 @@ func (w *walk) addDurations(start int64) {
 	}
 
 	isLong := dayOf(end)-dayOf(start) > longDays
+	// A count that ends at 24:00 does not reach the next date, hence end-1.
 	for date := dayOf(start); date <= dayOf(end-1); date++ {
 		step := w.openTimeStep(date, start, end)
 		if step.Kind == StepPaused && date == dayOf(start) && w.calendar.closeOf(date) <= start {

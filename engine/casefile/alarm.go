@@ -204,8 +204,9 @@ func (d *decider) reminderAt(t *Timer, w *procedure.Warning) (time.Time, error) 
 // office hours. It returns zero if that instant cannot be counted, for example because the
 // timer gives the warning nothing to count from.
 func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (time.Time, error) {
-	// A warning cannot be subtracted from a date, or from a limit in another kind of unit. It then counts back from
-	// the due time, which is zero while it is not known.
+	// A warning cannot be subtracted from a date, or from a limit in another kind of unit, as with "3 days" before the
+	// end of "1 month". It then counts back from the due time, which is zero while it is not known. A percentage has no
+	// unit, and Compile rejects one for an "until" limit.
 	isUntilDate := timer.Limit.Until != ""
 	hasOtherUnit := warning.Percent == 0 && warning.Limit.Unit.Kind() != timer.Limit.Unit.Kind()
 	if isUntilDate || hasOtherUnit {
@@ -215,7 +216,8 @@ func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (ti
 		}
 		// A limit may be due at 24:00, which BeforeDue would take for the next date, so a tick is taken off.
 		// A warning in minutes needs the exact time instead. An "until" limit is due at a stated instant or at the
-		// close of a day, and is used as it is: if that is a midnight, the count begins from the date that follows.
+		// close of a day, which is seldom a midnight, so it gets no such correction. If it is one, the count begins
+		// from the date that follows, and the warning can come later than for another limit with that due time.
 		countsMinutes := warning.Limit.Unit == calendar.Minute || warning.Limit.Unit == calendar.WorkingMinute
 		if !isUntilDate && !countsMinutes {
 			due = due.Add(-calendar.Tick)
@@ -223,7 +225,7 @@ func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (ti
 		return ignoreRange(d.cal.BeforeDue(warning.Limit, due))
 	}
 
-	// A timer without a limit has nothing to take a percentage of, or to subtract from.
+	// A procedure may state an allowance in words alone. Its timer has no limit to take a percentage of.
 	if timer.Limit.N == 0 {
 		return time.Time{}, nil
 	}
@@ -262,6 +264,7 @@ func pausesAfter(t *Timer) []calendar.Pause {
 // parent's end calls for.
 func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 	asSoonAsPossible := d.c.fold.notBefore
+	// parentEnded chose this event among the moves of the current state, and entering another state clears it.
 	if event := d.c.fold.parentMove; event != "" {
 		move := state.Move(event)
 		d.offer(first, alarm{at: asSoonAsPossible, rank: rankMove, name: event, move: move, byParent: true})
@@ -348,10 +351,12 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 // returns zero if a current child is open, the move relies on an answer that is in doubt, or the move is used up. If
 // reopened children have ended again, use is tracked for the last of them, which is returned too.
 func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, endedAgain *Child) {
+	// If the children ended before this visit began, or there are none, the move is due as soon as possible.
 	last = d.c.fold.notBefore
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		// A head has yet to decide whether a doubted answer stands, so a move that depends on it must wait.
+		// Nobody waits for a request that was dropped or replaced, and so is not current. A head has yet to decide
+		// whether a doubted answer stands, so a move that depends on it must wait.
 		awaitsHead := child.IsInDoubt() && reliesOn(state, mv, child)
 		if d.c.IsCurrent(child) && (child.Open() || awaitsHead) {
 			return time.Time{}, nil
