@@ -363,7 +363,7 @@ func (c *Calendar) pauseProof(question Question, pause Pause, due time.Time) Pau
 	from := max(c.local(pause.From), start)
 	to := c.local(pause.To)
 	if !due.IsZero() { // zero if a later pause is still open
-		to = min(to, max(c.local(due), c.local(pause.From)))
+		to = min(to, c.local(due)) // for a pause after the due time, to is then before from, and nothing is taken
 	}
 
 	switch question.Limit.Unit {
