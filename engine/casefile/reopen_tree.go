@@ -45,7 +45,7 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Child = RelativeEvent{ID: child.ID, Seq: sender.Seq}
 	e.Child.WasActedOn = hasMovedOn && isCurrent && !child.isReturnDeclined && !isTooLate
 
-	// Replied means that the child was once given notice and stayed open. If it had ended by itself when that notice was
+	// Replied means that the child was given notice and stayed open. If it had ended by itself when that notice was
 	// undone, it was not told, and has yet to learn that it is needed. An ended parent does not need it, and neither
 	// does one that has replaced the request.
 	if child.Replied && !d.c.Ended() && isCurrent {
