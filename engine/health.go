@@ -93,7 +93,9 @@ func (e *Engine) undelivered(ctx context.Context) (failed, rejected []view.Parke
 	}
 
 	for _, parked := range allParked {
-		if parked.HasFailed() { // a case can also be parked without any failure, which is no matter of health
+		// A handler can also postpone a case, as a notification does until a move can no longer be taken back. Such a
+		// case is parked, but nothing is wrong with it.
+		if parked.HasFailed() {
 			failed = append(failed, districts.DescribeParked(parked, e.core.Config.Language))
 		}
 	}

@@ -42,6 +42,7 @@ func (x executor) replay(ctx context.Context, req *request, first store.Record) 
 		Replayed: true,
 	}
 
+	// The first answer named the limits that had no due date then, so the case is rebuilt as the command left it.
 	after, err := x.foldAfter(ctx, &result)
 	if err != nil {
 		return Result{}, err
@@ -56,7 +57,9 @@ func (x executor) replay(ctx context.Context, req *request, first store.Record) 
 func (x executor) checkIsRetry(
 	ctx context.Context, req *request, caseID uuid.UUID, first *casefile.Entry, private []store.PrivateValue,
 ) error {
-	// Two services may use the same id for different applicants, so equal content proves nothing between them.
+	// Without a key, an applicant's command ids are their own. With one, the id derives from the key, so the first
+	// command may be anybody's. Two services may use the same Opening.Applicant for different people, so equal content
+	// proves nothing between them.
 	hasKey := req.newCase != nil && req.newCase.Key != ""
 	if hasKey && x.Who.IsApplicant() && first.Service != req.service.Name {
 		return errKeyInUse(req.newCase.Key)
@@ -67,8 +70,9 @@ func (x executor) checkIsRetry(
 		return nil
 	}
 
-	// Once a value is erased with its salt, the two commands can no longer be compared, and the request passes as a
-	// retry. An opening with a key gets no benefit of that doubt, because the first may have been another person's.
+	// Once a value is erased with its salt, the two commands can no longer be compared. The request then passes as a
+	// retry, because the id is in the caller's own namespace. An opening with a key gets no benefit of that doubt,
+	// because the first may have been another person's.
 	if hasKey {
 		return errKeyInUse(req.newCase.Key)
 	}

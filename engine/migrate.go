@@ -55,7 +55,8 @@ type Migration struct {
 // An unknown version is ErrNotFound. Equal versions, a blank reason and States that do not fit the versions are
 // ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, migration Migration) (view.Migration, error) {
-	// A dry run cannot answer for another time either. The mode Change rejects such a client.
+	// A dry run writes nothing, so it need not be rejected, as a change is, while the clock is not trusted. But it
+	// cannot answer for another time, and takes the mode Change to have such a client rejected.
 	mode := core.Present
 	if migration.Apply || c.request().IsRewound() {
 		mode = core.Change
@@ -128,6 +129,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 
 	x.to = to.Machine
 	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.Lang)
+	// The totals leave out hidden cases. The response says so whether or not there are any, which reveals none.
 	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }
@@ -245,7 +247,9 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 			result = presenter.MigrationResult{Refusal: refused.Refusal}
 		case err != nil:
 			return err
-		case !done.Replayed: // a replay carries no case, so the result of the trial stays
+		case !done.Replayed:
+			// The id is new, but a commit with an unknown outcome is sent again, and may then find its own first
+			// attempt. Such a replay carries no case, so the result of the trial stays.
 			result = presenter.MigrationResult{Entry: &done.Entry, After: done.after}
 		}
 	}

@@ -120,6 +120,7 @@ func (x executor) caseToOpen(ctx context.Context, req *request, opening *Opening
 	if err != nil {
 		return nil, x.requestError(ctx, req, err)
 	}
+	// A service may be limited to some procedures, which beginOpening does not check.
 	if err := x.Rights.CheckOpening(empty.Machine); err != nil {
 		return nil, err
 	}
@@ -155,7 +156,8 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 	}
 
 	// TookIn is false for an opening and for the operator, whose requests name such a desk as "district:id" already.
-	// No desk takes in a confidential case, so there an actor of that form gets the ordinary checks, as an auditor.
+	// No desk takes in a confidential case. There, an actor of that form may be another district's auditor who looks
+	// for the form of Admit, and so gets the ordinary checks.
 	if tookIn || (req.isFromOtherDesk() && !subject.Machine.Confidential) {
 		return x.otherDesksOptions(ctx, req, subject)
 	}
@@ -177,7 +179,8 @@ func (x executor) options(ctx context.Context, req *request, subject *presenter.
 		if isUnknownEvent {
 			return nil, x.refusalError(ctx, req, subject.Machine, option.Refusal)
 		}
-		if !mayAct && !option.IsSpent { // an option that is used up keeps its own reason
+		// Nobody can choose an option that is used up. It is listed to say why, so it keeps its own reason.
+		if !mayAct && !option.IsSpent {
 			option.Refusal = &casefile.Refusal{Code: casefile.CodeNotYours, Event: option.Event, Reason: noPartInCases}
 		}
 		if option.Refusal != nil {
@@ -210,12 +213,12 @@ func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject 
 		return true, nil
 	}
 
-	// The caller has no part in the cases here, and their id may even be somebody else's. The actor Engine gets
-	// anybody's forms.
+	// The caller, such as an auditor, may read the case and see what can happen next, but has no part in it. Their id
+	// may even be somebody else's here. The actor Engine gets anybody's forms, which options then marks as refused.
 	req.cmd.Actor = casefile.Engine
 	req.cmd.For = ""
 
-	// Admit is the only command that an auditor may send.
+	// Admit, which gives a confidential case another reader, is the only command that an auditor may send.
 	auditor, err := x.Rights.AuthorIn(ctx, req.key.District)
 	if err != nil {
 		return false, err
@@ -235,7 +238,7 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	// The errors of the lookups that mayLookUp guards would tell an outsider about the case. The empty case of an
 	// opening has nothing to look up.
 	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
-	if mayLookUp && event == Erase && req.cmd.Field != "" {
+	if mayLookUp && event == Erase && req.cmd.Field != "" { // without a Field, nothing is chosen for erasure yet
 		if _, err := x.selectErased(ctx, req, subject); err != nil {
 			return nil, err
 		}
@@ -296,6 +299,7 @@ func (r *request) addAnswerOption(subject *presenter.Case, options []casefile.Op
 	if err != nil {
 		return nil, err
 	}
+	// Forms does not count an answer among the options on offer, and so leaves open who may choose it.
 	answer[0].By = []string{casefile.ByRespondent}
 
 	// A request that names the event has the option already, but built without the questions.
@@ -303,9 +307,9 @@ func (r *request) addAnswerOption(subject *presenter.Case, options []casefile.Op
 	return append(options, answer...), nil
 }
 
-// questionsIn returns the open questions of a case, led by the finding that the request names or
-// else by one that its actor may answer. If the case does not show the named finding there are
-// none, so Decide refuses the command but a retry still gets its first answer.
+// questionsIn returns the open questions of a case, led by the finding that the request names or else by one that its
+// actor may answer, because Decide requires the first to concern the actor. If the case does not show the named finding
+// there are none, so Decide refuses the command but a retry still gets its first answer.
 func (r *request) questionsIn(subject *presenter.Case) []casefile.Question {
 	open := casereader.OpenQuestions(subject)
 

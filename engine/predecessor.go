@@ -36,6 +36,7 @@ func (x executor) findFollowed(ctx context.Context, req *request) (txn.StoredCas
 	if err != nil {
 		return txn.StoredCase{}, err
 	}
+	// To the desk of another district, a case that it did not take in must seem not to exist.
 	isKnownToActor, err := x.mayBeFollowedFrom(ctx, req, earlier)
 	if err != nil {
 		return txn.StoredCase{}, err
@@ -176,6 +177,7 @@ func (x executor) inferPredecessor(
 		return false, nil
 	}
 
+	// The desk of another district would learn of a case that it did not take in, from the dates that are taken over.
 	isKnownToActor, err := x.mayBeFollowedFrom(ctx, req, earlier.StoredCase)
 	if err != nil {
 		return false, err
@@ -196,7 +198,7 @@ func (x executor) inferPredecessor(
 
 	// The earlier case must have been withdrawn, refused or voided shortly before this opening. A withdrawal or refusal
 	// counts for resubmissionWindow, and a voided case for as long as it hands on its receipt. A case that ended after
-	// the time of this opening cannot be what the opening resubmits.
+	// the time of this opening, as when Command.At names an earlier time, cannot be what the opening resubmits.
 	endedAgo := req.now.Sub(predecessor.Ended)
 	isResubmission := mayResubmit(predecessor.Outcome) && endedAgo <= resubmissionWindow
 	isRecent := isResubmission || predecessor.TakesOver(state.LatestCalendar(), req.now)

@@ -85,7 +85,7 @@ func (c call) readReceipt(ctx context.Context, number, code string) (*presenter.
 
 	// The status may quote what an officer wrote in the case or in a part. The names in the case's personal values
 	// are blanked in both, so a part needs those values too. Those of a confidential case are only for its readers, so
-	// they are not read for the holder of a receipt.
+	// nothing is quoted from it or its parts, and HasWordsForApplicant is false for it as well.
 	mayQuotePart := len(subject.Parts) > 0 && !subject.Machine.Confidential
 	if subject.HasWordsForApplicant() || mayQuotePart {
 		if err := c.Read.AddPrivate(ctx, subject); err != nil {

@@ -92,7 +92,7 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 
 	// decide takes a copy of the request, because prepare changes it and the original may still be sent.
 	decide := func(trial request, before *casefile.Case) (*casefile.Case, error) {
-		trial.private = nil
+		trial.private = nil // prepare would append to the array that the copy shares with the original
 		cmd, err := trial.prepare(empty.Case, machine, empty.Calendar)
 		if err != nil {
 			return nil, err
@@ -121,7 +121,8 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 		return tried, errmap.Wrap(err)
 	}
 
-	// An incomplete form is not refused. A draft, which has no id, may still lack the reason; a command may not.
+	// forms tries a complete form as a command, but does not refuse an incomplete one. A draft, which has no id, may
+	// still lack the reason. A command without it is decided here, or else it would be refused after the case is opened.
 	refusal := options[0].Refusal
 	isDraft := req.id == uuid.Nil
 	lacksReason := strings.TrimSpace(receipt.cmd.Values[Reason]) == ""
@@ -203,6 +204,7 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 	if stated, ok := calendar.ParseInstant(req.opening.Received, cal.Zone()); ok && stated.Before(receipt) {
 		receipt = stated
 	}
+	// Nothing earlier counts if the voided case ended too long ago, and no past time is stated.
 	if !receipt.Before(req.now) {
 		return nil
 	}

@@ -239,8 +239,9 @@ func (r *request) open(district string, opening *Opening) {
 	r.newCase = &casefile.Case{ID: r.id.String(), District: district}
 }
 
-// separateAmounts moves the values that name a clock to Amounts, where an amount that is given already wins. It refuses
-// a value that names a document. A value that names a field always stays, even if a clock has that name too.
+// separateAmounts moves the values that name a clock to Amounts, where an amount that is given already wins. A form
+// lists the clocks to extend among its fields, so a caller may send them as values, as --set does on the command line.
+// It refuses a value that names a document. A value that names a field always stays, even if a clock has that name too.
 func (c *Command) separateAmounts(machine *procedure.Machine) error {
 	for _, name := range slices.Sorted(maps.Keys(c.Values)) {
 		if machine.Field(name) != nil {
@@ -433,6 +434,8 @@ func (r *request) input(machine *procedure.Machine, cal *calendar.Calendar, name
 	input := casefile.Input{Name: name, Text: r.cmd.Values[name]}
 	field := machine.Field(name)
 	if field != nil {
+		// A value of the right type may still be unusable: a mistyped telephone number, or a local time that the zone
+		// skips. The latter shows only in the text as it was sent, so this comes before the conversion.
 		input.Fault = faultOf(field, input.Text, cal.Zone())
 		switch {
 		case r.cmd.Typed:
@@ -455,7 +458,8 @@ func (r *request) input(machine *procedure.Machine, cal *calendar.Calendar, name
 		return input, nil
 	}
 
-	// The reason for an erasure has a name of its own, so that erasing the other reasons keeps it.
+	// The reason for an erasure has a name of its own, so that the case still says why values were erased after its
+	// other reasons have been erased too.
 	storedAs := name
 	if name == Reason && r.erase != nil {
 		storedAs = record.ErasureName

@@ -42,6 +42,7 @@ func (c *Client) Resolve(ctx context.Context, noun errs.Noun, in Scope, typed st
 	if err != nil {
 		return "", err
 	}
+	// The text comes from a person even if a program passes it on, so it may abbreviate the number of a case.
 	call.Find.IsResolving = true
 	call.Rights.ActAs(in.Actor)
 	typed = strings.TrimSpace(typed)

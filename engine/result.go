@@ -34,7 +34,7 @@ func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, 
 
 	// The command is durable, and must not seem to have failed because a display name cannot be read.
 	call.NamesAreOptional = true
-	call.At = after.At
+	call.At = after.At // so that a replay, however late, judges what is overdue as the first answer did
 	described, err := call.Read.DescribeFully(ctx, after)
 	if err != nil {
 		return doc, err
@@ -82,6 +82,7 @@ func (c call) addChangesSince(ctx context.Context, then *presenter.Case, doc *vi
 	doc.Doubt = present.Doubt()
 
 	if current.Voided && !then.File.Voided {
+		// The notice advises entering the case again unless another follows it. If that cannot be read, it still warns.
 		isFollowed, _ := c.IsFollowed(ctx, key)
 		doc.Warning = present.WithVoidedNotice(doc.Warning, isFollowed)
 	}
@@ -97,7 +98,8 @@ func (c call) caseAfter(ctx context.Context, result *Result) (txn.StoredCase, er
 		return txn.StoredCase{Case: after, Machine: result.machine, Number: result.Number, Head: result.head}, nil
 	}
 
-	// A replayed result carries no case, so the case is rebuilt from its journal.
+	// A replayed result carries no case, so the case is rebuilt from its journal. The fields that name it are exported,
+	// so unlike result.after they do not prove that a command on that case was accepted.
 	key := record.CaseKey(result.District, result.Case)
 	if err := c.Rights.CheckCase(ctx, auth.OpCaseShow, key); err != nil {
 		return txn.StoredCase{}, err

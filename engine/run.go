@@ -115,7 +115,7 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 			return err
 		}
 		switch {
-		case timer.After(now) && timer.Before(stop):
+		case timer.After(now) && timer.Before(stop): // timer is zero if there is none to stop at
 			stop = timer
 		case stop.Equal(end):
 			return nil

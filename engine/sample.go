@@ -108,6 +108,7 @@ func (c call) draw(ctx context.Context, district string, query *Query) ([]listin
 		return nil, nil, err
 	}
 
+	// Cases of two districts may have the same number, and so the same rank. The district then keeps the order fixed.
 	slices.SortFunc(lots, func(a, b lot) int {
 		return cmp.Or(bytes.Compare(a.rank[:], b.rank[:]), cmp.Compare(a.District, b.District))
 	})
@@ -180,7 +181,7 @@ func (c call) sealedLots(ctx context.Context, query Query, bounds map[string]int
 func (c call) sealedCases(
 	ctx context.Context, log string, size int64, seals []seal.Checkpoint,
 ) (map[store.Key]int64, error) {
-	stored := c.Today.Store
+	stored := c.Today.Store // a seal covers the log as it is stored, whatever time the query asks about
 	lengths, tree, err := logtree.CasesUpTo(ctx, stored, log, size)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -188,7 +189,8 @@ func (c call) sealedCases(
 
 	agrees := tree.N == size
 	for _, sealed := range seals {
-		// A seal of another log, or of another size, has a hash that cannot be compared with this tree.
+		// A seal of another log, or of another size, has a hash that cannot be compared with this tree. Sizes differ if
+		// the query has several seals of one district, of which the last sets the bound.
 		if sealed.District != log || sealed.Log.N != size {
 			continue
 		}

@@ -58,10 +58,13 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 	if err := checkSubscription(name, h == nil); err != nil {
 		return err
 	}
+	// This precedes Subscribe, or else a running engine could deliver a new subscription the logs from their beginning.
 	if err := e.core.Node.Subscriptions.Begin(ctx, name); err != nil {
 		return errmap.Wrap(err)
 	}
 
+	// The event has the names of officers, unlike that of a webhook. Send holds it back while the subscription is
+	// paused, and turns the handler's result into a pause or a dead letter.
 	deliver := func(ctx context.Context, delivery subscription.Delivery) error {
 		event, err := e.core.EventOf(ctx, delivery, true)
 		if err != nil {
@@ -113,7 +116,8 @@ func (e *Engine) Retry(ctx context.Context, name string) error {
 		logsBySubscription[letter.Subscription] = append(logsBySubscription[letter.Subscription], letter.District)
 	}
 
-	// The name may be that of a handler, of a task, or of both.
+	// The name may be that of a handler, of a task, or of both, so both stored names are tried. Usually one does not
+	// exist. Districts.Retry would delete its pause even without logs, so a name with nothing to retry is skipped.
 	for _, storedName := range []string{name, taskPrefix + name} {
 		logs := logsBySubscription[storedName]
 		if len(logs) == 0 {
