@@ -108,7 +108,8 @@ func init() {
 		},
 		{
 			event: EventErase, title: i18n.T("Erase personal data"), group: ordinaryWork, by: byHead, needs: reason,
-			hasOwnInput: true, authorise: (*decider).authoriseErase, take: (*decider).erase,
+			hasOwnInput: true, // because its Documents name what to erase, and are not handed in
+			authorise:   (*decider).authoriseErase, take: (*decider).erase,
 		},
 		{
 			event: EventAnswer, title: i18n.T("Answer a finding"), group: ordinaryWork, by: byRespondent, needs: reason,
@@ -227,6 +228,7 @@ func (d *decider) checkBuiltin(b *builtin, now time.Time) error {
 // decideBuiltin decides a built-in command that the case admits.
 func (d *decider) decideBuiltin(now time.Time) error {
 	row := d.builtin()
+	// The decider may still have the plan of an earlier move, whose branch and makers a forward would take for its own.
 	d.plan = plan{}
 
 	whom, err := row.authorise(d, now)

@@ -37,8 +37,9 @@ func PassOn(m *procedure.Machine, c *Case, e *Entry) []PassedCorrection {
 		}
 	}
 
-	// A correction from before the ending reaches the parent as part of the child's answer. An answer has values but no
-	// documents, so a corrected document does not concern the parent.
+	// A correction from before the ending reaches the parent as part of the child's answer. c may be later than e, so
+	// compare e with the entry that began the last visit, which in an ended case is the ending. An answer has values
+	// but no documents, so a corrected document does not concern the parent.
 	followsEnding := c.Ended() && e.Seq > c.fold.visitSeq
 	if c.Parent.Case != "" && followsEnding && len(e.Data) > 0 {
 		deliveries = append(deliveries, PassedCorrection{To: c.Parent, From: c.ID, Seq: e.Seq, Data: e.Data})
@@ -70,6 +71,7 @@ func correctionForChild(m *procedure.Machine, c *Case, e *Entry, child *Child) P
 func (d *decider) takePassed(now time.Time) error {
 	passed := d.cmd.Passed
 	child := d.c.Child(passed.From)
+	// A case without a parent has "" in Parent.Case, which a delivery that names no sender must not match.
 	isFromParent := passed.From != "" && passed.From == d.c.Parent.Case
 
 	var (

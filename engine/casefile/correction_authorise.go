@@ -109,11 +109,13 @@ func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, 
 	}
 
 	start := cmp.Or(d.c.Holder.Unit, d.c.fold.finalUnit)
-	// A pending request of the engine stays with its unit. Any other correction goes by where the case is.
+	// A pending request of the engine stays with its unit. Otherwise, once the case had gone on to the front desk, the
+	// desk's head would decide whether the chair's signature stands. Any other correction goes by where the case is.
 	if pending := d.c.Pending; pending != nil && pending.Request == asked.Request {
 		start = cmp.Or(pending.unit, start)
 	}
 
+	// Walk up from that unit. An officer who heads both a unit and one above it is listed once.
 	for unit := d.view.Unit(d.view.CurrentUnit(start)); unit != nil; unit = d.view.Unit(unit.Parent) {
 		switch {
 		case asked.isBy(unit.Head): // the heads found so far are the requester's subordinates

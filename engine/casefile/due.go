@@ -30,7 +30,7 @@ func (d *decider) recount(t *Timer, state string) (dates dueDates, err error) {
 	}
 
 	dates.first = t.FirstDue
-	if t.Limit.Until != "" {
+	if t.Limit.Until != "" { // it has no target either, because a district cannot tighten such a limit
 		return dates, nil
 	}
 	firstLimit := declaredLimit(d.allowanceIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex)

@@ -63,6 +63,7 @@ func DecodeHead(b []byte) (e Entry) {
 }
 
 // entry codes a whole entry. Like the methods below it, it follows the order of the tags, which the format requires.
+// The tags that it skips are not in use.
 func (c *codec) entry(prev *[32]byte, entry *Entry) {
 	c.head(prev, entry)
 	num(c, 11, &entry.Register)

@@ -94,7 +94,7 @@ func Forms(
 		if err := DecideIn(m, calendars, org, c, nil, now, &builder.buf); err != nil {
 			return nil, err
 		}
-		builder.c = builder.buf.After().Clone()
+		builder.c = builder.buf.After().Clone() // each option's form and trial overwrite the buffer
 	}
 	builder.now = calendar.Later(calendar.Truncate(now), builder.c.At)
 
@@ -161,7 +161,6 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 		return err
 	}
 
-	// A trial needs a real actor and every required field.
 	isIncomplete := slices.ContainsFunc(option.Fields, func(field Field) bool { return field.isMissing() })
 	if cmd.Actor == Engine || isIncomplete {
 		return nil
@@ -261,8 +260,8 @@ func trimToForm(option *Option, cmd *Command) *Command {
 	if !isFilled(unitName, UnitField) {
 		out.Unit = ""
 	}
-	// An option without a move may be a correction, which checks the stated time against its own fields and refuses one
-	// that it has no use for; see checkOwnFields.
+	// A move refuses a stated time that it does not take, so its trial must not carry one. A built-in command keeps the
+	// time, as it does in a correction's preview: checkOwnFields checks it for a correction, and the others ignore it.
 	if option.Move != nil && !isFilled(StatedName, ValueField) {
 		out.Stated = time.Time{}
 	}
@@ -294,7 +293,8 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 		option.Fields = append(option.Fields, d.needField(mv, need, now))
 	}
 	for _, name := range d.c.Lacks {
-		// Extra documents are requested in free words, so they are not among the declared needs of any move.
+		// Extra documents are requested in free words, so they are not among the declared needs of any move. For the
+		// same reason checkRequired does not demand them, and their fields are optional.
 		if d.c.hasExtraDocument(name) && takesExtraDocuments(d.m, d.c, mv) {
 			option.Fields = append(option.Fields, d.needField(mv, procedure.Need{Name: name, Optional: true}, now))
 		}

@@ -409,7 +409,8 @@ func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 			return value, false
 		}
 		value.Int = n
-		isCanonical := strconv.FormatInt(n, 10) == text // not "+1" or "01"
+		// The one accepted spelling is that which Datum.Input gives back, so "+1" and "01" are refused.
+		isCanonical := strconv.FormatInt(n, 10) == text
 		// Other amounts may be negative, but FeePaid is the standard field for what was paid at the handover.
 		// A procedure that declares the name with another type means something else by it.
 		isNegativeFee := n < 0 && field.Name == procedure.FeePaid && field.Type == procedure.Money
