@@ -127,8 +127,7 @@ func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
 	}
 
 	for _, mv := range m.State(c.State).Moves {
-		isByApplicant := slices.Contains(mv.By, procedure.ByApplicant) && !mv.Automatic()
-		if !isByApplicant || len(mv.Branches) == 0 || isUsedUp(c, mv) {
+		if !slices.Contains(mv.By, procedure.ByApplicant) || isUsedUp(c, mv) {
 			continue
 		}
 		if !takesJustWhatIsLacking(m, c, mv) {
