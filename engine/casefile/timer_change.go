@@ -74,7 +74,8 @@ func (d *decider) updateClock(e *Entry, clock *procedure.Clock, to *procedure.St
 		return d.resumeTimer(e, timer, to.Name)
 	}
 
-	// A clock that names no state in which it starts does so at the opening.
+	// A clock that names no state in which it starts does so at the opening. A new run needs no test for a pause,
+	// because the compiler rejects a clock that starts in a state in which it is paused (C24).
 	startsAtOpening := len(clock.Starts) == 0 && !d.c.Started()
 	if startsAtOpening || slices.Contains(clock.Starts, to.Name) {
 		return d.startTimer(e, clock.Name, timer.Run+1, &clock.Within, to)
@@ -110,8 +111,8 @@ func (d *decider) startTimer(draft *Entry, name string, run int, rule *procedure
 	}
 	change.Due = dates.due
 	change.Target = dates.target
-	// A later run of a clock keeps the first due date of run 1. recount gives none for a new "until" limit, whose
-	// due date is therefore its first.
+	// A later run of a clock keeps the first due date of run 1, so that a restart does not improve the figures that count
+	// by it. recount gives none for a new "until" limit, whose due date is therefore its first.
 	if run == 1 || isVisit {
 		change.FirstDue = cmp.Or(dates.first, dates.due)
 	}
@@ -151,7 +152,8 @@ func (d *decider) addTimerChange(e *Entry, t *Timer, change TimerChange, state s
 		return err
 	}
 
-	// recount leaves it to the caller how a pause affects an "until" limit.
+	// For an "until" limit, recount gives the date in its field and ignores pauses. Such a limit must not expire while
+	// it is paused, and one that has passed already must keep its due date.
 	if t.Limit.Until != "" {
 		dates.due, err = d.untilDue(t, at)
 		if err != nil {
@@ -210,7 +212,7 @@ func (d *decider) promiseDate(e *Entry) error {
 		return nil
 	}
 	date := d.promisedDatum(e)
-	if date == nil {
+	if date == nil { // the compiler makes an apology need a date (C33), but an imported log may waive what a move needs
 		return nil
 	}
 
@@ -275,8 +277,8 @@ func (d *decider) suspend(e *Entry) error {
 // those that the state itself or a finished wait keeps paused.
 func (d *decider) resume(e *Entry) error {
 	e.Event = EventResume
-	e.Suspension = d.c.Suspension
-	d.setFacts(nil, "", e.At)
+	e.Suspension = d.c.Suspension // the journal records which suspension ends
+	d.setFacts(nil, "", e.At)     // a resumption sets no values, so "until" limits read their dates from the case
 
 	state := d.c.State
 	if d.c.Supplied { // the clocks already behave as in the next state; see endWait

@@ -15,7 +15,8 @@ import (
 
 // runLine runs one line of a scenario and prints the result.
 func (r *runner) runLine(ctx context.Context, l line) error {
-	// Timers fire before each dated line, unless the scenario is asleep.
+	// Timers fire before each dated line, unless the scenario is asleep. A sweep fires them even then. If it has no date,
+	// the clock stays where it is, because a virtual clock does not go back.
 	sweepsAutomatically := !l.at.IsZero() && !r.asleep
 	if sweepsAutomatically || l.verb == "sweep" {
 		if err := r.engine.Advance(ctx, l.at); err != nil {

@@ -296,7 +296,8 @@ func (r *runner) describeDeadline(word func(string, ...any), entry *casefile.Ent
 		word("citing %v", entry.Cites)
 	}
 
-	// A resumption and a recomputation carry the suspension too, but its limit is printed once, where it is set.
+	// A resumption and a recomputation carry the suspension too, but its limit is printed once, where it is set. Due is
+	// zero if the suspension has no limit, or ends beyond the calendar.
 	if entry.Kind == casefile.Suspended && !entry.Suspension.Due.IsZero() {
 		word("until %s", r.formatTime(entry.Suspension.Due))
 	}

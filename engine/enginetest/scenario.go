@@ -347,7 +347,8 @@ func splitWords(s string) (words []string, err error) {
 }
 
 // districtFile returns a district file in which every role of the procedures has its own unit.
-// A role that owns a child case requested at another role is bound to that role's unit instead.
+// A role that owns a child case requested at another role is bound to that role's unit instead, because the child is
+// opened in the unit that was asked, and needs officers there.
 func districtFile(defs []*procedure.Definition) []byte {
 	roles := allRoles(defs)
 	hosts := hostUnits(defs)

@@ -8,7 +8,8 @@ import (
 )
 
 // CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store quickly. original holds
-// the row and the whole journal. A row or an entry that cannot be decoded gives a *store.CorruptError.
+// the row and the whole journal. Each entry gets a command id, and a store accepts one per change, so only the clone of
+// a case with a single entry can be committed. A row or an entry that cannot be decoded gives a *store.CorruptError.
 func CloneCase(original *store.Change) (store.Change, error) {
 	var clone store.Change
 	id, err := uuid.NewV7()
@@ -26,7 +27,7 @@ func CloneCase(original *store.Change) (store.Change, error) {
 		if err != nil {
 			return clone, err
 		}
-		entry.Command = id.String()
+		entry.Command = id.String() // with the original's command id, the store would take the clone for a retry
 		if entry.Opening != nil {
 			entry.Opening.Case = id.String()
 		}
@@ -36,7 +37,7 @@ func CloneCase(original *store.Change) (store.Change, error) {
 			return clone, err
 		}
 		head = rec.Hash
-		clone.Register = entry.Register
+		clone.Register = entry.Register // without it, the store would report a conflict with the register's records
 		clone.Entries = append(clone.Entries, rec)
 	}
 

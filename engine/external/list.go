@@ -132,6 +132,8 @@ func (c *call) load(
 	if err := c.refuseFutureLists(ctx, district, lists); err != nil {
 		return doc, err
 	}
+	// The name is part of a list's key. Vietnamese letters can be composed or decomposed, and the two spellings of one
+	// name must not become two systems.
 	incoming, err := mergeLists(norm.NFC.String(system), lists)
 	if err != nil {
 		return doc, err
@@ -162,7 +164,8 @@ func (c *call) load(
 }
 
 // refuseFutureLists returns ErrInvalid if a list has a future date, which would make cases look late until then. The
-// operator may store such a list.
+// check is for officers and services. The operator, as whom the command line loads lists by default, is trusted with
+// such a list, and [Client.DailyReport] is then as of that list's day.
 func (c *call) refuseFutureLists(ctx context.Context, d *presenter.District, lists []externallist.List) error {
 	now, err := c.Districts.Now(ctx)
 	if err != nil {

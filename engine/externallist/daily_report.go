@@ -408,7 +408,8 @@ func (m *DailyReport) Inherited(owed Owed) (Inherited, bool) {
 	deadline := owed.Due.Deadline(m.Calendar)
 	latest := snapshots[len(snapshots)-1]
 	isWithPresentHolder := func(s Snapshot) bool {
-		// If the latest list names no officer, the whole unit is the holder.
+		// If the latest list names no officer, the whole unit is the holder. A case that was waiting or suspended was
+		// nobody's work, so a due date that passed then is not charged to the present holder, even if the list names them.
 		isSameOfficer := s.Officer == latest.Officer || latest.Officer == ""
 		return s.Condition == InProgress && s.Unit == latest.Unit && isSameOfficer
 	}
@@ -436,7 +437,7 @@ func (m *DailyReport) Inherited(owed Owed) (Inherited, bool) {
 // the case is new or has ended.
 func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 	if len(m.Days) == 1 {
-		return // there is no earlier list to compare with
+		return // there is no earlier list to compare with, and every case would count as new
 	}
 
 	now := snapshots[len(snapshots)-1]
@@ -465,7 +466,8 @@ func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 		m.classifyStalled(now, before)
 	}
 
-	// The index counts a case as late from its second request for documents, so warn of it one request ahead too.
+	// The index counts a case as late from its second request for documents, so warn of it one request ahead too. After
+	// two requests that warning would come too late.
 	switch requests := supplementRequests(snapshots); {
 	case now.Condition == AwaitingDocuments && requests > 1:
 		m.SecondSupplement = append(m.SecondSupplement, now.Code)

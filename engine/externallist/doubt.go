@@ -112,7 +112,8 @@ func (d *Case) Disagreement(other *Case) DoubtKind {
 }
 
 // checkFiles doubts the cases on which two files of one day disagree, because their names do not prove which is the
-// later export. A case that has ended according to the row that counts needs no such proof.
+// later export. A case that has ended according to the row that counts needs no such proof, because an end normally
+// comes last, and the case is then reported as neither overdue nor due.
 func (m *DailyReport) checkFiles(first, second *List) {
 	firstRows := map[string]*Case{}
 	for i := range first.Cases {
@@ -219,6 +220,7 @@ func (l *List) checkDues() []Doubt {
 
 		swapped, canSwap := row.Due.Swapped()
 		swapFits := canSwap && swapped >= row.earliestDue()
+		// Comparing with Received also catches a due time that is earlier on the day of the receipt.
 		switch {
 		case row.Due.Date < row.earliestDue() || row.Received.After(row.Due):
 			tooEarly = append(tooEarly, row.Code)

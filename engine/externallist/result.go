@@ -43,11 +43,12 @@ func ResultOf(seen []Snapshot) (result Result, hasEnded bool) {
 	}
 
 	beforeEnd := seen[:firstEnded]
-	result.Due = latestPlausibleDue(seen[:firstEnded+1])
+	result.Due = latestPlausibleDue(seen[:firstEnded+1]) // a due date that is changed after the end alters no result
 	result.At = statedEnd(seen[firstEnded:])
 	result.IsLate = result.At.After(result.Due)
 
-	// Without a date for the end, the last list that shows the case open stands in for it.
+	// Without a date for the end, the last list that shows the case open stands in for it. That list proves a delay only
+	// if the case was in progress, because the due date of a waiting or suspended case does not run.
 	if result.At.IsZero() && len(beforeEnd) > 0 {
 		lastOpen := beforeEnd[len(beforeEnd)-1]
 		result.At = Moment{Date: lastOpen.Day}

@@ -97,6 +97,8 @@ func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*c
 		if later.Kind != casefile.Recomputed {
 			continue
 		}
+		// A corrected calendar can also bring a running due date forward, as when a holiday becomes a working day. That is
+		// ignored, because the holder is not to be judged by a date earlier than the one that they were shown.
 		for i := range later.TimerChanges {
 			change := &later.TimerChanges[i]
 			if change.Timer == clock && change.OldDue.Equal(due) && change.Due.After(due) {
@@ -138,7 +140,10 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 	if s.hasApologisedBeforeVoid(timer) {
 		return Party{}, false
 	}
-	if !deadline.After(s.Case.Opened) { // this includes a zero deadline, for which nobody owes an apology
+	// A deadline can lie before the opening if the clock counts from an earlier receipt, or was taken over from a voided
+	// case. Nobody could apologise in this case then, but the holder of a voided one may have had to. A zero deadline
+	// takes this path too, and nobody owes an apology for it.
+	if !deadline.After(s.Case.Opened) {
 		return s.owedApologyBeforeVoid(timer, deadline)
 	}
 	// If a migration has since brought the due date forward, nobody knew at the deadline that an apology was owed.
@@ -156,7 +161,8 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 		if isInGap && earlier.HasGapAtOtherDesk() {
 			return Party{}, false
 		}
-		// A gap with a Wait is time in which the holder would have owed no work, and so no apology.
+		// A gap with a Wait is time in which the holder would have owed no work, and so no apology. A gap without a holder,
+		// such as that of a backlog, charges nobody, so the ordinary rules below apply.
 		if isInGap && !earlier.Gap.Holder.IsZero() {
 			return gapHolder(earlier), earlier.Gap.Wait == ""
 		}
@@ -178,7 +184,7 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 	if len(absences) > 0 {
 		owing.Officer = ""
 	}
-	return owing, owing.Unit != ""
+	return owing, owing.Unit != "" // a case that no unit held, such as an ended one, has nobody to name
 }
 
 // timeToApologise returns the time that holders spent, on the day of a deadline, in steps that let them apologise.

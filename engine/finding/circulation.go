@@ -101,7 +101,8 @@ func (d passedOn) refusals(s *search) []evidence {
 		return nil
 	}
 
-	// A predecessor that was matched by the applicant's name alone (Namesake) may be another person's case.
+	// A predecessor that was matched by the applicant's name alone (Namesake) may be another person's case. Its Unit is
+	// empty if no unit held it outside a wait, and then there is no first office to name.
 	isOtherUnit := earlier.Unit != "" && earlier.Unit != ending.Before.Holder.Unit
 	if earlier.Namesake != "" || !isOtherUnit {
 		return nil
@@ -110,6 +111,7 @@ func (d passedOn) refusals(s *search) []evidence {
 	wasQuick := func(received, refused time.Time) bool {
 		return isWithin(ending.DayCalendar, d.refused, received, refused)
 	}
+	// The predecessor counts from the receipt of the first case of its chain, which is when the matter first came in.
 	if !wasQuick(earlier.FirstOpened, earlier.Ended) || !wasQuick(s.Case.Opened, ending.EffectiveAt()) {
 		return nil
 	}
@@ -180,7 +182,8 @@ func (d repeatedConsultation) find(s *search) {
 			continue
 		}
 
-		// By citing the entries of the previous finding, f replaces it.
+		// By citing the entries of the previous finding, f replaces it. If another unit asks this time, it answers for that
+		// in a finding of its own.
 		if previous.Count > 0 && previous.Parties[0].Unit == f.Parties[0].Unit {
 			f.Cites = append(f.Cites, previous.Cites...)
 		}

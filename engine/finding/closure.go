@@ -40,7 +40,7 @@ func (s *Survey) closureFinding(district string, e *history.Entry) *OfficeFindin
 	}
 
 	framework := s.Register.Framework(e.Register)
-	if framework == nil {
+	if framework == nil { // the register had recorded no indicators by then
 		return nil
 	}
 	indicator := framework.dueMovedIndicator()

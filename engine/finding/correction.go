@@ -36,7 +36,8 @@ func (s *Sum) countCorrections(h *history.History) {
 // countCorrection counts an entry for a unit, if it carries out its correction in the period. A correction
 // that a parent or child passed on is counted in that case.
 func (s *Sum) countCorrection(e *casefile.Entry, unit unitKey) {
-	// A request for a correction, and its refusal, are annotations. Child.ID is set if a relative passed it on.
+	// A request for a correction, and its refusal, are annotations. Child.ID is set if a relative passed it on. The end of
+	// the period needs no test, because the history stops there.
 	if e.Kind.IsAnnotation() || e.Child.ID != "" || e.At.Before(s.From) {
 		return
 	}
@@ -93,6 +94,7 @@ func (waivedStep) find(s *search) {
 		}
 
 		// The waived steps may be missing from the new version, so their titles come from the one before the migration.
+		// Waived uses that version's names, so the test for nil is only a safeguard.
 		var titles []i18n.Text
 		for _, name := range e.Migration.Waived {
 			if step := e.Machine.State(name); step != nil {

@@ -155,7 +155,7 @@ func isCalendarCorrection(e *casefile.Entry) bool {
 // run runs all case detectors that are in force, and returns their findings. onlyLatest is as in [FindLatest].
 func (s *search) run(register Register, onlyLatest bool) []Finding {
 	s.framework = frameworkOfCase(register, s.History)
-	if s.framework == nil {
+	if s.framework == nil { // the history is empty, or the register had recorded no indicators by then
 		return nil
 	}
 
@@ -170,7 +170,8 @@ func (s *search) run(register Register, onlyLatest bool) []Finding {
 	}
 
 	// The second sort is stable, so findings that arise together keep the order that they have before it. For a journal
-	// that is the Rank of their detectors. A log or list presents them by indicator id instead.
+	// that is the Rank of their detectors. A log or list presents them by indicator id instead, which changes neither the
+	// findings nor their ids.
 	if !s.showsProgress() {
 		slices.SortStableFunc(s.found, func(a, b Finding) int { return strings.Compare(a.Indicator, b.Indicator) })
 	}

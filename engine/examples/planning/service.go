@@ -57,6 +57,7 @@ func start(ctx context.Context, db store.Store, c council) (*service, error) {
 	return s, eng.On(ctx, "notices", s.sendNotice)
 }
 
+// syncStaff gives the engine the council's whole staff, team by team. A user who is left out loses their rights.
 func (s *service) syncStaff(ctx context.Context) error {
 	var staff admin.Staff
 	for _, team := range []string{"validation", "planning", "committee"} {
