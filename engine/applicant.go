@@ -43,7 +43,8 @@ type earlierCase struct {
 }
 
 // earlierCases selects from rows the cases of an opening's applicant that may have ended recently, and that the caller
-// may know of. Those of namesakes come last. byHandle is the result of casesByHandle.
+// may know of. Those of namesakes come last, because recognise links the first case that fits, and a surer match
+// should win. byHandle is the result of casesByHandle.
 func (m applicantMatcher) earlierCases(
 	ctx context.Context, req *request, who applicant, rows []store.Row, byHandle []store.Key,
 ) ([]earlierCase, error) {
@@ -69,7 +70,8 @@ func (m applicantMatcher) earlierCases(
 		}
 		key := store.Key{District: row.District, Case: row.Case}
 		similarity := who.compare(theirs)
-		// A handle is a hash of Opening.Applicant, so a case that it found was opened with the same id.
+		// A handle is a hash of Opening.Applicant, so a case that it found was opened with the same id. compare can
+		// miss that, because it ignores an id that has no letter or digit.
 		if slices.Contains(byHandle, key) {
 			similarity = samePerson
 		}
@@ -155,6 +157,7 @@ func (m applicantMatcher) casesByHandle(ctx context.Context, req *request) ([]st
 func (m applicantMatcher) similarCases(
 	ctx context.Context, req *request, who applicant, byHandle []store.Key,
 ) ([]store.Row, error) {
+	// A handle can find cases although who is unknown, as for an id without a letter or digit, which who leaves out.
 	if who.isUnknown() && len(byHandle) == 0 {
 		return nil, nil
 	}
@@ -163,6 +166,7 @@ func (m applicantMatcher) similarCases(
 	if err != nil {
 		return nil, err
 	}
+	// A voided case may be replaced under another procedure, but for a common name the search is narrowed to this one.
 	voided, err := m.recentlyVoided(ctx, req.key.District)
 	if err != nil {
 		return nil, err
@@ -205,7 +209,8 @@ func (m applicantMatcher) similarCases(
 func (m applicantMatcher) searchApplicant(
 	ctx context.Context, req *request, log string, who applicant,
 ) ([]uuid.UUID, error) {
-	// This search may miss the latest cases of an id that has many, but casesByHandle finds those of this procedure.
+	// searchEach keeps hidden cases from using up the limit. It may miss the latest cases of an id that has many, but
+	// casesByHandle finds those of this procedure.
 	ids, err := m.searchEach(ctx, log, who.ids, maxApplicantCases)
 	if err != nil {
 		return nil, err
@@ -273,6 +278,7 @@ func (m applicantMatcher) latestResubmissions(ctx context.Context, log string) (
 	if len(progress) == 0 { // the log does not exist
 		return nil, nil
 	}
+	// The limit bounds what an opening costs if the summaries are far behind. It may then miss a case in between.
 	after := max(progress[0].Summarised, progress[0].End-maxLatestEntries)
 
 	var ids []uuid.UUID
@@ -480,8 +486,8 @@ func (r *request) applicant(described *presenter.Case) applicant {
 // the applicant's own next case from following it. similar is the result of similarCases.
 func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase, similar []store.Row) (bool, error) {
 	key := record.CaseKey(earlier.District, earlier.ID)
-	// The rows are at hand, so this check costs no read. It also counts a follower that was voided since, which
-	// IsFollowed below does not: such a follower blocks a new link only if it is among the similar cases.
+	// The rows are at hand, so this check costs no read. Unlike IsFollowed below, it also counts a follower that was
+	// voided since. That follower is among the similar cases, so the opening may be linked to it instead.
 	if slices.ContainsFunc(similar, func(row store.Row) bool { return row.Follows == key.Case }) {
 		return true, nil
 	}

@@ -157,6 +157,7 @@ func receive(
 		if err != nil {
 			return "", err
 		}
+		// A failed scan can leave an empty file, which would otherwise count as the document that a move needs.
 		if size == 0 {
 			return "", errs.New(ErrInvalid, "the document's file is empty").WithHint("scan or save it again")
 		}
@@ -247,7 +248,7 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 		return []record.File{}, true
 	}
 
-	encoding := base64.RawURLEncoding.Strict()
+	encoding := base64.RawURLEncoding.Strict() // it rejects stray bits at the end, which no ID from Upload has
 	for id := range strings.SplitSeq(text, ",") {
 		encodedSecret, encodedName, _ := strings.Cut(strings.TrimSpace(id), ".")
 		saltAndDigest, err := encoding.DecodeString(encodedSecret)
@@ -319,7 +320,8 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 }
 
 // documentsOfEntry returns the documents that an entry submitted. entry is its sequence number, as the caller wrote it.
-// There are none if the journal has no such entry, or if the caller is a service that acts for no officer.
+// There are none if the journal has no such entry, or if the caller is a service that acts for no officer. An applicant
+// could otherwise bypass readableDocuments, and open what the office has filed for itself.
 func (c call) documentsOfEntry(described *presenter.Case, entry string) []casefile.Document {
 	seq, _ := strconv.Atoi(entry) // anything but a number is out of range
 	if seq < 1 || seq > len(described.Entries) || c.Who.IsOutsider() {

@@ -62,6 +62,7 @@ func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
 			return results, errmap.Wrap(err)
 		}
 
+		// Do is confined to the district in which the case was found, so that it need not search for the id again.
 		// After a merger, the case belongs to the district that continues the one whose log has it.
 		lineage := cmp.Or(c.engine.core.Districts.ContinuedBy(ctx, found.District), found.District)
 		result, err := c.Within(lineage).Do(ctx, found.ID(), b.commandFor(i, found.ID()))

@@ -95,7 +95,7 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 			return doc, err
 		}
 		doc, err = described.Detail()
-		if err != nil {
+		if err != nil { // the calendar could not count one of the case's time limits
 			return doc, errs.Invalid(err)
 		}
 	}
@@ -310,8 +310,8 @@ func (c call) completeChild(ctx context.Context, child *view.Child, parent *pres
 			return err
 		}
 	}
-	// The parent's journal has the child's number, unless a restore came between request and opening. A district
-	// without epochs has had no restore, and is spared the read.
+	// The parent's journal has the child's number, unless a restore came between request and opening. The read is
+	// spared if the parent's district has no epochs, and so has had no restore. The child's district is not asked.
 	if wasRestored := len(parent.Register.Epochs()) > 0; wasRestored {
 		return c.addStoredNumber(ctx, child, key)
 	}
@@ -437,7 +437,7 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 
 	doc.Case = described.Summary()
 	doc.Dues, err = described.Dues(clock)
-	if err != nil {
+	if err != nil { // the calendar could not count a limit; one that just ends after its last year is no error
 		return doc, errs.Invalid(err)
 	}
 	if clock != "" && len(doc.Dues) == 0 {
@@ -523,7 +523,7 @@ func (c call) addPartsWithWords(ctx context.Context, described *presenter.Case) 
 	}
 
 	operator := c.Call
-	if !c.IsOperator {
+	if !c.IsOperator { // the call of Engine.Receipt is the operator's already
 		ctx, operator, err = core.Begin(ctx, c.Operator().In(c.Lang), core.CaseQuery)
 		if err != nil {
 			return err

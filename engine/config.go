@@ -133,8 +133,8 @@ type Plugin interface {
 	Attach(ctx context.Context, e *Engine) error
 }
 
-// withDefaults returns the configuration with the defaults that Open needs. Other fields, such as Calendars and
-// Indicators, stay nil if they are not set.
+// withDefaults returns the configuration with the defaults that Open needs. Calendars and Indicators stay nil if they
+// are not set, because nil has a meaning where a district is loaded: nil Indicators selects a shipped framework.
 func (c Config) withDefaults() Config {
 	if c.Procedures == nil {
 		c.Procedures = func(string) ([]byte, error) { return nil, nil }

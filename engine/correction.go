@@ -18,6 +18,7 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 		return nil
 	}
 
+	// The caller may see several districts, but the original must be in the same one as its duplicate.
 	inDistrict := x.With(x.ConfinedTo(req.key.District))
 	originalKey, err := inDistrict.Find.OwnCase(ctx, ref, auth.OpCaseShow)
 	if err != nil {

@@ -85,7 +85,7 @@ func (x executor) checkOtherDesk(ctx context.Context, req *request, m *procedure
 	}
 
 	// A request for the list of options names no event. Built-in events, such as Assign, are not moves. A desk may act
-	// for the applicant, but not for an officer.
+	// for the applicant. It may not stand in for an officer or choose one, because they are the other district's staff.
 	cmd := &req.cmd
 	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
 	standsInForOfficer := cmd.For != "" && cmd.For != Applicant
@@ -103,7 +103,7 @@ func (x executor) checkOtherDesk(ctx context.Context, req *request, m *procedure
 		return x.refuseOtherDesk(req, onlyDeskOfProvince)
 	case !isMove || namesOfficer:
 		return x.refuseOtherDesk(req, onlyDesksMoves)
-	case statesTime:
+	case statesTime: // an earlier receipt would shorten the time that the other district has for the case
 		return x.refuseOtherDesk(req, noEarlierTime)
 	case hasKey: // any desk of the province could find out which keys are taken
 		return errs.New(ErrInvalid, "a case that is received for another district cannot have a key").
@@ -167,6 +167,7 @@ func (x executor) otherDesksOptions(
 		if option.Refusal != nil { // a move that is refused for now stays listed, with a readable reason
 			x.useDisplayNames(ctx, req, option.Refusal)
 		}
+		// A desk may not choose an officer, and the choices of such a field would show it the other district's staff.
 		option.Fields = slices.DeleteFunc(option.Fields, isOfficerField)
 		offered = append(offered, option)
 	}

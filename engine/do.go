@@ -151,7 +151,8 @@ func (x executor) doOwn(ctx context.Context, req *request) (Result, error) {
 	}
 
 	// Erasing and preparing read the case before execute has checked the sender. Their errors
-	// could describe the case, so an outside service or another district's desk skips them.
+	// could describe the case, so an outside service or another district's desk skips them. Its command reaches
+	// execute without their results. An Erase, for example, has then selected no value, and is refused there.
 	isInsider := !x.Who.IsOutsider() && !req.isFromOtherDesk()
 	if isInsider {
 		if req.cmd.Event == Erase {
@@ -291,7 +292,8 @@ func (x executor) execute(ctx context.Context, req *request) (Result, error) {
 	for done := false; !done; {
 		loaded := tx.Loaded
 
-		// The prepared command is reused unless the reload has brought a new entry or another machine.
+		// A reload may bring nothing but a newer register. The prepared command then still fits, and is reused to save
+		// its checks and its salts. After a new entry or with another machine, it is prepared again.
 		isPrepared := preparedFor != nil &&
 			loaded.Case.Seq == preparedFor.Case.Seq && loaded.Machine == preparedFor.Machine
 		if !isPrepared {
@@ -348,7 +350,8 @@ func (x executor) acceptedResult(ctx context.Context, req *request, cmd *casefil
 			"district", req.key.District, "case", req.key.Case.String(), "limits", beyondCalendar)
 	}
 
-	// Correcting the time of receipt can migrate the case to another version of its procedure.
+	// Correcting the time of receipt can migrate the case to another version of its procedure. Client.Migrate changes
+	// the rules too, but its command has no Versions to take the machine from, and it does not use the result's.
 	machine := tx.Loaded.Machine
 	if committed.Entry.Correction != nil && committed.After.RulesHash != machine.RulesHash {
 		machine = cmd.Versions.For(committed.Entry.Kind)
@@ -391,8 +394,8 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 		return nil, err
 	}
 
-	// A trial runs a draft of a procedure in a scratch store, and skips all three checks. The draft need not be in
-	// force yet, for one.
+	// A trial opens invented cases under a draft, which need not be in force yet. That is the one check that it has to
+	// skip. The other two limit a service and keep keys secret, which protects nothing in a scratch store.
 	if isOpening && !x.Node.Epochs.IsTrial() {
 		err := cmp.Or(
 			x.Rights.CheckOpening(machine),
@@ -439,7 +442,8 @@ func (x executor) checkAttachments(ctx context.Context, req *request) error {
 			continue
 		}
 
-		// An accepted command has used up its files. Its retry must still get the first result (law 7).
+		// An accepted command has used up its files. Its retry must still get the first result (law 7). A retry commits
+		// no file, so the remaining ones need no check.
 		_, err = x.Store.Command(ctx, req.key.District, req.id)
 		if errors.Is(err, store.ErrNotFound) {
 			return &Error{Kind: ErrInvalid, Message: fault, Hint: i18n.T("upload the file again")}
@@ -463,6 +467,7 @@ func (x executor) whyUploadIsUnusable(ctx context.Context, name string, file rec
 	}
 	_ = upload.Close() // none of it was read, so a failure to close says nothing about its state
 
+	// The attachment store dates a file by the wall clock, whereas the time of the command may be virtual.
 	isWaiting := !upload.Attached && x.Config.Now().Sub(upload.Stored) < txn.AttachmentLife
 	switch {
 	case isWaiting:

@@ -38,6 +38,7 @@ type draft struct {
 // The error is ErrInvalid for an event that is not among the case's next ones or a form of more
 // than 64 KiB, and ErrQuota if the caller has 50 other drafts.
 func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[string][]string) error {
+	// A draft enters no journal, so it can be saved while the clock is untrusted. It then gets the last trusted time.
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return err
@@ -54,6 +55,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if form == nil { // this precedes checkIsNext, so that a draft can be deleted after the case has moved on
 		return call.deleteDraft(ctx, key, event)
 	}
+	// The event becomes part of the draft's name, and a draft for a made-up event would have no form to show it.
 	if err := c.checkIsNext(ctx, key, event); err != nil {
 		return err
 	}

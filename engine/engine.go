@@ -55,6 +55,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	}
 	impl.OnDelivery = eng.observeDelivery
 
+	// This precedes the plugins and the files, so that a rollback of the store is noticed before they write to it.
 	if err := impl.Node.Epochs.Guard(ctx, config.guard()); err != nil {
 		return nil, errmap.Wrap(err)
 	}

@@ -37,7 +37,8 @@ func (x executor) erase(ctx context.Context, req *request) (Result, error) {
 
 	result, err := x.execute(ctx, req)
 	if err != nil {
-		// If the command named nothing that can be erased, its refusal lists what can.
+		// If the command named nothing that can be erased, its refusal lists what can. A missing reason has the same
+		// code, but then req.erase is not empty.
 		refused, isRefusal := errors.AsType[*RefusedError](err)
 		matchedNothing := isRefusal && refused.Refusal.Code == casefile.CodeNeeds && len(req.erase) == 0
 		if matchedNothing && len(erasable) > 0 {
@@ -60,6 +61,8 @@ func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (
 	if err != nil {
 		return Result{}, err
 	}
+	// No decision checks the sender here, as it does for a case with a journal. This check keeps an officer from
+	// erasing values that they may not even see.
 	mayRead, err := x.Rights.MayReadExternalCase(ctx, found.External)
 	if err != nil {
 		return Result{}, err
@@ -129,7 +132,7 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 		isItsDescription := isExtraDocument && value.Name == record.ExtraDocumentWords(field)
 		isPartOfApplicant := field == Applicant && identifiesApplicant(value.Name, nameField)
 		isSelected := value.Name == field || isItsDescription || isPartOfApplicant
-		if isSelected && len(value.Value) > 0 { // a salt without a value leaves nothing to erase
+		if isSelected && len(value.Value) > 0 { // the store allows a salt without a value, which has nothing to erase
 			req.erase = append(req.erase, erasedValue(described.Machine, value))
 		}
 	}
@@ -154,7 +157,8 @@ func erasedValue(m *procedure.Machine, value store.PrivateValue) casefile.Docume
 }
 
 // erasableValues returns, as candidates, what remains to be erased in a case: its applicant, personal fields, documents
-// and reasons, but not the reason of an erasure. nameField is the field with the applicant's name.
+// and reasons. The reason of an erasure is stored as [record.ErasureName], which matches none of these, and so stays.
+// nameField is the field with the applicant's name.
 func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) match.Candidates {
 	var erasable match.Candidates
 	addOnce := func(id string, title i18n.Text) {
@@ -164,7 +168,7 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 	}
 
 	for _, value := range private {
-		if len(value.Value) == 0 { // it is only a salt
+		if len(value.Value) == 0 { // the store allows a salt without a value, which has nothing to erase
 			continue
 		}
 		if identifiesApplicant(value.Name, nameField) {

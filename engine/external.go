@@ -93,6 +93,7 @@ func (x executor) remindExternal(ctx context.Context, ref string, req *request) 
 	result := externalResult(req, found.District, code, casefile.Reminded)
 	newRecords := func(state *register.State) ([]register.Record, error) {
 		cal := external.Calendar()
+		// Another reminder may have been recorded since the case was found, so the latest is taken from this state.
 		external.Reminder = state.Reminders()[code]
 		result.Replayed = external.IsReminded() && cal.DateOf(external.Reminder.At) == cal.DateOf(req.now)
 		if result.Replayed {

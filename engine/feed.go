@@ -45,7 +45,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	}
 
 	// The end of the log is not read here, so this rejects only a position that was lost: its epoch is unknown, or the
-	// next epoch began before it.
+	// next epoch began before it. A position beyond the end of the current epoch's log just gives no events.
 	if err := checkFeedID(state, math.MaxInt64, after); err != nil {
 		return nil, err
 	}
@@ -125,7 +125,7 @@ func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID
 	if err != nil {
 		return view.FeedID{}, errmap.Wrap(err)
 	}
-	if len(ends) == 0 {
+	if len(ends) == 0 { // the register may have come from a cache, so it does not prove that the store has the district
 		return view.FeedID{}, errmap.NoDistrict(district)
 	}
 

@@ -46,6 +46,7 @@ func LookupIn(files iter.Seq[File]) source.Lookup {
 				continue
 			}
 
+			// A faulty file counts under whatever name could be read. Its faults are reported when it is compiled.
 			definition := source.Read(file.Text).Definition
 			versioned := definition.Name + "@" + strconv.Itoa(definition.Version)
 			if other, exists := found[versioned]; exists {
@@ -284,7 +285,8 @@ func (e *Engine) newerVersions(
 			continue
 		}
 
-		// In the stored district, a procedure has no version if one was adopted with package admin.
+		// Version 0 has two meanings. In the program's file, it leaves the version open. In current, it is how
+		// CurrentFile marks a version that was adopted with package admin, a choice that the files must not override.
 		hasNoVersion := func(p organisation.Procedure) bool { return p.Name == published.Name && p.Version == 0 }
 		followsFiles := slices.ContainsFunc(own.parsed.Procedures, hasNoVersion)
 		isAdopted := slices.ContainsFunc(current.Procedures, hasNoVersion)
@@ -324,12 +326,16 @@ func (e *Engine) followOwnVersions(ctx context.Context, own ownDistrict, log *sl
 		return nil
 	}
 
+	// Load would go on with the last trusted time, but a district must not change while the clock is untrusted. The
+	// check comes this late so that a start with nothing to change does not fail.
 	if err := e.core.Districts.CheckClock(ctx); err != nil {
 		return err
 	}
 
-	// The stored district is loaded again, and not the program's file, so that only the versions change. KeepsRules
-	// keeps its calendar and indicators, and AllowsVacancies makes a role that nobody has a mere warning.
+	// The stored district is loaded again, and not the program's file, so that only the versions change. Without
+	// KeepsRules, it would also get this program's calendar and indicators, which must wait for a higher revision.
+	// The new version may have a role that nobody has yet, and AllowsVacancies keeps that from failing Open.
+	// Position detects a change since the district was read, so the base that the file names is not needed.
 	setVersions(current, follow)
 	file := File{Name: source.Generated, Text: source.FormatDistrict(current)}
 	_, err = e.core.Districts.Load(ctx, file, districts.LoadOptions{
@@ -382,6 +388,8 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside
 		}
 
 		// The file's revision is no higher than the district's, so it is loaded only to finish an interrupted load.
+		// The revisions differ here if the district has none. The interrupted load would have recorded one, so the
+		// district came from another file, such as one from the command line, and must not be overwritten.
 		wasInterrupted := string(stored) == unfinished && revision == state.Revision
 		if !wasInterrupted {
 			log.WarnContext(ctx, "the district was not loaded from this file and calendar, and stays as it is; to load them, write «revision: "+
@@ -399,6 +407,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside
 	if err := putDigest(unfinished); err != nil {
 		return err
 	}
+	// Load would go on with the last trusted time, but a district must not change while the clock is untrusted.
 	if err := e.core.Districts.CheckClock(ctx); err != nil {
 		return err
 	}
@@ -442,6 +451,7 @@ func (e *Engine) ownOptions(ctx context.Context, own ownDistrict, isNew bool) (d
 	hasStaff := len(own.parsed.People()) > 0
 	amend := func(file *source.DistrictFile) {
 		setVersions(file.File, follow)
+		// The register records the default revision too, because loadOwnDistrict needs it to finish an interrupted load.
 		file.Revision = max(file.Revision, 1)
 		if !hasStaff {
 			// SetStaff may not have named any officer yet, so a role that nobody has must not fail the load.
