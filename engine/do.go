@@ -377,10 +377,9 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 	isOpening := req.newCase != nil
 
 	// A hidden case does not exist for the caller. An opening is exempt, because it asks for a new case. So is a
-	// migration, which also moves the cases that its sender may not see. Neither uses the answer, so neither is stopped
-	// by a failure to get it.
-	isHidden, err := x.Rights.IsHidden(ctx, machine, loaded.Case)
+	// migration, which also moves the cases that its sender may not see.
 	if !isOpening && req.migration == nil {
+		isHidden, err := x.Rights.IsHidden(ctx, machine, loaded.Case)
 		if err != nil {
 			return nil, err
 		}

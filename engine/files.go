@@ -198,13 +198,10 @@ func (own *ownFiles) offer(config *Config) {
 }
 
 // loadOwnFiles publishes the procedures among the files, and loads the districts that need it.
-func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
-	var published []catalogue.Published
-	if len(own.procedures) > 0 {
-		published, err = e.core.Districts.Publish(ctx, own.procedures)
-		if err != nil {
-			return err
-		}
+func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
+	published, err := e.core.Districts.Publish(ctx, own.procedures)
+	if err != nil {
+		return err
 	}
 
 	// A district that continues others builds on their registers, so it comes after those that no merger has formed.
