@@ -69,7 +69,8 @@ func (d *closingBatch) observe(s *officeScan) {
 	}
 
 	e := s.entry
-	// No unit of this district answers for the habits of another district's desk.
+	// Only an officer can time a closing; a timeout or an applicant's act is no habit of the office. No unit of this
+	// district answers for the habits of another district's desk.
 	isClosing := e.Settles && e.ByOfficer() && !isByOtherDesk(e.Entry)
 	if !isClosing || !d.isLastMinute(s) {
 		return
@@ -226,6 +227,8 @@ func (d *easyFirst) observe(s *officeScan) {
 		}
 		d.queues[from] = slices.Delete(queue, place, place+1)
 	case isQueued && (e.ByOfficer() || e.Kind.ChangesState()):
+		// A new step counts as a touch whoever began it. If the applicant has just answered, for example, the time before
+		// was no neglect by the unit.
 		queue[place].touched = s.now
 		queue[place].overtaken = 0
 	}
@@ -360,13 +363,16 @@ func (d *afterCutOff) fresh() officeDetector {
 }
 
 func (d *afterCutOff) observe(s *officeScan) {
-	// No unit of this district answers for the habits of another district's desk.
+	// Only an officer can hold an application back. No unit of this district answers for the habits of another
+	// district's desk.
 	if s.entry.Opening == nil || !s.entry.ByOfficer() || isByOtherDesk(s.entry.Entry) {
 		return
 	}
 
-	// A desk's cut-offs are learned from the cases that it opens. minute is 0 for a case without one.
+	// The desk is the unit of the officer, because the opening may give the case straight to another unit.
 	unit := s.actorUnit(s.entry.Holder.Unit)
+
+	// A desk's cut-offs are learned from the cases that it opens. minute is 0 for a case without one.
 	minute := cutOffOf(s.entry)
 	isKnown := slices.ContainsFunc(d.desks[unit], func(c *cutOff) bool { return c.minute == minute })
 	if minute != 0 && !isKnown {
@@ -386,7 +392,9 @@ func (d *afterCutOff) observe(s *officeScan) {
 // receive adds the current case to one series of c if it came near the cut-off, and
 // compares the two series once both are full.
 func (d *afterCutOff) receive(s *officeScan, c *cutOff, series *window) {
-	minute := max(c.minute, 0) // calendar.CutOffMidnight is negative
+	// calendar.CutOffMidnight is negative, and stands for 00:00. No case of the day comes before that, so the two series
+	// then show no difference.
+	minute := max(c.minute, 0)
 	cutOffAt := s.cal.Zone().At(s.cal.DateOf(s.now), minute)
 	if !d.isNear(s, cutOffAt) {
 		return

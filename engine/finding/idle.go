@@ -51,7 +51,8 @@ func (d idle) find(s *search) {
 	}
 }
 
-// stalls returns the periods that meet a condition. They may overlap.
+// stalls returns the periods that meet a condition. They may overlap. A reminder shortens the time for which a case may
+// lie untouched, but not the limit of its step, so an officer who finishes within that limit is not reported for it.
 func (d idle) stalls(s *search) []stall {
 	var stalls []stall
 	check := func(condition i18n.Text, period span, limit calendar.Limit, allowedUntil time.Time) {

@@ -75,6 +75,7 @@ func (d dueMoved) findPostponement(
 		Timer:   change.Timer,
 		Parties: []Party{search.actor(entry)},
 	}
+	// If several conditions are met, the finding states the first.
 	switch {
 	case change.Later: // set by a correction or a migration, and postpones has ruled out migrations
 		found.Condition = postponedByCorrection
@@ -231,6 +232,7 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 	}
 
 	f := Finding{Condition: endedByMistake, Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}
+	// Before is the case as it had ended, so its state names the ending. The test for nil is a precaution.
 	if ending := e.Machine.State(e.Before.State); ending != nil {
 		f.Steps = ending.Title
 	}
@@ -267,6 +269,7 @@ func (d refiled) findRestart(s *search, earlier *casefile.Predecessor) {
 		f.Cites = []int64{openingSeq}
 		f.To = opening.At
 		f.Lost = s.Calendar.Between(f.From, passedAt)
+		// An earlier receipt can date the new clock back, so that passedAt precedes the opening that proves the finding.
 		s.add(calendar.Later(passedAt, opening.At), f)
 	}
 }

@@ -126,6 +126,7 @@ func (c chain) cameBack(level history.Level, returns []int) Finding {
 		}
 
 		triedSameAgain := n > 0 && c[returns[n-1]-1].Holder == c[i-1].Holder
+		// The case has not left again after the last return, so only the earlier ones show where the holder sent it.
 		leftDesignedPath := i < end && !c.isHub(i, false)
 		if triedSameAgain || leftDesignedPath {
 			lastHoldersPart = Sent
@@ -156,7 +157,8 @@ func (s *search) blockedReturns() []evidence {
 			From:      e.EffectiveAt(),
 			Parties:   []Party{{Part: Returned, Unit: e.Handover.From}, {Part: Sent, Unit: e.Handover.To}},
 		}
-		// The loop began with the first of the earlier returns. An entry that cites none proves only the refusal itself.
+		// The loop began with the first of the earlier returns. A policy allows at least one return, so the engine's
+		// refusals cite one, and the test is a precaution.
 		if len(f.Cites) > 0 {
 			f.From = s.Entries[f.Cites[0]-1].EffectiveAt()
 		}

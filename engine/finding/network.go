@@ -388,6 +388,7 @@ func (b *brandes) countPaths(start int) {
 				b.order = append(b.order, v)
 			}
 			if b.distance[v] == b.distance[u]+1 {
+				// The number of paths can double with each step, so it may exceed a uint64 in a long network.
 				b.paths[v] = saturatingAdd(b.paths[v], b.paths[u])
 			}
 		}

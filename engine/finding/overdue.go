@@ -112,6 +112,8 @@ func (d overdue) report(search *search, proof *history.Entry, timer string, due 
 		found.Lost = cause.excess()
 	}
 
+	// A holder's time may include some that this case's journal does not show, so the finding says where it comes from.
+	// The sentence for a gap already states the cause of the lost time.
 	if cause.debt == owedByHolder && slices.ContainsFunc(cause.stints, stint.isInherited) {
 		found.Condition = i18n.T("%v. That includes its time in the voided case that this one replaces", found.Condition)
 	}
@@ -124,7 +126,8 @@ func (d overdue) report(search *search, proof *history.Entry, timer string, due 
 		found.Since = cause.until.Add(calendar.Tick)
 	}
 
-	// A request that was answered late has lost at least the time from its due date to the answer.
+	// A request that was answered late has lost at least the time from its due date to the answer. An ending that no
+	// officer made, such as a timeout or a recall by the parent, is not an answer.
 	if answer := search.FinalEntry(); answer != nil && search.isRequest() && answer.ByOfficer() {
 		found.Cites = append(found.Cites, answer.Seq)
 		found.Lost = max(found.Lost, search.Calendar.Between(due, answer.EffectiveAt()))

@@ -67,10 +67,12 @@ func (s *search) inheritedStint(recorded *casefile.Stint) stint {
 			return stint{}
 		}
 		inherited.debt = owedInGap
-		inherited.state = casefile.EventVoid // keeps its allowance from the other gaps
+		// timeUsed adds up a unit's gaps of one state under their greatest allowance. Without a state of its own, this gap
+		// would lend its working day to gaps for which no time is allowed.
+		inherited.state = casefile.EventVoid
 		inherited.limit = allowance{started: recorded.From, due: s.dueAfter(replaceWithin, recorded.From, nil)}
 	case recorded.Gap != "": // no time is allowed for any other gap
-		party.Role = ""
+		party.Role = "" // as in withGap: without a role, a vacant post does not excuse the gap
 		inherited.debt = owedInGap
 		inherited.limit = allowance{started: recorded.From, due: recorded.From}
 	case recorded.IsOutside:
@@ -194,8 +196,8 @@ func (s *search) owedApologyBeforeVoid(clock *casefile.Timer, deadline time.Time
 		return Party{}, false
 	}
 
-	// The voided case's journal is not at hand, so its stints must show who could have apologised on the last day. A
-	// state that this case's version lacks cannot show that.
+	// As in owedApology, the apology falls to whoever could have made it for longest on the last day. The voided case's
+	// journal is not at hand, so its stints must show who that was. A state that this case's version lacks cannot show it.
 	able := slices.DeleteFunc(s.inheritedStints(), func(x stint) bool {
 		state := s.Machine.State(x.state)
 		return x.debt != owedByHolder || state == nil || !offers(state, procedure.Apology)

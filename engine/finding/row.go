@@ -44,6 +44,8 @@ func (f Flow) IsCounted() bool { return f.IsCarriedOver || f.IsNew }
 // decided, and result is zero for one whose end counts as dropped; see [Flow].
 func FlowOf(received, ended time.Time, result Settlement, from, to time.Time) Flow {
 	isRemaining := ended.IsZero() || ended.After(to)
+	// The list of another system may date a case's end before its receipt. That case still counts once, in the period of
+	// its end, so a receipt after the period rules out only a remaining case.
 	cameAfterPeriod := isRemaining && received.After(to)
 	endedBeforePeriod := !isRemaining && ended.Before(from)
 	if cameAfterPeriod || endedBeforePeriod {
@@ -95,6 +97,7 @@ func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 
 	switch {
 	case row.IsRemaining:
+		// A period such as the current month ends in the future, and the case must not be judged late in advance.
 		row.measureRemaining(hist, calendar.Sooner(to, hist.Until))
 	case row.IsCounted():
 		row.measureEnded(hist)

@@ -114,6 +114,8 @@ func (s *search) supersede(f *Finding) {
 
 	kept := s.found[:s.first]
 	for _, earlier := range s.found[s.first:] {
+		// A designed round must not replace an ordinary finding, because [Find] gives the same ordinary findings with and
+		// without designed rounds.
 		isContinued := earlier.Designed == f.Designed && !slices.ContainsFunc(earlier.Cites, isUncited)
 		if !isContinued {
 			kept = append(kept, earlier)

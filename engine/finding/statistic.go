@@ -242,8 +242,8 @@ func (handlingTimeReading) Values(s *Sum) []Value {
 // desk, the public or the applicant's opinion and are marked unmeasurable.
 type oneStopReading struct{}
 
-// Values returns nine indices, in points. Only the first three can be computed from the cases; the others are marked as
-// unmeasurable.
+// Values implements statistic. In the first two indices a case or step gets 2 points if it ended early, and 1 if on
+// time. In the third a case gets 2 if the applicant was not asked for a supplement, and 1 if asked once.
 func (oneStopReading) Values(s *Sum) []Value {
 	var steps UnitWork
 	for i := range s.Units {

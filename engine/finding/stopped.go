@@ -36,7 +36,7 @@ func (d clockStopped) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		switch {
-		case e.Kind == casefile.Voided:
+		case e.Kind == casefile.Voided: // it is judged by its request, whoever made this entry
 			d.findVoid(s, e)
 		case !e.ByOfficer(): // a pause by the engine, a program or the applicant is no officer's choice of timing
 		case e.Kind == casefile.Suspended:
@@ -64,7 +64,8 @@ func (d clockStopped) findPause(search *search, entry *history.Entry, pauses []i
 		Parties: []Party{search.actor(entry)},
 	}
 
-	// An act gives one finding, so each condition that is met replaces the one before it.
+	// An act gives one finding, so each condition that is met replaces the one before it. Since is set for longPause,
+	// whose finding comes later but has then been true since this entry.
 	if found.Count >= d.times {
 		found.Condition = pausedRepeatedly
 		found.Cites = slices.Clone(pauses)
@@ -90,9 +91,12 @@ func (d clockStopped) findPause(search *search, entry *history.Entry, pauses []i
 // longPause completes a finding, with its At, if the suspension that an entry began has no limit and lasted too long.
 // The finding is renewed each time the pause has doubled, so that it is not forgotten, and once more when it ends. Time
 // in which the desk was vacant does not count.
+//
+// The pause is measured until the case is resumed, changes its state or passes to another holder. The entries that lift
+// a suspension are among those, so the test of Suspended is a precaution.
 func (d clockStopped) longPause(s *search, began *history.Entry, f Finding) (long Finding, isLong bool) {
-	// A suspension with a due date has a limit from the procedure, and d.longest is only for those without one.
 	pause := s.spanUntil(began, func(e *history.Entry) bool { return e.Kind == casefile.Resumed || e.IsArrival() })
+	// A suspension with a due date has a limit from the procedure, and d.longest is only for those without one.
 	if !pause.state.Suspended() || !pause.state.Suspension.Due.IsZero() {
 		return Finding{}, false
 	}
@@ -178,6 +182,8 @@ func (d clockStopped) findUnanswered(search *search) {
 
 		isOfficersMove := entry.Kind == casefile.Moved && entry.ByOfficer()
 		sendsToProgram := isOfficersMove && entry.Wait == procedure.WaitsForProgram
+		// A move that takes the case back from the program merely ends an attempt, and the officer may try again. It takes a
+		// further move, to somewhere else, to show that the officer does without the answer.
 		goesOnWithout := isOfficersMove && !sendsToProgram && sent == nil
 
 		// The next change of state ends an attempt. If the program made it, that is an answer, and the count starts

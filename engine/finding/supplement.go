@@ -98,6 +98,8 @@ func (improperSupplement) findPiecemeal(search *search, first *history.Entry) {
 			known = append(known, omitted...)
 		}
 
+		// An answer is the applicant's own entry, or one that is made for them or while the case waits for them, as when the
+		// desk takes in their papers. The first request could not have named a fault in a document that came only now.
 		byApplicant := entry.Actor == casefile.Applicant || entry.For == casefile.Applicant
 		isAnswer := byApplicant || entry.Before.Wait == procedure.WaitsForApplicant
 		if !isAnswer {

@@ -103,7 +103,8 @@ func (s *Survey) Add(id string, entry *casefile.Entry) error {
 	}
 
 	if entry.At.After(s.To) {
-		// A corrected calendar may still give more time to work that was late in the period.
+		// A corrected calendar may still give more time to work that was late in the period. A case that is not in s.open
+		// was filtered out, finished or opened after To, so finishCase will not ask for its corrections.
 		if s.open[id] != nil && isCalendarCorrection(entry) {
 			s.later[id] = append(s.later[id], entry)
 		}
@@ -353,8 +354,9 @@ func (s *Survey) finishCase(hist *history.History) error {
 	}
 	s.addFindings(hist)
 
-	// Each and Traffic get the case whether or not Unit held it. Traffic counts all handovers of a case, so it takes the
-	// case only in the period of its opening.
+	// Each and Traffic get the case whether or not Unit held it, so the network is that of the district, in which a unit
+	// can be compared with its peers. Traffic counts all handovers of a case, so it takes the case only in the period of
+	// its opening.
 	if s.Each != nil {
 		s.Each(hist, s.From)
 	}

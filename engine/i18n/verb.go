@@ -26,7 +26,9 @@ type verb struct {
 
 var argumentIndex = regexp.MustCompile(`\[\d*\]`)
 
-// verbsOf returns the verbs that package fmt finds in a format, including the malformed ones.
+// verbsOf returns the verbs of a format for package fmt. It keeps malformed ones, such as a final "%", so that
+// fitsVerbs can refuse them. Unlike fmt, it accepts options in any order, as in "%5-d", and keeps only the first byte
+// of a verb that is not ASCII.
 func verbsOf(format string) []verb {
 	var verbs []verb
 	arg := 1

@@ -35,7 +35,7 @@ type Marked struct {
 
 // Mark leaves a mark among the files, and records its name in the store. If the store already names a mark, Mark
 // only checks that the files have it, and returns ErrInvalid if they do not. With replace, a new mark takes the
-// place of all others. random supplies the name of the mark.
+// place of all others, as is needed after the original files were lost. random supplies the name of the mark.
 func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error {
 	marks, err := m.readMarks(ctx)
 	if err != nil {

@@ -300,7 +300,8 @@ func (b *batcher[Q, A]) resumeOwnLane(district string) {
 func (b *batcher[Q, A]) nextBatch(from *lane[Q, A]) (ctx context.Context, next *batch[Q, A]) {
 	next = &batch[Q, A]{lanes: []*lane[Q, A]{from}}
 	from.queue = slices.DeleteFunc(from.queue, func(j *job[Q, A]) (leavesQueue bool) {
-		// A healthy lane still sends such a job. Either is allowed, because its caller was told that the outcome is unknown.
+		// A caller who gives up stops waiting, but does not withdraw the change, so a healthy lane still sends the job. A
+		// troubled lane may drop it, because the caller was told that the outcome is unknown.
 		if j.abandoned && from.isTroubled {
 			return true
 		}

@@ -85,7 +85,8 @@ func (c *Committer) commitBatch(ctx context.Context, jobs []*job[store.Change, s
 		changes[i] = j.request
 	}
 
-	// A batch of several districts is not retried here. If it fails, the batcher sends each district alone.
+	// A batch of several districts is not retried here, because the healthy districts would wait for one that may be down.
+	// If it fails, the batcher sends each district alone.
 	delays := retryDelays
 	if isMixed {
 		delays = nil

@@ -25,8 +25,8 @@ type Credential struct {
 }
 
 // RecordCredential records a credential in the register of the district cred.For.District, and then calls the Reset
-// hooks if it resets a password. Call it before the credential is issued. It is for a package that signs officers in,
-// and checks no right.
+// hooks if it resets a password. Call it before the credential is issued, so that none works that the register does
+// not show. It is for a package that signs officers in, and checks no right.
 func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 	request := e.As(cred.By)
 	if cred.By.Officer == "" {

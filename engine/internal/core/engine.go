@@ -57,6 +57,8 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	e := new(Engine)
 	above := districts.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}
 	e.Source = snapshot.NewSource(n, &config, above)
+
+	// The scan comes first in RunOnce, so that the deliveries of the same run know what other engines have stored.
 	n.Scheduler.AddJob(scheduler.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
 	return e, nil
 }

@@ -134,6 +134,7 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 	if err != nil {
 		return view.Event{}, err
 	}
+	// Each call has its own copy of the district's facts, so dropping the names affects no other response.
 	if !withNames {
 		district.Names = &presenter.Names{District: district.Names.District}
 	}
