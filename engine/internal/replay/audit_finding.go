@@ -157,8 +157,10 @@ func (a *audit) reportCases() {
 // erased names, epochs that may have lost work, and indicators that motcua has not shipped for such a district.
 func (a *audit) reportRegister() {
 	nameChanges := register.NameChanges(a.records)
-	epochs := a.state.Epochs()          // one for each epoch record that is still to come
-	needsStandard := a.zone.IsVietnam() // elsewhere, the general indicators will do
+	epochs := a.state.Epochs() // one for each epoch record that is still to come
+
+	// The zone is that of the district's latest calendar. Outside Viet Nam, the general indicators will do.
+	needsStandard := a.zone.IsVietnam()
 
 	for i := range a.records {
 		rec := &a.records[i]

@@ -25,7 +25,7 @@ func (a *audit) auditLists() error {
 		}
 		var list register.List
 		if err := json.Unmarshal([]byte(rec.Body), &list); err != nil {
-			continue // auditRegister has read the same body
+			continue // auditRegister has parsed the same body, and fails the audit if it cannot
 		}
 
 		value, err := a.Item(kv.List, a.district.Name, list.Digest)
@@ -45,6 +45,8 @@ func (a *audit) auditLists() error {
 		}
 		lastOfDay[systemAndDay] = list
 
+		// A list that is loaded under a new system's name overrides the true one for its cases, but is the first of its
+		// system and day, so the check above misses it.
 		var takenOver tally
 		for _, listed := range cases {
 			if system, ok := systemOfCase[listed.Code]; ok && system != list.System {

@@ -33,7 +33,9 @@ func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 		return ca.discrepancy(entry.Seq, i18n.T("the parent case has not asked for this opinion"))
 	}
 
-	// Only other registers tell whether a desk that asked from another district had merged with this one.
+	// An asker of the form "district:id" is kept if that district is of this one's lineage. This register names the
+	// districts that this one continues. But once it is continued itself, the lineage also has the others that merged
+	// into its successor, which are in the successor's register. A difference in the askers then proves nothing.
 	org := ca.state.Timeline.At(entry.At)
 	isOfOtherDistrict := func(asker string) bool { return strings.Contains(asker, ":") }
 	mayHaveMerged := org.ContinuedBy() != "" && slices.ContainsFunc(request.Askers, isOfOtherDistrict)

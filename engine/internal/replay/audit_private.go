@@ -131,6 +131,8 @@ func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefi
 		return nil
 	}
 
+	// The entry has the commitment to each file, under which its bytes are stored. The private list must give the same
+	// commitments, or the digests that are compared below would be those of other files than the entry names.
 	files, public, isList := record.DecodeFiles(value.Value)
 	matches := isList && public == inEntry
 	lacksFile := false
@@ -215,7 +217,8 @@ func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.Pri
 		rest = rest[n:]
 	}
 
-	// A child's applicant is stored with its parent, so a child has no handle.
+	// A child's opening commits to the applicant too, but the value and its handle are stored with the parent. So even
+	// if a copy of the value turns up under the child, no handle is expected there.
 	isChild := ca.c.Parent.Case != ""
 	for _, value := range values {
 		if value.Name == record.ApplicantName && len(value.Value) > 0 && !isChild {
@@ -232,7 +235,7 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 }
 
 // noteMissing counts the case's documents whose files are intact, and those that lack a file. It also notes the case if
-// it has lost a file or its texts.
+// it has lost a file or its texts. Unlike notePrivate, it is not called for a hidden case.
 func (ca *caseAudit) noteMissing() {
 	ca.verdict.Attachments += ca.intactFiles
 

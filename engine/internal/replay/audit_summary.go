@@ -153,6 +153,7 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	}
 
 	// No node renews a summary of a later edition than its own, so the RefreshAt of such a summary excuses nothing.
+	// Otherwise a forger could raise the edition, and keep an outdated summary that seems to await its renewal.
 	if got.Edition > record.SummaryEdition(ca.state) {
 		got.RefreshAt = time.Time{}
 	}
@@ -164,8 +165,8 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	}
 
 	// The case that replaces a voided one may have been opened, dropped or reopened since the summary was written.
-	// That excuses a difference only if the summary is due for renewal within maxSummaryLag. A case that has no
-	// replacement now is taken to have had none before, so nothing else is tried for it.
+	// That excuses a difference only if the summary is due for renewal within maxSummaryLag. If the case has no
+	// replacement now, nothing else is tried, or a forged summary could claim that another case counts in its place.
 	replacements := []finding.Replacement{ca.replacement}
 	isRenewedSoon := hasRefresh && got.RefreshAt.Sub(now) <= maxSummaryLag
 	if ca.replacement != finding.NotReplaced && isRenewedSoon {

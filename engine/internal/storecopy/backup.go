@@ -347,7 +347,10 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 	}
 
 	// Without these cursors, background work would start again from the beginning of the log or register. An audit
-	// copy is never written to, and gets no cursors of subscriptions. copySummaries has dealt with the summary cursor.
+	// copy does no such work, and gets no cursors of subscriptions. It does need the engine's: the audit reads which
+	// corrections must have reached the cases, and a projection which messages have been delivered.
+	//
+	// copySummaries has dealt with the summary cursor. The cursors of renewal are not copied here.
 	for reader, position := range log.cursors {
 		isOfEngine := reader == cursor.Delivery || reader == cursor.Correction
 		isCopiedSubscription := subscription.IsCursor(reader) && !c.options.ForAudit
@@ -438,7 +441,8 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 		return err
 	}
 
-	// The audit reads from this cursor how much of the register the summaries claim to reflect.
+	// The audit reads from this cursor how much of the register the summaries claim to reflect. Another copy does
+	// without it, which makes the first node that works on it renew the summaries of the open cases.
 	if c.options.ForAudit {
 		if err := c.moveCursor(ctx, log.Name, cursor.RenewalEdition, log.cursors[cursor.RenewalEdition]); err != nil {
 			return err
@@ -533,7 +537,7 @@ func (c *copier) rebuildSummaries(
 
 	var failures concurrent.Errors
 	ids := slices.SortedFunc(maps.Keys(cases), record.CompareIDs)
-	summaries, _ := c.to.Summaries.Build(ctx, state, ids, c.result.At, &failures)
+	summaries, _ := c.to.Summaries.Build(ctx, state, ids, c.result.At, &failures) // failures covers the failed ids too
 	failure := failures.Join()
 	if failure != nil {
 		c.from.Log.WarnContext(ctx, "cannot summarise a case", "district", district, "error", failure)

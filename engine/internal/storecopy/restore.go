@@ -221,8 +221,9 @@ func (c *copier) compareDistrict(
 	// An epoch's id is random, so a register that has it descends from the one in which it began.
 	isDescendant := slices.ContainsFunc(inBackup.Epochs(), func(e register.Epoch) bool { return e.ID == here.Epoch().ID })
 	if here.HasLeft() && isDescendant {
-		// A backup of a whole store can have the district closed, too. It is not returning then. A backup that has only
-		// this district is treated as if the caller had named it.
+		// A backup of a whole store can have the district closed, too. It is not returning then, and must stay closed.
+		// A backup that has only this district is treated as if the caller had named it: an operator calls a move off
+		// by restoring the file that was made for the move, in which the district is closed just as it is here.
 		isWholeStore := c.districts == nil && len(wanted) > 1
 		if isWholeStore && inBackup.Head == here.Head {
 			return true, nil
@@ -408,6 +409,7 @@ func leave(ctx context.Context, n *node.Node, districts []string) error {
 		}
 	}
 
+	// Begin adds no record to a district that has left already, so a move can be repeated.
 	for _, name := range districts {
 		if _, err := n.Epochs.Begin(ctx, name, register.Left); err != nil {
 			return err
