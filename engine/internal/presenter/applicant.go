@@ -142,7 +142,8 @@ func (c *Case) issued(name string) *casefile.Document {
 			isCurrent = true
 		case !e.Kind.IsCorrection() && e.Kind != casefile.Erased:
 			// Later work has filed another attachment under this name, so a correction of that one is not issued.
-			// Erasures and the entries of corrections are exempt, because they are no work on the case.
+			// Erasures and the entries of corrections are exempt, because they are no work on the case: a request for
+			// a correction lists the attachment that it only proposes, and an erasure lists what it erased.
 			isCurrent = false
 		}
 	}

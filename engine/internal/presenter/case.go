@@ -158,8 +158,9 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 	doc.BeyondCalendar = file.BeyondCalendar()
 
 	// An open case has either a due time or a stated wait (law 3).
-	// Once the requested documents have arrived, the holder must act next, and the visit's due date no longer applies.
-	// Nor does it apply during a suspension, which pauses every timer.
+	// Once the requested documents have arrived, the holder must act next. The visit's timer measured the applicant's
+	// wait and is paused, so the earliest date of the clocks serves as that of the step. Otherwise the step has the
+	// visit's due date, except during a suspension, which pauses every timer.
 	if file.Supplied {
 		doc.StepDue = timeOrNull(status.Due)
 	} else if !file.Suspended() {
@@ -304,6 +305,7 @@ func (c *Case) hasReaderAtWork(officers []string) bool {
 			// A substitute can take the case only for an officer who may read it too.
 			return org.IsSubstitute(reader, officer, c.Now) && slices.Contains(readers, officer)
 		}
+		// IsCovered is true if no officer holds the case, so being in charge counts only once one does.
 		canAssign := !org.IsCovered(holder.Officer, c.Now) && org.IsInCharge(reader, holder.Unit, c.Now)
 		return canAssign || slices.ContainsFunc(officers, canTakeFor)
 	})
@@ -372,6 +374,7 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 func (c *Case) Detail() (view.CaseDetail, error) {
 	doc := emptyDetail(c.Summary())
 	doc.RulesHash = c.File.RulesHash
+	// Inferred is also set if the earlier case is merely a namesake's, which this one does not follow.
 	doc.Recognised = c.File.Follows != "" && c.File.Predecessor.Inferred
 	doc.IsReadable = c.IsReadable
 	doc.Values = c.Values()
@@ -415,7 +418,7 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 		Promised:    timeOrNull(t.Promised),
 		Provisional: view.IsProvisional(c.Calendar(), t.Due),
 	}
-	if def := c.Machine.Clock(t.Name); def != nil {
+	if def := c.Machine.Clock(t.Name); def != nil { // the step's timer is no clock, and gets its title in prove
 		doc.Title = def.Title.In(c.Lang)
 	}
 
@@ -441,6 +444,7 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 	}
 
 	cal := c.Register.Calendar(c.File.Calendar)
+	// The count must reach the last entry even if Now is earlier, as it is for the case of a proof, which has no Now.
 	now := calendar.Later(c.Now, c.File.At)
 	shares := ledger.Shares(cal, now)
 
@@ -472,6 +476,7 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 			return
 		}
 
+		// Both look-ups see the records strictly before an instant. The tick includes one made at since itself.
 		part.OfficerName = c.NameAt(holder.Officer, since.Add(calendar.Tick))
 		part.UnitTitle = c.UnitTitleAt(holder.Unit, since.Add(calendar.Tick))
 		parts = append(parts, part)

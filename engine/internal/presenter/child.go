@@ -33,7 +33,8 @@ func (c *Case) Child(i int) view.Child {
 
 	day := c.Calendar().Zone().FormatDate(c.Calendar().DateOf(child.EndedAt))
 	doc.Objection = c.say("objected on %s, and the objection stands", day)
-	if child.Unit != "" && child.District == c.File.District { // the units of other districts are not known here
+	// Unit is "" if the request left the choice to the child's binding. The units of other districts are not known here.
+	if child.Unit != "" && child.District == c.File.District {
 		unit := c.UnitTitleAt(child.Unit, child.EndedAt)
 		doc.Objection = c.say("%s objected on %s, and the objection stands", unit, day)
 	}

@@ -11,6 +11,7 @@ import (
 
 // Queue returns what the case waits for at the counter, or "".
 func (c *Case) Queue() view.Queue {
+	// The counter can do nothing for a suspended case, which refuses moves until it is resumed.
 	if c.File.Ended() || c.File.Suspended() {
 		return ""
 	}

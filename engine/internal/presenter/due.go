@@ -90,7 +90,8 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 	// Only a step whose limit is a share of the case's total has a published time.
 	published, _ := casefile.PublishedTime(c.Machine, c.File)
 	if timer.Name == procedure.VisitClock && published.N > 0 {
-		// BaseLimit is the limit without extensions. It is not always set.
+		// The comparison is with the limit without extensions. BaseLimit has it once the step has migrated or was
+		// extended together with a clock. Before that it is zero, and Limit serves.
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
 		doc.Published = new(publishedTime(within.Limits[0].Limit, published, allowed).In(c.Lang))
 	}
@@ -110,6 +111,8 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 
 	pauses := pausesToProve(timer)
 	count := func(limit calendar.Limit) (calendar.Proof, error) {
+		// Running lets the calendar accept what a case's timer may have: a pause from its very start, or an extended
+		// "same day" limit.
 		question := calendar.Question{Limit: limit, Start: timer.Started, Pauses: pauses, Running: true}
 		return c.calendarOf(timer).Proof(question)
 	}

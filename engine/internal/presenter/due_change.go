@@ -138,7 +138,8 @@ func (c *Case) stepCause(change *casefile.TimerChange, t *casefile.Timer) string
 
 // startCause explains why a clock started or resumed before the entry was made, or returns "".
 func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) string {
-	// A Supplied entry as a whole takes effect when the applicant came, so its earlier start is in Effective.
+	// A Supplied entry as a whole takes effect when the applicant came, so its earlier start is in Effective. A move in
+	// which an officer states when the applicant came takes effect when it is made, and has that time in KeptStart.
 	start := change.KeptStart
 	if e.Kind == casefile.Supplied {
 		start = e.Effective

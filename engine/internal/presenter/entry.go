@@ -276,6 +276,7 @@ func (c *Case) addTakenBackValues(brief *view.EntryBrief, e *casefile.Entry) {
 // addSlips adds what an entry issued or asked for. A line names its slip if the reader can print that slip.
 func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
 	// A slip is filled in from private values and from its entry in History, so it cannot be printed without either.
+	// Readers build History from the whole journal, so the test of its length is a safeguard.
 	var printable []view.SlipKind
 	if c.IsReadable && e.Seq <= int64(len(c.History.Entries)) {
 		printable = issuedSlips(c.History.Entries[e.Seq-1].Entry) // a move that was taken back has none
@@ -306,7 +307,8 @@ func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
 
 // briefAction says what an entry did, and where it sent the case.
 func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to string) {
-	// Nobody is late when a wait runs out, so such an entry is not worded as a missed limit.
+	// Nobody is late when a wait runs out, so such an entry is not worded as a missed limit. Due is zero for an entry
+	// that is about no limit, and for a warning of a limit whose end falls beyond the calendar.
 	if deadline := &entry.Deadline; deadline.Class != casefile.WaitOver && !deadline.Due.IsZero() {
 		limit := view.Uncapitalise(c.limitTitle(deadline.Timer))
 		switch entry.Kind {

@@ -168,7 +168,8 @@ func (c *Case) value(d *casefile.Datum) string { return c.written(d.Name, d.Inpu
 // written formats the value of a field, given as programs write it, in the reader's language.
 func (c *Case) written(field, text string) string {
 	f := c.Machine.Field(field)
-	if f == nil { // a name that this version does not declare has no type to format it by
+	// The procedure that is rebuilt from a proof may lack the field, and then there is no type to format it by.
+	if f == nil {
 		return text
 	}
 
@@ -362,7 +363,8 @@ func (c *Case) timerChange(change *casefile.TimerChange) string {
 
 	switch change.Kind {
 	case casefile.TimerStart, casefile.TimerResume:
-		if change.Due.IsZero() { // the clause would have no date to give
+		// There is no date to give if, for example, the limit is stated only in words or ends beyond the calendar.
+		if change.Due.IsZero() {
 			return ""
 		}
 		return what + c.say(" until ") + due()

@@ -273,7 +273,7 @@ func (d *ExternalCase) Apology(now time.Time) (slip view.Slip, ok bool) {
 	}
 
 	cal := d.Calendar()
-	form, _ := d.formOf(view.SlipApology, cal.DateOf(summary.Opened))
+	form, _ := d.formOf(view.SlipApology, cal.DateOf(summary.Opened)) // it fails only for an unknown kind of slip
 	slip = view.Slip{
 		SlipForm:      form,
 		Case:          summary.Number,
@@ -294,7 +294,8 @@ func (d *ExternalCase) Apology(now time.Time) (slip view.Slip, ok bool) {
 // maxDoubtedCodes is the number of external cases that a count names for each doubt.
 const maxDoubtedCodes = 5
 
-// CountSystems counts the external cases that a unit holds, or all for "", by system.
+// CountSystems counts the external cases that a unit holds, or all for "", by system. A case that has ended or is no
+// longer listed has no holder, so it is counted only for "".
 func CountSystems(all []ExternalCase, unit string) []view.SystemCount {
 	counts := []view.SystemCount{}
 	for i := range all {

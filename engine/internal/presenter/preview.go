@@ -32,6 +32,7 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 	movesClock := slices.ContainsFunc(doc.Dues, func(due view.MovedDue) bool { return due.Clock != procedure.VisitClock })
 	doc.Reprint = !after.Ended() && (movesClock || c.changesValueOnReceipt(after))
 	if doc.Reprint {
+		// The preview of a confirmation lists the confirmers too, but after that command nothing is left to wait for.
 		awaitsConfirmation := len(preview.Confirmers) > 0 && option.Event != casefile.EventConfirm
 		when := textIf(awaitsConfirmation, c.say(" once this is confirmed"))
 		addEffect(doc, c.say("Receipt"), c.say("Print it again")+when, "")
