@@ -104,7 +104,9 @@ func (l *Lease) Run(ctx context.Context, steps Steps) (wasHeld bool, err error) 
 
 	err = steps.loadAndWork(ctx, stop, l.period, lapse)
 
-	// Save and release even if ctx has ended.
+	// Save and release even if ctx has ended, or the next holder would wait out the period and repeat the work. The
+	// lease may be lost by now, which Save must allow for. The minimum gives the store time to answer when the period
+	// is very short.
 	cleanupTimeout := max(time.Second, l.period/leaseRenewals)
 	cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()

@@ -128,6 +128,7 @@ func (r *Reader) takeFailed(ctx context.Context) ([]store.Record, error) {
 	var records []store.Record
 	var errs concurrent.Errors
 	for _, position := range slices.Sorted(maps.Keys(failed)) {
+		// If a restore has cut the log off before the position, nothing is yielded, and the failure is forgotten.
 		for rec, err := range r.store.Log(ctx, r.district, position-1) {
 			if err != nil {
 				r.Fail(position, failed[position])

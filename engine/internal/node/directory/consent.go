@@ -28,6 +28,7 @@ func (rs *Registers) ConsentedFrom(
 		return time.Time{}, nil
 	}
 
+	// A district that continues the asker works on its cases, so consent that is given to it counts too.
 	successors, err := rs.successorsOf(ctx, asker)
 	if err != nil {
 		return time.Time{}, err
@@ -40,6 +41,7 @@ func (rs *Registers) ConsentedFrom(
 		lineage := lineageAt(successors, at)
 		isOfLineage := func(district string) bool { return slices.Contains(lineage, district) }
 
+		// The request may name a unit that has been dissolved since, whose successor then stands for it.
 		hasUnit := org.Unit(org.CurrentUnit(req.Unit)) != nil
 		if hasUnit && (isOfLineage(req.District) || slices.ContainsFunc(org.Answers(), isOfLineage)) {
 			return at, nil

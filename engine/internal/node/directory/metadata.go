@@ -69,6 +69,7 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 		return kv.Metadata.Items(ctx, ds.store, "")
 	})
 
+	// There is an item for each district, and requests are waiting, so the decoding is spread over the CPUs.
 	var decoding sync.WaitGroup
 	itemsPerCPU := 1 + len(items)/runtime.GOMAXPROCS(0)
 	for chunk := range slices.Chunk(items, itemsPerCPU) {

@@ -97,6 +97,8 @@ func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err 
 			continue
 		}
 
+		// The caller may have been let in by another district than that of the case, as when their district has
+		// taken the case over from one that it continues.
 		state := known
 		if pin.name != known.District {
 			state, err = rs.Get(ctx, pin.name)

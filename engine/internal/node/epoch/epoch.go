@@ -60,14 +60,16 @@ func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register
 		return err
 	}
 
-	// A district that is created later may have to inherit the epoch; see [Keeper.Inherited].
+	// A district that is created later may have to inherit the epoch; see [Keeper.Inherited]. In a store without
+	// districts no epoch has begun, so there is none to inherit.
 	if len(districts) > 0 {
 		if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
 			return err
 		}
 	}
 
-	// The restore item stays until every district has an epoch that a trusted clock has dated.
+	// The restore item stays until every district has an epoch that a trusted clock has dated. It is about the whole
+	// store, so a call for named districts leaves it for the others.
 	if !isUntrusted && names == nil {
 		if err := kv.Restore.Delete(ctx, db, kv.WholeStore, ""); err != nil {
 			return err
@@ -177,12 +179,14 @@ func (k *Keeper) beginEpoch(
 
 		epoch.ID = record.RandomID()
 		epoch.Position = end.Log
+		// The last entry has survived, so the loss begins no earlier than that, even if the caller knows no Since.
 		epoch.Since = calendar.Later(epoch.Since, end.Last)
 		// Nothing is known to be missing after a promotion, and a district that leaves loses nothing.
 		epoch.NeedsApproval = epoch.Cause != register.Promoted && epoch.Cause != register.Left
 		epoch.LastNumber = lastNumber(ctx, db, machines, end)
 		reconcileWithLast(&epoch, state)
 
+		// The last entry may be ahead of this node's clock, and the epoch must not be dated before what it follows.
 		next, err := appendEpoch(ctx, registers, state, epoch, calendar.Later(req.now, end.Last))
 		switch {
 		case errors.Is(err, store.ErrConflict):
@@ -219,8 +223,9 @@ func reconcileWithLast(epoch *register.Epoch, state *register.State) {
 		// written since, the last number that was just read is still right.
 		epoch.Since = last.Since
 	case opensDistrict(epoch.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
-		// A district that has not left can only have been restored. The exception is one that
-		// was opened while the clock was untrusted, and now gets its second epoch.
+		// A restore of named districts is taken for a move, but a district that really moves is closed in its backup.
+		// This one is open, so the backup is an ordinary one, and later work may be lost. The exception is a district
+		// that was opened while the clock was untrusted, and now gets its second epoch.
 		epoch.Cause = register.Restored
 	case state.HasLeft() && (epoch.Cause == register.Declared || epoch.Cause == register.Reopened):
 		// The district opens again where it had left. What it did elsewhere since then is lost.
@@ -290,6 +295,8 @@ func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, 
 			continue
 		}
 
+		// Any district will do as the model, because something is inherited only if they all have it. A day is the
+		// limit because numbers count by the day, so those of a later day cannot repeat lost ones.
 		model = district.Name
 		allLostLately = allLostLately && now.Sub(meta.LastLoss) < 24*time.Hour
 		allAwaitApproval = allAwaitApproval && !meta.UnapprovedSince.IsZero()
@@ -313,7 +320,8 @@ func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, 
 	}
 
 	cause := original.Cause
-	// A promotion takes no approval, so an epoch that has to await one is recorded as a restore.
+	// The last loss may be a promotion that followed a restore which is still unapproved. AwaitsApproval passes over
+	// promotions, so the copy is recorded as a restore, or the new district would be free to send.
 	if cause == register.Promoted && allAwaitApproval {
 		cause = register.Restored
 	}

@@ -53,6 +53,7 @@ func (k *Keeper) reconnect(ctx context.Context, db store.Store, rewind store.Rew
 		return err // keep the high-water marks and the caches, because the next call needs them
 	}
 
+	// Drop the marks. They may be of the lost history, and the next commit would then look like another rollback.
 	k.takeHighWaterMarks()
 	k.clearCaches()
 	return nil
@@ -245,12 +246,13 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 	k.stopWork()
 
 	// An untrusted clock does not hold up the epoch, which is then dated at the trusted instant. Unlike in beginEpochs,
-	// no second epoch is arranged for when the clock is trusted again.
+	// no second epoch is arranged for when the clock is trusted again, so the numbers of a later day get no mark.
 	now, _, err := k.instantIn(ctx, db)
 	if err != nil {
 		return err
 	}
 
+	// A register without an epoch gives the zero Epoch. known does not list that either, but it is not a new one.
 	isNew := func(epoch register.Epoch) bool {
 		isSame := func(old register.Epoch) bool { return old.ID == epoch.ID }
 		return epoch.ID != "" && !slices.ContainsFunc(known.Epochs(), isSame)
@@ -266,7 +268,8 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 		return err
 	}
 
-	// A failover that another node has recorded here may not have reached all districts yet.
+	// A failover that another node has recorded here may not have reached all districts yet. A promotion needs no
+	// test for being new: after an old one, the call above has begun an epoch, which is then the latest.
 	latest := state.Epoch()
 	isNewFailover := latest.Cause == register.FailedOver && isNew(latest)
 	if latest.Cause == register.Promoted || isNewFailover {

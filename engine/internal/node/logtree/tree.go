@@ -229,6 +229,8 @@ func NewWriter(s store.Store, district string) *Writer { return &Writer{store: s
 
 // Extend writes the items of the complete blocks after the last one that is kept, in a log that ends at end.
 func (w *Writer) Extend(ctx context.Context, end int64) error {
+	// A smaller number than before counts as a change too: a restore has shortened the log, and blocks that fill again
+	// need new items.
 	complete := end / blockSize
 	if complete == w.blocks {
 		return nil

@@ -307,6 +307,7 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 
 		for rec, err := range s.Store.Log(ctx, district, after) {
 			if err != nil {
+				// A query about a case as of an earlier entry must not fail over a later record, which it leaves out.
 				if !s.isCutOff(district, rec) { // a corrupt record that is hidden only ends the stored log
 					yield(rec, err)
 				}
@@ -401,8 +402,9 @@ func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([
 		return nil, err
 	}
 
-	// A value belongs to an entry, and is hidden with it. For the present the row is not read, so the values of a
-	// concurrent commit stay in, and so do those of the entries that EndAt hides.
+	// A value belongs to an entry, and is hidden with it. For the present the read of the row is spared, so the values
+	// of a concurrent commit stay in, and so do those of the entries that EndAt hides. [record.Find] goes by
+	// commitment, so it does not take them for the values of a visible entry.
 	if s.past {
 		stored, err := s.Store.Rows(ctx, []store.Key{key})
 		if err != nil {

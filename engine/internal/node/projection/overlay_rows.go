@@ -46,8 +46,9 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 // rowAsOf returns a row of the store below as it was at the instant. Its Seq is 0 if the case did not exist yet.
 func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error) {
 	key := record.KeyOf(&row)
-	// The stored row will do unless it includes hidden entries, or EndAt has asked for the fold. Seq is 0 if the store
-	// has no such case, and then there is no journal to fold.
+	// The stored row will do unless it includes hidden entries, or EndAt has asked for the fold. A sample asks for it
+	// even with the whole journal, because an operator could have changed the row. Seq is 0 if the store has no such
+	// case, and then there is no journal to fold.
 	_, isCut := s.lastSeq[key]
 	needsFold := row.Seq != 0 && (isCut || row.At.After(s.at))
 	if !needsFold {

@@ -176,6 +176,8 @@ func (s step) findLeave(
 		}
 
 		org := during.org.At(during.at)
+		// The officer is left out by name, because AwayUntil can miss them: for a leave of some hours a day, today's
+		// hours may be over already.
 		present := slices.DeleteFunc(officers, func(officer string) bool {
 			return officer == leave.Officer || !org.AwayUntil(officer, during.at).IsZero()
 		})

@@ -113,7 +113,9 @@ func (p *Projector) District(ctx context.Context, district string) error {
 	if err := p.projectDue(ctx, district); err != nil {
 		return err
 	}
-	if !p.past { // in the past, every open case counts as due
+	// In the past, every open case has counted as due, and has taken the messages of its relatives with it. The
+	// delivery cursor is 0 there, so this step would read the whole log.
+	if !p.past {
 		if err := p.projectUndelivered(ctx, district); err != nil {
 			return err
 		}

@@ -98,8 +98,9 @@ func liftedDues(m *procedure.Machine, e *casefile.Entry, following []casefile.En
 	return dues
 }
 
-// isExpiryLifted reports whether the expiry of the timer that e changes ends up lifted. Of the following entries at
-// the instant of e, the last one about that expiry decides.
+// isExpiryLifted reports whether the expiry of the timer that e changes ends up lifted. The lifts that e causes have
+// its instant, so a later entry has another cause. Of those at that instant, the last one about the expiry decides: a
+// due that has moved but is still past is lifted and then expires again, and the case stays late.
 func isExpiryLifted(e *casefile.Entry, change *casefile.TimerChange, following []casefile.Entry) (isLifted bool) {
 	for i := range following {
 		later := &following[i]

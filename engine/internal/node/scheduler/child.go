@@ -91,6 +91,7 @@ func (co *Courier) createChild(
 	if err != nil {
 		return err
 	}
+	// The request has only commitments to the private values that it hands on. Execute copies those for the child.
 	private, err := co.store.Private(ctx, parentKey.District, parentKey.Case)
 	if err != nil {
 		return err
@@ -188,7 +189,9 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 	case entry.Kind == casefile.Reopened:
 		cmd.Event = casefile.EventChildReopened
 	case entry.Kind == casefile.Moved && entry.Seq != child.EndingSeq():
-		// A move comes here only if it ended the case, and a reopening has undone that ending already.
+		// A move comes here only if it ended the case, and a reopening has undone that ending already. childEndOf
+		// reads the child as it is now, so it would report the wrong outcome. The kind is tested because EndingSeq is
+		// 0 for a case that was voided or ended at its opening, and the parent must learn of those endings.
 		return false, nil
 	case entry.Outcome != "":
 		cmd.Event = casefile.EventChildEnded
@@ -309,8 +312,10 @@ func (co *Courier) fetchMissedCorrections(ctx context.Context, msg *Message) (ac
 	return acted, nil
 }
 
-// sendCorrections gives a relative the corrections of a case that concern it, up to the entry last. It dates none of
-// them before notBefore. It reports whether it sent any. It does nothing if one of the two was never opened.
+// sendCorrections gives a relative the corrections of a case that concern it, up to the entry last. It reports whether
+// it sent any. It does nothing if one of the two was never opened. It dates none of them before notBefore, the instant
+// of the message that is being delivered: a correction that a case missed while it had ended, for example, takes
+// effect no earlier than its reopening.
 //
 // It always starts with the first. A case ignores a correction that is older than one which it has taken, so a
 // correction that was overtaken would be lost.
