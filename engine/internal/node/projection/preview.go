@@ -51,9 +51,7 @@ func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (a
 		all = append(all, scheduler.Adjustments(machine, &row, file.Holder, decision.Entries, next.At)...)
 
 		before := step{machine: machine, org: state.Timeline, file: file, at: now}
-		if len(decision.Entries) > 0 {
-			file = decision.After()
-		}
+		file = decision.After()
 		// An ended case waits for nobody, so neither leave nor a vacancy concerns it.
 		if file.Ended() {
 			continue

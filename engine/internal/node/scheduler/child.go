@@ -109,9 +109,7 @@ func (co *Courier) createChild(
 	// so the number gets a mark if the parent is older than that loss.
 	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
 	number := parent.Number.Part(nth)
-	if number.Count > 0 { // the child of a parent without a number gets none from it
-		number.Series += state.LossBefore(register.EndOfLog).ChildMark(parent.Case.Opened)
-	}
+	number.Series += state.LossBefore(register.EndOfLog).ChildMark(parent.Case.Opened)
 
 	child := &casefile.Case{
 		ID:          req.ID,
