@@ -205,8 +205,9 @@ func ObstaclesText(obstacles source.Obstacles, version catalogue.Published) i18n
 func (a *Adoption) facts(state *register.State) (facts []organisation.Fact) {
 	changesVersion := state.Timeline.Latest().Version(a.Procedure) != a.To
 
-	// A procedure that was once decided for all districts stays so. IsEverywhere is about the version in
-	// force, so it lasts only as long as that version.
+	// A procedure that was once decided for all districts stays so. Otherwise a district could move to a later version
+	// alone, and then drop the procedure unhindered by UndoesCommon. IsEverywhere is about the version in force, so it
+	// lasts only as long as that version.
 	adopted := a.Adoption
 	last := state.Timeline.Adoption(a.Procedure)
 	if last != nil {
@@ -239,7 +240,8 @@ func jsonOf(v any) string {
 // that has fallen vacant is no obstacle, just as it is none under the version in force.
 func (svc *Service) checkStillFits(ctx context.Context, state *register.State, a *Adoption) error {
 	org := state.Timeline.Latest()
-	// Stopping a procedure, or keeping the version in force, needs nothing of the district.
+	// Stopping a procedure, or keeping the version in force, needs nothing of the district. To is 0 for a calendar too,
+	// and RecordAdoptions checks whether that fits.
 	if a.To == 0 || a.To == org.Version(a.Procedure) {
 		return nil
 	}
@@ -390,7 +392,8 @@ func (svc *Service) checkKeepsPlan(ctx context.Context, file *checkedFile, plan 
 }
 
 // scheduleWarnings warns of each scheduled adoption in the lineage of a recorded file for which
-// [Service.AdoptionObstacle] finds an obstacle.
+// [Service.AdoptionObstacle] finds an obstacle. checkKeepsSchedule lets a file pass if the adoption was held up before
+// it, and this tells the author that it still is.
 func (svc *Service) scheduleWarnings(ctx context.Context, file source.DistrictFile) (source.Faults, error) {
 	state, err := svc.Register(ctx, file.District)
 	if err != nil {

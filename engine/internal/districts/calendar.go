@@ -103,6 +103,8 @@ func (svc *Service) findBaseCalendar(
 ) (base *calendar.Calendar, isOwn bool, err error) {
 	var earlier keptOverrides
 	// A new district has no register, and so no earlier calendar. checkFile has already read any other into the cache.
+	// A district's first file records a calendar, so the second test is a precaution: without a calendar, overridesOf
+	// would have nothing to decode.
 	if state := svc.Node.Registers.Cached(file.District); state != nil && state.LatestCalendar() != nil {
 		earlier, err = overridesOf(state)
 		if err != nil {

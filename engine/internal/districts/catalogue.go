@@ -127,7 +127,7 @@ func (svc *Service) FindProcedureFile(wanted organisation.Procedure, local sourc
 		lookup source.Lookup
 		name   string
 	}{
-		{local, wanted.Name + "@" + strconv.Itoa(wanted.Version)},
+		{local, wanted.Name + "@" + strconv.Itoa(wanted.Version)}, // first, because local may have several versions
 		{local, wanted.Name},
 		{svc.config.Procedures, wanted.Name},
 	}
@@ -146,6 +146,7 @@ func (svc *Service) FindProcedureFile(wanted organisation.Procedure, local sourc
 			continue
 		}
 
+		// A lookup may also answer an unknown name with nil and no error. A file of another version is passed over.
 		file := source.File{Name: wanted.Name, Text: text}
 		if text != nil && svc.mayBeFileOf(file, wanted) {
 			return file, nil

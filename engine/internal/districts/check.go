@@ -70,6 +70,7 @@ func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOp
 
 	adopted, overruled := adoptedCalendar(checked.DistrictFile, file.Beside)
 	checked.warnings = append(checked.warnings, overruled...)
+	// The author is warned about the text of a calendar beside the file, even if an adopted one is used instead.
 	if file.Beside != nil { // nil if the file came without other files
 		own, _ := file.Beside(checked.Calendar) // the calendar need not be beside the file; loadRules looks further
 		checked.warnings = append(checked.warnings, source.CalendarWarnings(checked.Calendar+".yaml", own)...)
@@ -312,8 +313,10 @@ func checkPosition(position, changed, last int64) error {
 // own author. This way administrators cannot lock themselves out.
 func (o *organisations) checkKeepsRight(file *organisation.File, by string) error {
 	home, officer := o.author(file, by)
+	// The author has no right to lose in a district that the file creates, even by a merger, or in one that they do
+	// not administer.
 	if o.find(file.District) == nil || !o.administers(home, officer, file.District) {
-		return errmap.Wrap(o.err) // the author has no right to lose
+		return errmap.Wrap(o.err)
 	}
 
 	// A valid file describes the whole district, so previewing it on an empty timeline shows who holds the roles.

@@ -98,7 +98,8 @@ func (svc *Service) Send(ctx context.Context, name string, send func() error) er
 		return svc.pause(context.WithoutCancel(ctx), name, dest, unreachable.RetryAfter, err)
 	}
 
-	// Unless ctx has ended, any other outcome of a probe ends the pause, even a rejection.
+	// Any other outcome of a probe ends the pause, because a rejection or another error concerns this message and not
+	// the destination. If ctx has ended, the probe may have been cut short, so the pause stays.
 	if pause.Failures > 0 && ctx.Err() == nil {
 		dest.mu.Lock()
 		svc.setPause(ctx, name, dest, Pause{})

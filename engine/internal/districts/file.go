@@ -126,7 +126,7 @@ func (svc *Service) fileOf(
 	// The file must say that too, because it is recorded in those registers as well.
 	orgs := &organisations{service: svc, ctx: ctx}
 	for _, continued := range file.Continues {
-		if org := orgs.find(continued); org != nil {
+		if org := orgs.find(continued); org != nil { // a failed read gives nil, and is reported below
 			addSucceeded(file, continued, org)
 		}
 	}

@@ -172,8 +172,8 @@ func (svc *Service) IsEmpty(ctx context.Context) (bool, error) {
 		return true, nil
 	}
 
-	// A listed district may have no record. One that has a record settles the question, even if others
-	// do not answer.
+	// The directory may list a district whose first record was never stored, and that one does not count. One that has
+	// a record settles the question, even if others do not answer.
 	names := make([]string, len(listed))
 	for i, district := range listed {
 		names[i] = district.Name

@@ -94,6 +94,8 @@ func (l *List) ID() register.List {
 // PruneApplicants removes from the stored lists of a district the applicants who are no longer shown: those who
 // were erased, and those of lists that were replaced.
 func (svc *Service) PruneApplicants(ctx context.Context, district string) error {
+	// The items are read before the register, so that a list which is stored and recorded between the two reads is not
+	// taken for a replaced one.
 	items, err := kv.List.Items(ctx, svc.Store, district)
 	if err != nil {
 		return errmap.Wrap(err)

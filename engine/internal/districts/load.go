@@ -71,12 +71,15 @@ func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions
 	}
 
 	// The plans that are due belong before this file in the register. That matters only if the file is recorded now.
+	// A plan that fails, which may be another district's, must not stop the load.
 	isScheduled := opts.On != 0
 	if !isScheduled && !opts.DryRun {
 		svc.TryApplyPlans(ctx, now)
 	}
 
 	// A file that was exported names the state from which it was made, its base. Only its edits since then apply.
+	// IgnoresBase is for a program's own file, which may have been exported from another database, and for a file that
+	// Position already guards.
 	var rebaseWarnings source.Faults
 	if !opts.IgnoresBase {
 		rebaseWarnings, err = svc.rebase(ctx, &file, &opts)
@@ -106,7 +109,8 @@ func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOpti
 		return Loaded{}, err
 	}
 
-	// An error does not stop the load. Without the earlier file, it only warns of every conflict with a plan.
+	// An error does not stop the load: the district may be new, or have an unrecorded name that this file corrects.
+	// Without the earlier file, previewPlans cannot tell old conflicts with a plan from new ones, and warns of both.
 	before, _, _ := svc.CurrentFile(ctx, checked.District)
 
 	var loaded Loaded

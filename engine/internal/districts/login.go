@@ -59,7 +59,8 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	home, officer := o.author(file, by)
 	newLogins := slices.Sorted(maps.Keys(owners))
 	for _, lineage := range lineages {
-		// The metadata rules out most lineages, whose names then need not be read.
+		// The metadata rules out most lineages, whose names then need not be read. An officer there who signs in with
+		// their id is not protected: ids are unique only within a district, and at sign-in a login takes precedence.
 		mayHave := func(login string) bool { return lineage.MayHaveLogin(login, false) }
 		if !slices.ContainsFunc(newLogins, mayHave) {
 			continue

@@ -32,7 +32,8 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 	}
 
 	// Today's metadata also describes the past, unless the register has changed since. For those districts, the node
-	// of this service reads the register as it was then.
+	// of this service reads the register as it was then, with Peek so that it need not keep them all in memory.
+	// A record is in force only after its instant, so one made exactly at that time counts as later.
 	past := today[:0]
 	for _, meta := range today {
 		if existed := meta.Began.Before(then); !existed {

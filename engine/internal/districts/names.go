@@ -29,7 +29,7 @@ const namesTTL = 10 * time.Second
 // DisplayNames returns the display names of a district and its officers. They may be up to ten seconds old if
 // another engine has changed them. The result is shared and must not be changed.
 func (svc *Service) DisplayNames(ctx context.Context, district string) (*presenter.Names, error) {
-	now := svc.Node.LocalNow()
+	now := svc.Node.LocalNow() // the cache ages by this machine's clock, even while a virtual one stands still
 	if cached, ok := svc.names.Get(district); ok && now.Sub(cached.readAt) < namesTTL {
 		return &cached.Names, nil
 	}
@@ -112,7 +112,8 @@ func (svc *Service) appendWithNames(
 // continues and in scheduled files. The registers record by as the author of the erasure. It returns ErrNotFound if
 // no name is stored, and no plan or alert had anything to erase.
 func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by string) error {
-	// An id that no store accepts as the name of an item cannot have a stored name.
+	// An id that no store accepts as the name of an item cannot have a stored name. CheckItems accepts an empty name,
+	// but no officer has that id.
 	isStorable := officer != "" && store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) == nil
 	if !isStorable {
 		return svc.errNoName(ctx, district, officer)

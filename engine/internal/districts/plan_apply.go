@@ -131,8 +131,10 @@ func (svc *Service) applyBatch(ctx context.Context, batch []Plan) (applied bool,
 		return false, nil
 	}
 
-	// The plans are recorded together, under the author of the first. If the authors differ by now, the
-	// author of some is not proved.
+	// The plans are recorded together, under the author of the first. leadingBatch has grouped them by the author that
+	// their items name, but genuinePlans has replaced that with the author in the register, or with the operator if no
+	// register has the plan. If those differ, no officer is proved to have decided the whole batch, so it is attributed
+	// to the operator.
 	first := &batch[0]
 	if slices.ContainsFunc(batch, func(p Plan) bool { return p.By != first.By }) {
 		first.By = register.CommandLine

@@ -94,7 +94,8 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 
 	reg, err := f.Districts.Register(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) {
-		// If the district's file is only planned, its ids are not known yet, so any text may be one.
+		// If the district's file is only planned, its ids are not known yet, so any text may be one. The search in
+		// Resolve would fail, because it needs the district's register.
 		dates, err := f.Districts.PlannedDates(ctx, district)
 		return len(dates) > 0, err
 	}
@@ -106,7 +107,7 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 	switch noun {
 	case errs.NounUnit:
 		return org.Unit(typed) != nil, nil
-	case errs.NounOfficer:
+	case errs.NounOfficer: // the id of an officer who has left is found by the search in Resolve
 		return org.IsServing(typed), nil
 	default: // a state, or a procedure that is not published, is left to the search in Resolve
 		return false, nil
@@ -210,7 +211,8 @@ func (f *Finder) officerInAnyDistrict(ctx context.Context, typed string) (distri
 
 	switch len(matches) {
 	case 0:
-		// Ask once more across all districts, for an error that suggests similar names.
+		// Ask once more across all districts, for an error that suggests similar names. If that finds somebody, as
+		// it may after a concurrent change, their district is not known, so the name still counts as unknown.
 		_, err := f.Officer(ctx, "", typed)
 		return "", "", cmp.Or(err, match.Candidates{}.Unknown(errs.NounOfficer, typed))
 	case 1:
@@ -241,8 +243,8 @@ func (f *Finder) OfficerFor(
 	return district, officer, f.rights.Check(ctx, op, district, officer)
 }
 
-// ResolveFilters replaces the filters of a list or report with their ids. Empty ones stay empty, and an unknown one is
-// an ErrInvalid.
+// ResolveFilters replaces the filters of a list or report with their ids. Empty ones stay empty. An unknown one is an
+// ErrInvalid, because ErrNotFound would say that the list or report itself does not exist.
 func (f *Finder) ResolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error {
 	filters := []struct {
 		noun  errs.Noun
@@ -298,7 +300,7 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 		add(&unit, false)
 	}
 
-	// Former units and officers appear in what a unit was before each change.
+	// Old cases and reports still name former units and officers. They appear in what a unit was before each change.
 	changes, err := f.Districts.RegisterChanges(ctx, district)
 	if err != nil {
 		return err
@@ -386,6 +388,7 @@ func (f *Finder) addListed(ctx context.Context, candidates *match.Candidates, no
 		if holder == nil { // the case has ended, or its list names neither a unit nor an officer
 			continue
 		}
+		// A list may name a unit without an officer, or an officer without a unit.
 		switch {
 		case noun == errs.NounUnit && holder.Unit != "":
 			candidates.Add(holder.Unit, false, i18n.Text{})

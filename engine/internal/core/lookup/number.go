@@ -87,8 +87,8 @@ func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logListe
 		return found, nil
 	}
 
-	// A child is normally found through its parent. If the parent's district may be one that
-	// does not answer, scan the open cases instead.
+	// A child is normally found through its parent. If the parent's district may be one that does not answer, scan the
+	// open cases instead. A child that has ended is not found that way.
 	if allAnswer := f.UnlessMissing() == nil; allAnswer {
 		return nil, nil
 	}

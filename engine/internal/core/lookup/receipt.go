@@ -37,8 +37,9 @@ func SplitReceiptNumber(typed string) (office, end string) {
 // numberLabels are what people copy from before a number, folded.
 var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
 
-// CasesOnReceipt returns the cases that a typed number or key names. Without the office's code it must
-// name only one, or a single guess would try the letters of many cases.
+// CasesOnReceipt returns the cases that a typed number or key names. The caller compares the receipt's eight-letter
+// code with that of each. So a text without the office's code must name only one case, or a single guess at the
+// letters would be tried against many.
 func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, error) {
 	ref := strings.TrimSpace(typed)
 	byNumber, err := f.visibleMatches(ctx, f.casesByNumber, ref, "")
@@ -57,6 +58,7 @@ func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, err
 		return byKey, nil
 	}
 
+	// A text that is the key of several cases is treated like one that is no key: it may still be a number.
 	return f.casesByLooseNumber(ctx, typed)
 }
 
@@ -85,7 +87,8 @@ func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found,
 		return candidates, nil
 	}
 
-	// Otherwise the whole number must have been typed, with at most a label before it.
+	// Otherwise the whole number must have been typed, with at most a label before it. That can hold even with
+	// lacksOfficeCode, if an office's code reads like a label, such as "MA".
 	var found []Found
 	for _, candidate := range candidates {
 		row, err := f.Node.Cases.CaseRow(ctx, candidate.Key)

@@ -152,6 +152,7 @@ type rowCache struct {
 
 // Rows implements [store.Cases]. It asks the store below, in one call, only for the keys that are not cached yet.
 func (s *rowCache) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	// The lock is held during the read below, so that concurrent callers do not both read a row.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

@@ -32,6 +32,7 @@ func (s *Snapshot) District(ctx context.Context, name string) (*presenter.Distri
 }
 
 // describeDistrict reads the register of a district, those of the districts that it continues, and its display names.
+// A district that comes with an error lacks its names and must not be used.
 func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presenter.District, error) {
 	reg, err := s.Districts.Register(ctx, name)
 	if err != nil {
@@ -61,7 +62,8 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 // Assume makes the call describe a district as d, instead of reading it.
 func (s *Snapshot) Assume(d *presenter.District) { s.described[d.Register.District] = d }
 
-// DistrictOfCase is District for a case. If another district took the case in and can be read, it adds that district.
+// DistrictOfCase is District for a case. If the desk of another district took the case in and that district can be
+// read, it adds that district, so that the response can name the desk and its officers.
 func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*presenter.District, error) {
 	district, err := s.District(ctx, file.District)
 	if err != nil {
@@ -153,7 +155,9 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 	}
 
 	described, err := s.District(ctx, district)
-	if errors.Is(err, errs.ErrNotFound) { // the snapshot has no register to take the unit's title from
+	// A district that does not exist answers too, but has no register to take the unit's title from. A file may bind
+	// a unit of a district that has not been loaded yet.
+	if errors.Is(err, errs.ErrNotFound) {
 		return unit + " (" + districtTitle + ")", nil
 	}
 	if err != nil {

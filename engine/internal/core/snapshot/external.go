@@ -39,7 +39,7 @@ func (s *Snapshot) ExternalCasesAt(
 	if err != nil {
 		return nil, err
 	}
-	if len(stored) == 0 {
+	if len(stored) == 0 { // a district without lists is spared the reads below
 		return nil, nil
 	}
 
