@@ -60,6 +60,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 		return loaded, nil
 	}
 
+	// The procedures are published now, so nobody can give their version numbers to other rules before the date.
 	if err := checked.publish(ctx); err != nil {
 		return loaded, errmap.WrapFileError(err)
 	}
@@ -263,7 +264,8 @@ func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until ti
 			if !isContinued && plan.At.After(until) {
 				break
 			}
-			if plan.Adoption != nil { // no file can undo an adoption
+			// No file can undo an adoption. That of a continued district is recorded in its successor's register.
+			if plan.Adoption != nil {
 				continue
 			}
 
@@ -357,11 +359,13 @@ func (svc *Service) previewPlans(
 		slices.SortFunc(plans, func(a, b Plan) int { return cmp.Compare(a.ID, b.ID) })
 	}
 
-	// Each stored plan is also applied to before, if there is one, which tells new conflicts from old ones.
+	// Each stored plan is also applied to before, if there is one, which tells new conflicts from old ones. The author
+	// is warned of an old conflict again only if this load changes the thing that it is about.
 	for i := range plans {
 		plan := &plans[i]
 		var known []i18n.Text // the conflicts that exist without this load, in things that it leaves alone
 		if isAdded(plan) {
+			// The author is warned below of the conflicts with earlier files, so the plan may prevail in them.
 			plan = added
 			_, plan.Overrides, _ = plan.AppliedTo(file) // previewPlan meets the same error
 		} else if before != nil {
@@ -453,7 +457,7 @@ func (svc *Service) previewPlan(
 	text := source.FormatDistrict(after)
 
 	// If an earlier change removes a unit, the register has yet to learn who succeeds it. Then only the file
-	// itself can be checked.
+	// itself can be checked. state is nil in a dry run for a district that so far has only scheduled files.
 	state := svc.Node.Registers.Cached(plan.District)
 	isRemoved := func(u organisation.Unit) bool { return before.Unit(u.ID) == nil }
 	if state != nil && slices.ContainsFunc(state.Timeline.Latest().Units(), isRemoved) {

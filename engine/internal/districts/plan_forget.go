@@ -97,7 +97,7 @@ func (p *Plan) takesOver(district, officer string, person organisation.Person) b
 func (p *Plan) forget(officer string, stored map[string]organisation.Person) (found bool) {
 	known := []map[string]organisation.Person{stored}
 	for _, text := range []*[]byte{&p.File, &p.Base} {
-		file := source.District(p.Name, *text).File
+		file := source.District(p.Name, *text).File // a nil Base gives an empty file
 		people := file.People()
 		known = append(known, people)
 
@@ -126,7 +126,8 @@ func nameEraser(officer string, known []map[string]organisation.Person) *strings
 			replacement := person.Name // replacing a name with itself protects it
 			if id == officer {
 				replacement = officer
-				replacements["«"+person.ListedAs+"»"] = "«»" // as presenter.Renamed quotes it
+				// The officer's name in official lists is personal too. presenter.Renamed writes it in these quotes.
+				replacements["«"+person.ListedAs+"»"] = "«»"
 			}
 			if other, ok := replacements[person.Name]; ok && other != replacement {
 				replacement = "…"

@@ -129,7 +129,8 @@ func (svc *Service) planRegisters(ctx context.Context, plans []Plan) ([]*registe
 }
 
 // genuinePlans returns those plans that match their commitments. It also keeps a plan that no register could have
-// recorded. Nothing proves the author of such a plan, so it is attributed to the operator.
+// recorded, as when the operator schedules a new district that continues none. Nothing proves the author of such a
+// plan, so it is attributed to the operator.
 func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []Plan, err error) {
 	states, err := svc.planRegisters(ctx, plans)
 	if err != nil {
@@ -196,7 +197,8 @@ func (svc *Service) recordSchedule(ctx context.Context, district string, changes
 	})
 }
 
-// withWaitingPlans adds to the first records of a district the commitments to the plans that it already has.
+// withWaitingPlans adds to the first records of a district the commitments to the plans that it already has. Once the
+// district exists, its plans are compared with its own register, and genuinePlans would reject them without these.
 func (svc *Service) withWaitingPlans(
 	ctx context.Context, empty *register.State, records []register.Record, by string, now time.Time,
 ) ([]register.Record, error) {

@@ -31,7 +31,8 @@ func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (
 		return Post{}, err
 	}
 
-	// Only a delegate has a post in another lineage, so its register is not read for anybody else.
+	// Only a delegate has a post in another lineage, so its register is not read for anybody else. home differs from
+	// own after a merger, and own is then one of the districts that home continues.
 	isOwnLineage := district == home || district == own || slices.Contains(org.Continues(), district)
 	if !isOwnLineage && !MayBeDelegate(org, officer) {
 		return Post{Officer: officer}, nil

@@ -121,7 +121,8 @@ func (svc *Service) describeChanges(ctx context.Context, loaded *Loaded, file *c
 		return nil
 	}
 
-	// The register has only commitments to names, so the changes of names are described separately.
+	// The register has only commitments to names, so the changes of names are described separately. The serving
+	// officers are added because the file may name one who has no stored name. A newcomer is not renamed.
 	org := svc.Node.Registers.Cached(file.District).Timeline.Latest()
 	officers := slices.Concat(slices.Collect(maps.Keys(oldNames.Officers)), org.People())
 	slices.Sort(officers)

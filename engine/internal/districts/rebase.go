@@ -65,7 +65,7 @@ func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOpt
 	if err != nil {
 		return nil, err
 	}
-	merged.Revision = edited.Revision
+	merged.Revision = edited.Revision // a merge has none, and the load must still be able to refuse an older revision
 	file.Text = source.FormatDistrict(merged)
 
 	// The edited file had no errors, so an error here comes from combining it with the later changes.

@@ -34,7 +34,8 @@ func (svc *Service) VersionAt(
 		return nil, nil
 	}
 
-	// Try that version, then the earlier ones from the latest back, and then the later ones.
+	// Try that version, then the earlier ones from the latest back, and then the later ones. If it did not apply yet
+	// on the date of the receipt, the version that it replaced is the likeliest to have applied.
 	candidates := slices.Clone(history)
 	slices.Reverse(candidates[:start+1])
 	candidates = slices.DeleteFunc(candidates, isUnusable)

@@ -309,7 +309,8 @@ func (o *organisations) countUsers(name string) map[int]int {
 }
 
 // awaitedProcedures returns the published procedures that explain those roles of a file which no known procedure
-// has. A district must fill the roles of a procedure before it can adopt the procedure.
+// has. A district must fill the roles of a procedure before it can adopt the procedure, so the check of the file is
+// given these procedures too, and accepts their roles.
 func (o *organisations) awaitedProcedures(
 	file *organisation.File, known []*procedure.Machine,
 ) (awaited []*procedure.Machine, err error) {

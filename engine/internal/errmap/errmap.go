@@ -32,7 +32,8 @@ func Wrap(err error) error {
 	untrusted, isUntrusted := errors.AsType[*clock.UntrustedClockError](err)
 	_, isBroken := errors.AsType[*casefile.FoldError](err)
 
-	// Each case gives the caller the kind on which to act, which an error of package errs has already. A cancelled
+	// Each case gives the caller the kind on which to act, which an error of package errs has already. The clock's
+	// errors have cases of their own, or they would be reported as a database that does not respond. A cancelled
 	// command may have been stored, so it must be sent again with the same id, which prevents a duplicate.
 	switch {
 	case isError || isRefusal:

@@ -20,6 +20,7 @@ func (h *History) Decided() (at time.Time) {
 	for i := range h.Entries {
 		e := &h.Entries[i]
 		switch {
+		// A move that stays in its state or suspends the case can issue documents too, but does not date the decision.
 		case e.Kind.ChangesState() && e.issuesDecision():
 			at = e.EffectiveAt()
 		case e.Route.IsReturn(): // the case is being worked on again

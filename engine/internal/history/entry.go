@@ -120,8 +120,10 @@ func (h *History) classify(entry *Entry) {
 	case casefile.Reorganised, casefile.Recomputed: // both record a change of the register, which may change the holder
 		entry.Route = Relieved
 	case casefile.Stayed:
+		// A move within a state counts as work even without facts, unless it changes a timer: granting more time is
+		// not in itself progress.
 		entry.HasFacts = entry.HasFacts || byApplicant || len(entry.Data) > 0
-		entry.IsProgress = len(entry.TimerChanges) == 0 // granting more time is not in itself progress
+		entry.IsProgress = len(entry.TimerChanges) == 0
 	case casefile.Observed:
 		// An observer cannot know why the case moved, so no handover counts as designed.
 		entry.Route = Forwarded
@@ -130,8 +132,9 @@ func (h *History) classify(entry *Entry) {
 		}
 		entry.HasFacts = entry.HasFacts || byApplicant
 	case casefile.Moved:
-		// Values that accompany a move which can send the case back are no facts, and such a move is no progress by
-		// reaching a new state.
+		// Package finding looks for returns with no progress between them, so a return must not supply that progress
+		// itself. A move that can send the case back therefore gets no credit for its values, such as a note of what is
+		// wrong, or for reaching a new state, as when a third return goes to the head instead.
 		canReturn := false
 		if entry.Move != nil { // nil if the history's version does not define the move, which then counts as designed
 			entry.Route, canReturn = routeOf(h.Machine.State(h.Case.State), entry.Move, entry.Branch)
@@ -249,7 +252,9 @@ func (h *History) trackHolders(e *Entry) {
 		h.beginHoldingPeriods(e)
 	}
 
-	// A case that stays with the officer who moved it was handed to nobody, so its next officer gets it by that move.
+	// h.pool keeps the move or forward that left the case to a unit, for the period of the officer who takes it next.
+	// That includes a move after which the case stays with its mover, as between two steps of one role: nobody chose
+	// that officer, so the case is not locked and a colleague may still take it.
 	staysWithMover := e.Holder.Returned && e.Holder.Officer == e.HeldBy
 	isHandover := e.Kind.ChangesState() || e.Kind == casefile.Forwarded
 	switch {

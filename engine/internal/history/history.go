@@ -189,6 +189,7 @@ func (h *History) takeBack(entry *casefile.Entry) error {
 	for i := range undone {
 		old := &undone[i]
 		blank := blankCopy(old.Entry, entry.TakesBack)
+		// With the holder and the wait of before, the blank entry does not look like an arrival or the end of a wait.
 		blank.Holder = before.Holder
 		blank.Wait = before.Wait
 		*old = Entry{Entry: blank, Before: before, Machine: old.Machine, DayCalendar: old.DayCalendar}

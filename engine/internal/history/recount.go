@@ -91,7 +91,8 @@ func (h *History) Expiry(e *Entry) *Entry {
 	recounted.Effective = time.Time{}
 
 	// If the run had stopped before the new due date, the holder of that time does not answer for it, and the entry
-	// keeps its own holder.
+	// keeps its own holder. Otherwise Seq moves too, so that a caller who searches the earlier entries, such as for an
+	// apology, finds those between the old due date and the new one.
 	if atDue, nextSeq := h.caseAt(due, e.Seq); atDue != nil && isRunning(atDue, &e.Deadline) {
 		recounted.Seq = nextSeq
 		recounted.Before = atDue
@@ -131,7 +132,9 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 		h.noteRecomputed(e)
 
 		// If the run had stopped by Until, a Lifted entry that comes with a recount refutes its overdue record. A run
-		// that was still going on is judged by its new due date below.
+		// that was still going on is judged by its new due date below. A Lifted entry without a recount may have another
+		// cause than the calendar, such as a move that was entered late. The lifted record may also be later than Until,
+		// and then the history lacks it.
 		lifted := e.Deadline.Lifts
 		isInHistory := 0 < lifted && lifted <= int64(len(h.Entries))
 		isFinished := !isRunning(h.Case, &e.Deadline)

@@ -33,6 +33,7 @@ func (m *Machines) ToTransfer(
 		if err != nil {
 			return nil, err
 		}
+		// The definition is compiled against the highest version of each child before it, which is among those marked.
 		markChildren(isNeeded, machine, all[:i])
 	}
 	slices.Reverse(wanted)

@@ -130,7 +130,7 @@ func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
 	switch trust.state {
-	case witnessed:
+	case witnessed: // another caller has found that out while this one waited for the lock
 		return nil
 	case trusting, untrustedSinceJump:
 		// A clock that has jumped is trusted again as soon as it is set right.
@@ -172,7 +172,8 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 	}
 	trust.checkedAt = time.Now()
 
-	// Somebody has confirmed the clock, or another node sees the same and trusts it.
+	// Somebody has confirmed the clock, or another node sees the same and trusts it. The record of a jump is no such
+	// evidence: a clock that was set back by ten minutes soon comes near the At of that record, and is still wrong.
 	isTrusted := item.JumpedTo.IsZero() && seen.Sub(item.At).Abs() < MaxJump
 
 	// A gap may be downtime, unless this process has seen the clock jump.
@@ -252,7 +253,8 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 	}
 
 	// Downtime cannot explain a clock that is behind. It could explain one that is ahead, but not if a running node saw
-	// it jump there and it has not been set back since: a restart must not pass that jump off as downtime.
+	// it jump there and it has not been set back since: a restart must not pass that jump off as downtime. The test
+	// leaves out a jump backwards, because the corrected clock is past its JumpedTo too.
 	gap := seen.Sub(item.At)
 	isBehind := gap <= -MaxJump
 	stillShowsJump := item.JumpedTo.After(item.At) && !seen.Before(item.JumpedTo)
