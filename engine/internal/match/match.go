@@ -147,7 +147,7 @@ func (c *Candidate) distance(folded string) int {
 	for _, name := range c.names() {
 		name = i18n.Fold(name)
 		// A missing title is an empty name, which must not count as a perfect match for an empty input.
-		if name == "" || folded == "" {
+		if name == "" {
 			continue
 		}
 
