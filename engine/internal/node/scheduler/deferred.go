@@ -20,9 +20,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// acceptedFrom returns the first instant, not before the request msg, at which the child's district runs
-// a version of the child's procedure that applies. It returns zero if there is none yet. An opinion
-// is never adopted, so the parent's own district accepts it at once, and another when it has consented.
+// acceptedFrom returns the first instant, not before the request msg, at which the child's district runs a version of
+// the child's procedure that applies. It returns zero if there is none yet. The procedure of an opinion is derived from
+// the parent's, and no district adopts it. So the parent's own district accepts an opinion at once, and another when it
+// has consented.
 func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile.ChildRequest) (time.Time, error) {
 	requestedAt := msg.Entry.At
 	if isOpinion(req.Procedure) {
@@ -43,7 +44,7 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 
 	// The district or the version may have been recorded since the register was cached.
 	state, err := co.registers.Refresh(ctx, req.District)
-	if errors.Is(err, directory.ErrNoDistrict) {
+	if errors.Is(err, directory.ErrNoDistrict) { // it may be created later, so the child waits instead of failing
 		return time.Time{}, nil
 	}
 	if err != nil {
@@ -56,7 +57,7 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 }
 
 // isAcceptedByCachedRegister reports whether the child's district runs a version that applies at an instant, as far as
-// its cached register shows.
+// its cached register shows. A false result is not final: [Courier.acceptedFrom] then reads the register again.
 func (co *Courier) isAcceptedByCachedRegister(
 	ctx context.Context, req *casefile.ChildRequest, at time.Time,
 ) (bool, error) {
@@ -151,7 +152,8 @@ type deferredChild struct {
 func (co *Courier) deferChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
 	deferred := deferredChild{District: msg.From.District, Case: msg.From.Case, Seq: msg.Entry.Seq}
 	err := kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
-	if errors.Is(err, store.ErrReadOnly) { // a projection cannot store items
+	// A projection cannot store items. Its query must not fail for that, and just sees no child yet.
+	if errors.Is(err, store.ErrReadOnly) {
 		return nil
 	}
 	if err != nil {
@@ -194,7 +196,8 @@ func (co *Courier) openDeferredChild(ctx context.Context, item store.Item) error
 	}
 	requests := msg.Entry.ChildRequests
 	i := slices.IndexFunc(requests, func(req casefile.ChildRequest) bool { return req.ID == item.Name })
-	if i < 0 { // the parent's journal has no such request, so there is nothing to open
+	// A restore of the parent's district may have lost the request but not the item. There is then nothing to open.
+	if i < 0 {
 		return kv.Child.Delete(ctx, co.store, item.District, item.Name)
 	}
 	req := &requests[i]
@@ -239,7 +242,8 @@ func (co *Courier) readDeferredRequest(ctx context.Context, item store.Item) (*M
 }
 
 // redeliver gives a deferred child what its parent has told its children since the request msg. It must be called after
-// openChild, so that later messages reach the child by themselves.
+// openChild, so that later messages reach the child by themselves. Erasures are not repeated, because the opening
+// copies private values from the parent's store, which no longer has the erased ones.
 func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.ChildRequest, openedAt time.Time) error {
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {

@@ -147,7 +147,8 @@ func (s *Scheduler) deliverRecord(
 
 // FireDescendants fires the timers of the open descendants of a case up to now, and delivers their
 // messages. A command that moves a virtual clock forward needs that, because nobody else
-// does it before the command is decided. A missing case is no error.
+// does it before the command is decided. A missing case, such as a child that is still deferred, has no descendants and
+// is no error.
 func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time.Time) error {
 	row, err := s.cases.CaseRow(ctx, key)
 	if err != nil {

@@ -51,8 +51,8 @@ func (s *Scheduler) runLoop(ctx context.Context, poll time.Duration) {
 			pollAt = time.Now().Add(roundPause + poll)
 		}
 
-		// The round may miss a timer that is committed meanwhile. That commit wakes the loop again, unless the
-		// next poll comes first.
+		// The round may miss a timer that is committed meanwhile. That commit wakes the loop again, unless the next poll
+		// comes first. A clock that is virtual or unreadable cannot date that poll, so then any timer wakes the loop.
 		if now, ok := s.realNow(ctx); ok {
 			s.wakeAt.Store(now.Add(time.Until(pollAt)).UnixMicro())
 		} else {

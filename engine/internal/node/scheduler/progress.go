@@ -65,8 +65,8 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 	logs, progressErr := s.Progress(ctx)
 	for _, log := range logs {
 		reached := min(log.Delivered, log.Summarised)
-		metadata := s.registers.LastMetadata(log.District)
-		hasLeft := metadata != nil && metadata.HasLeft // then no work is done here any more
+		metadata := s.registers.LastMetadata(log.District) // nil if this node has not read the register yet
+		hasLeft := metadata != nil && metadata.HasLeft     // then no work is done here any more
 		if reached >= log.End || hasLeft {
 			s.health.EndReadersLag(log.District)
 		} else {

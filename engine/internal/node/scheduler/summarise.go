@@ -23,7 +23,7 @@ const summaryPause = 20 * time.Second
 
 // summarise writes the summaries of the cases that have new entries, and then renews outdated summaries. If all of
 // that succeeds, it calls saveRenewal and extends the Merkle tree over the log. A case that fails is named in the
-// error, and does not hold back the others.
+// error, and as a rule does not hold back the others; see renewSummaries for the exception.
 func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now time.Time) error {
 	state, err := s.registers.Refresh(ctx, worker.district)
 	if err != nil {
@@ -48,6 +48,7 @@ func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now t
 		worker.setRenewed(time.Time{}) // so that the next round tries again
 		return errors.Join(caseErrs.Join(), err)
 	}
+	// This is set even if single cases have failed, or one broken case would cause a renewal in every round.
 	worker.setRenewed(now)
 
 	// A stored renewal says that every summary is up to date, so an incomplete one is not stored.
@@ -59,6 +60,7 @@ func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now t
 	}
 
 	saveErr := worker.saveRenewal(ctx, state.Position, now)
+	// The tree can wait for a pass that succeeds, because a seal computes the blocks that are not stored from the log.
 	treeErr := worker.tree.Extend(ctx, worker.knownLogEnd())
 	return errors.Join(saveErr, treeErr)
 }
@@ -102,7 +104,8 @@ func (s *Scheduler) renewSummaries(
 
 		slices.SortFunc(ids, record.CompareIDs)
 		rows, _ := s.summaries.Build(ctx, state, ids, now, errs)
-		// Failed cases stay outdated, so a page of nothing else would be read for ever.
+		// Failed cases stay outdated, so a page of nothing else would be read for ever. The renewal ends there, even if
+		// other cases are outdated too.
 		if len(rows) == 0 {
 			return nil
 		}

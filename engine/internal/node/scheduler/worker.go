@@ -71,7 +71,7 @@ func (ws *districtWorkers) get(district string) *districtWorker {
 		district:       district,
 		delivery:       cursor.NewReader(ws.store, district, cursor.Delivery, mayBeMessage),
 		summary:        cursor.NewReader(ws.store, district, cursor.Summary, everyRecord),
-		correction:     cursor.NewReader(ws.store, district, cursor.Correction, nil),
+		correction:     cursor.NewReader(ws.store, district, cursor.Correction, nil), // it reads no log
 		renewalTime:    cursor.New(ws.store, district, cursor.RenewalTime),
 		renewalEdition: cursor.New(ws.store, district, cursor.RenewalEdition),
 		tree:           logtree.NewWriter(ws.store, district),

@@ -158,7 +158,7 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 }
 
 // Begin makes a new subscription of all districts skip what their logs hold so far. It does nothing if the store
-// knows the name. A district without a cursor is read from its beginning.
+// knows the name. A district that is created later has no cursor, and is read from its beginning.
 func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 	isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
 	if err != nil {

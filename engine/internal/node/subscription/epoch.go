@@ -76,7 +76,7 @@ func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool
 	// The entries that are queued already come before the epoch.
 	s.handlers.Wait()
 	if s.isDue(row, now) {
-		s.enqueue(ctx, queueItem{isRetry: true})
+		s.enqueue(ctx, queueItem{isRetry: true}) // its Case is uuid.Nil, which stands for the epochs
 		s.handlers.Wait()
 	}
 
@@ -124,6 +124,8 @@ func (s *session) queueEpochs(ctx context.Context) error {
 		}
 	}
 
+	// The cursor also passes the losses that were not parked, because they are old or follow the parked epoch. Otherwise
+	// hasNewEpoch would stay true, and sessions would be started for them again and again.
 	lastLoss := state.LossBefore(register.EndOfLog).At.UnixMicro()
 	if err := queued.MoveTo(ctx, lastLoss); err != nil {
 		return err

@@ -115,6 +115,7 @@ func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *
 	}
 
 	entries = append(entries, *last)
+	// The journal is not folded here, so a lost opening would go unnoticed. Callers need the version that it pins.
 	if entries[0].Opening == nil {
 		why := i18n.T("the journal has no opening")
 		return Journal{}, &store.CorruptError{District: key.District, Case: key.Case, Why: why}

@@ -268,8 +268,8 @@ func (s *session) selectDue(now time.Time) {
 		}
 	}
 
-	// Among cases that are due at the same instant, as after a pause, fewer attempts go first. So the case that caused
-	// the pause is not always the first.
+	// While a destination is down, its cases are postponed to the end of the same pause, and so fall due together. Fewer
+	// attempts go first then, so that the case whose failure caused the pause is not always the one that tests it.
 	slices.SortFunc(due, func(a, b Parked) int {
 		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), record.CompareIDs(a.Case, b.Case))
 	})
@@ -349,7 +349,8 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 	delivery.District = s.district
 	delivery.Attempt = row.Attempts + 1
 	delivery.Abandon = func(failure error) {
-		// Handle never returns, so do here what its callers would have done.
+		// The program's handler hangs or has ended its goroutine. Handle will not return, so do here what its callers
+		// would have done.
 		err := s.park(ctx, row, failure)
 		hasMore := s.dequeue(row.Case, err)
 		s.drain(ctx, row.Case, hasMore)
@@ -375,6 +376,7 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 func (s *session) park(ctx context.Context, row Parked, failure error) error {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	// A handler that was cut off by the end of the session is not to blame. The next session hands it the entry again.
+	// This precedes the check of err, because the end of the session may have failed the read of the clock too.
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}

@@ -98,8 +98,8 @@ func (dp *Dispatcher) snapshotDistricts() (all []districtSnapshot, unread map[st
 	return all, unread
 }
 
-// readCursorsAndMetadata gives districts the metadata of their registers, and their new subscribers the stored
-// cursors. Its errors are those of [directory.Gather].
+// readCursorsAndMetadata gives districts the metadata of their registers, which says when they last lost work, and
+// gives their new subscribers the stored cursors. Its errors are those of [directory.Gather].
 func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[string]districtSnapshot) error {
 	if len(unread) == 0 {
 		return nil

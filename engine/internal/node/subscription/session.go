@@ -97,13 +97,15 @@ func (dp *Dispatcher) follow(
 // not paused, there is work and the lease can be taken.
 func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, err error) {
 	now, err := s.dispatcher.clock.Now(ctx)
-	if clock.IsUntrusted(err) { // the clock logs that itself
+	// An untrusted clock holds up subscriptions like the work on cases. The clock logs that itself.
+	if clock.IsUntrusted(err) {
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
 
+	// Nothing may be sent for a district that has moved to another database, or awaits approval, as after a restore.
 	isPaused, err := s.dispatcher.epochs.IsOutboundPaused(ctx, s.district)
 	if err != nil {
 		return false, err
@@ -195,7 +197,7 @@ func (s *session) load(ctx context.Context) error {
 	}
 
 	// A district that has joined from another database brings its old entries, which are not new events. So a
-	// subscription without a cursor starts after them, unless it acts on the present state of every case.
+	// subscription without a cursor starts after the latest joining, unless it acts on the present state of every case.
 	start := s.reader.Value()
 	if start == 0 && !s.sub.ReadsPresent {
 		for _, e := range state.Epochs() {

@@ -21,8 +21,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Build builds the summaries of cases, sorted by id. It also returns those of ids for which it has none, and adds the
-// reasons to errs. It tries the voided cases that these cases replace too, and skips in silence those that fail.
+// Build builds the summaries of cases, sorted by id. It also returns those of ids for which it has none. It adds their
+// errors to errs, and those of the cases that get a provisional summary. It tries the voided cases that these cases
+// replace too, and skips in silence those that fail.
 func (s *Summariser) Build(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
 ) (rows []store.Summary, failed []uuid.UUID) {
@@ -46,7 +47,8 @@ func (s *Summariser) Build(
 	for page := range slices.Chunk(ids, cursor.PageSize) {
 		journals, pageErr := s.store.Journals(ctx, state.District, page)
 
-		// One corrupt journal fails the whole page. Read each alone, so that only that case suffers.
+		// One corrupt journal fails the whole page. Read each alone, so that only that case suffers. A page of one has
+		// found that case, and ends the recursion.
 		if errors.Is(pageErr, store.ErrCorrupt) && len(page) > 1 {
 			for i := range page {
 				caseRows, caseFailed := s.Build(ctx, state, page[i:i+1], now, errs)
@@ -155,8 +157,9 @@ func (s *Summariser) summaryOf(
 	}
 	row.Edition = record.SummaryEdition(state)
 
-	// A case that was voided late counts until another replaces it. A replacement in the district that continues
-	// this one changes the summary without an entry in this log, so only a renewal can notice it.
+	// A case that was already late when it was voided still counts in reports, so that voiding cannot hide lateness,
+	// until another case counts in its place. A replacement in the district that continues this one changes the summary
+	// without an entry in this log. Only a renewal can notice it, so renewals are frequent while one may still come.
 	isLateVoid := file.Voided && finding.RowOf(hist, finding.NotReplaced, time.Time{}, now).IsCounted()
 	endsWithReplacement := func(f finding.Finding) bool { return f.UntilReplaced }
 	dependsOnReplacement := isLateVoid || slices.ContainsFunc(findings, endsWithReplacement)
@@ -165,17 +168,18 @@ func (s *Summariser) summaryOf(
 	case dependsOnReplacement && file.MayBeReplaced(state.LatestCalendar(), now):
 		row.RefreshAt = now.Add(RenewalInterval)
 	case !file.Ended(), isLateVoid && isReplaced:
-		// These are renewed at least once in summaryLife. What a replacement means for the voided case can still
-		// change, because it depends on whether the replacing case is answered or becomes late.
+		// These are renewed at least once in summaryLife. Whether a late voided case counts can still change, because it
+		// depends on whether the replacing case is answered or becomes late. Findings with UntilReplaced need no such
+		// renewal, because any replacement drops them.
 		row.RefreshAt = calendar.Sooner(now.Add(summaryLife), nextFinding)
-	default:
+	default: // the case has ended, so time changes its summary only if a finding is still to come
 		row.RefreshAt = nextFinding
 	}
 	return row, file, nil
 }
 
 // foldJournal decodes the records of a case's journal and applies them. It returns the case and its entries, or
-// [store.ErrNotFound] if there are none.
+// [store.ErrNotFound] if there are none, which is what the store gives for a case that the district does not have.
 func foldJournal(key store.Key, records []store.Record) (*casefile.Case, []casefile.Entry, error) {
 	if len(records) == 0 {
 		return nil, nil, store.ErrNotFound

@@ -94,7 +94,8 @@ func (s *Summariser) HasObsolete(ctx context.Context, log cursor.Log) (bool, err
 	return len(ids) > 0, err
 }
 
-// Count is [store.Summaries.Count] without the confidential and the [store.Uncounted] cases.
+// Count is [store.Summaries.Count] without the [store.Uncounted] cases, and without the confidential ones, whose
+// existence could otherwise be inferred from the totals.
 //
 // Confidential cases are marked in Found, so Count may group by Found as well, and a group may then occur more than
 // once. Uncounted cases are told by their Outcome.

@@ -114,6 +114,7 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 	}
 
 	for _, name := range expired {
+		// Unattached lists only well-formed names, so each decodes to a whole commitment.
 		commitment, err := hex.DecodeString(name)
 		if err != nil {
 			return err

@@ -27,7 +27,8 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry
 	if err := cs.RemoveAttachments(ctx, cs.attachments, key.Case, entry); err != nil {
 		return err
 	}
-	// A projection cannot delete drafts, and need not, because it shows none.
+	// A draft may quote any personal value, so all drafts of the case go. A projection cannot delete them, and need not,
+	// because it shows none.
 	if err := kv.EraseCase(ctx, cs.store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
 		return err
 	}
@@ -88,6 +89,7 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.En
 	var names []string
 	for _, value := range own {
 		names = append(names, value.Name)
+		// The handle is derived from the applicant's id, and would still link the case to that person's other cases.
 		if value.Name == record.ApplicantName {
 			names = append(names, store.HandleName)
 		}
@@ -118,6 +120,7 @@ func (cs *Cases) erasedValues(ctx context.Context, key store.Key, entry *casefil
 		value := casefile.Document{Name: stored.Name, Commitment: record.Commitment(stored.Salt, stored.Value)}
 		isSameValue := func(d casefile.Document) bool { return d.Commitment == value.Commitment }
 		if i := slices.IndexFunc(entry.Documents, isSameValue); i >= 0 {
+			// The files go with the value, so that an erasure in a relative removes the attachments that it shared.
 			value.Files = entry.Documents[i].Files
 			isErased[value.Name] = true
 		}

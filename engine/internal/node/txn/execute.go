@@ -59,7 +59,9 @@ func (cs *Cases) Send(
 	// A parent's reopening may take back a move of the child, and only the journal has what that needs.
 	req := Request{Key: to, At: at, Refold: cmd.Event == casefile.EventParentReopened}
 	_, err := cs.Execute(ctx, req, cmd, inherited)
-	if errors.Is(err, casefile.ErrNotRelated) { // sending it again would never help
+	// The recipient does not know the sender, as when a restore has lost a parent's request for a child in another
+	// district. Sending the message again would not help, and its failure would hold up the sender's later messages.
+	if errors.Is(err, casefile.ErrNotRelated) {
 		cs.log.ErrorContext(ctx, "dropped a message between unrelated cases",
 			"district", to.District, "case", to.Case.String(), "error", err)
 		return nil
@@ -68,7 +70,7 @@ func (cs *Cases) Send(
 }
 
 // committedTo returns the values to which an entry commits, under the names that they
-// have in the entry. entry may be nil.
+// have in the entry. entry is nil for a sweep or a refused command.
 func committedTo(entry *casefile.Entry, values []store.PrivateValue) []store.PrivateValue {
 	if entry == nil {
 		return nil
@@ -85,7 +87,7 @@ func committedTo(entry *casefile.Entry, values []store.PrivateValue) []store.Pri
 	}
 
 	for _, field := range entry.Data {
-		if !field.Commitment.IsZero() {
+		if !field.Commitment.IsZero() { // a field that is not personal has its value in the entry itself
 			add(field.Name, field.Commitment)
 		}
 	}

@@ -127,7 +127,7 @@ func (cs *Cases) newCase(ctx context.Context, req *Request, reg *register.State)
 	}
 
 	cal := reg.CalendarAt(now)
-	if cal == nil {
+	if cal == nil { // the instant precedes the district's first calendar, so the district did not exist yet
 		return nil, fmt.Errorf("%q had no calendar at %s: %w", req.District, now, directory.ErrNoDistrict)
 	}
 	if version == 0 {

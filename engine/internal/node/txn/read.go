@@ -72,7 +72,8 @@ func (c *LoadedCase) Stored() StoredCase {
 	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head}
 }
 
-// Rows is [store.Cases.Rows]. Unless the store mixes districts, it asks for each in a call of its own.
+// Rows is [store.Cases.Rows]. Unless the store mixes districts, it asks for each in a call of its own, because such a
+// store gains nothing from a mixed call, or could let one district hold it up; see [store.Committer.MixesDistricts].
 func (cs *Cases) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	if cs.store.MixesDistricts() {
 		return cs.store.Rows(ctx, keys)

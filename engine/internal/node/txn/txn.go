@@ -318,7 +318,7 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 // finish completes tx.Result for a change that is durable, caches its row, and reports it to Config.OnCommit.
 func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	if isOpening := change.Expect == 0; isOpening {
-		change.Row.Number.Count = won.Count // the store numbers a new case
+		change.Row.Number.Count = won.Count // the store numbers a new case, or returns the count that a child brought
 	}
 
 	tx.Result.Entries = tx.decision.Entries
@@ -474,8 +474,9 @@ func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
 	for i := range entries {
 		entry := &entries[i]
 
-		// A migration indexes all values of the case anew, under the new version. It needs the case as
-		// it is right after that entry, and the decision keeps only the case after the last.
+		// A migration indexes all values of the case anew, under the new version. It needs the case as it is right after
+		// that entry, and the decision keeps only the case after the last. Later entries are under the new version too.
+		// Timers do not migrate a case, so there is a command.
 		if entry.Migration != nil {
 			after = tx.Loaded.Case.Clone()
 			for j := range entries[:i+1] {
