@@ -85,7 +85,7 @@ func (s *Scheduler) summariseNewEntries(
 
 		// The rows and the cursor are written atomically. The cursor stops before the first case that failed.
 		from := reader.Value()
-		to := max(from, reader.Reached())
+		to := reader.Reached()
 		err := s.store.Summarise(ctx, w.district, reader.Name(), from, to, rows)
 		return reader.Moved(to, err)
 	})
