@@ -102,7 +102,8 @@ func findRight(op auth.Operation) *auth.Right {
 }
 
 // CheckServing returns ErrDenied if the caller is not a serving officer of their own district, as after a typing error
-// in a program. For them no case exists, but that would not tell them why. The operator and services always pass.
+// in a program. For them no case exists, but that would not tell them why. The operator is no officer, and
+// CheckCaller has checked whom a service acts for, so both pass.
 func (c *Checker) CheckServing(ctx context.Context) error {
 	who := c.Who
 	if c.IsOperator || who.Service != nil {
@@ -212,8 +213,9 @@ func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string
 		return allowed, nil
 	}
 
-	// Say why there is none. The caller may have the right in a district that did not answer.
-	// Otherwise the check of their own district names the right that they lack.
+	// Say why there is none. The caller may have the right in a district that did not answer. Otherwise the check of
+	// their own district names the right that they lack. That check passes if there simply is no district, as for a
+	// date before theirs existed, and the result is then empty.
 	if err := c.UnlessMissing(); err != nil {
 		return nil, err
 	}
@@ -249,6 +251,8 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 		return districts, nil
 	}
 
+	// Rights go by today's lineage, so the check above covers the predecessors. They are sorted, as the districts of
+	// DistrictsFor are. One that had already been merged into another by that date is reported as a part of that one.
 	slices.Sort(logs)
 	return c.Districts.LineagesAmong(ctx, logs)
 }

@@ -53,7 +53,7 @@ func (c *Checker) actorIn(ctx context.Context, district string) string {
 // An auditor sees the entries of a confidential case even without access to its personal values. The operator sees
 // every case, unless acting for an officer.
 func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file *casefile.Case) (bool, error) {
-	if !file.Started() { // it has no entry yet, so there is nothing to hide
+	if !file.Started() { // a safeguard: the callers pass opened cases, and one without an entry has nothing to hide
 		return false, nil
 	}
 	// The rules for desks and confidential cases below are for people. isServed is false for a confidential case.
@@ -151,8 +151,9 @@ func WithoutHidden[T any](ctx context.Context, c *Checker, items []T, key func(*
 	return shown, nil
 }
 
-// SearchPastHidden runs a search of a log for at most limit cases, in which hidden cases take no place. The result may
-// still have hidden cases, if there was room for them, so the caller must filter it.
+// SearchPastHidden runs a search of a log for at most limit cases, in which hidden cases take no place. Otherwise they
+// could crowd out a visible case, whose absence would betray them. The result may still have hidden cases, if there
+// was room for them, so the caller must filter it.
 func (c *Checker) SearchPastHidden(
 	ctx context.Context, log string, limit int, search func(limit int) ([]uuid.UUID, error),
 ) ([]uuid.UUID, error) {

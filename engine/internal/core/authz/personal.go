@@ -45,7 +45,7 @@ func (c *Checker) Access(
 		return casefile.NoAccess, nil
 	case c.Who.IsOutsider(): // a service without an officer, so there is no membership of a unit to go by
 		return c.outsidersAccess(ctx, machine, file)
-	case c.actor != "" && machine.Confidential: // the operator acts for an officer; see ActAs
+	case c.actor != "" && machine.Confidential: // ActAs limits the operator in confidential cases, not in the others
 		return c.accessOf(ctx, machine, file, c.actorIn(ctx, file.District))
 	case c.IsOperator:
 		return casefile.MemberAccess, nil
@@ -72,7 +72,7 @@ func (c *Checker) accessOf(
 	today := c.Today
 	if c.IsPast {
 		current, err := today.LoadCase(ctx, record.CaseKey(file.District, file.ID))
-		if errors.Is(err, errs.ErrNotFound) { // a child case whose opening is due, but not yet written
+		if errors.Is(err, errs.ErrNotFound) { // a child whose opening is not yet written has no state to judge by
 			return casefile.NoAccess, nil
 		}
 		if err != nil {
@@ -90,6 +90,7 @@ func (c *Checker) accessOf(
 		return casefile.NoAccess, err
 	}
 
+	// Another node's clock may be ahead. A case is not judged by an organisation older than its latest entry.
 	return casefile.AccessOf(m, reg.Timeline, file, officer, calendar.Later(now, file.At)), nil
 }
 
@@ -106,6 +107,8 @@ func (c *Checker) MayReadExternalCase(ctx context.Context, external *presenter.E
 		return reach >= auth.ReachDistrict, nil
 	}
 
+	// Officers and heads have that reach, and delegates do not. So the caller is of this lineage: their id is valid
+	// here, and post.Organisation is not nil.
 	post, err := c.post(ctx, district)
 	if err != nil {
 		return false, err

@@ -38,7 +38,8 @@ func (c *Checker) checkService(ctx context.Context) error {
 		return errs.New(errs.ErrDenied, "this service has no task of its own").
 			WithHint("specify whom it acts for")
 	case !c.AdmitsOutsiders || c.IsRewound():
-		// Only some methods admit a service without an officer, and none does so for a query about the past.
+		// Only some methods admit a service without an officer, and none does so for a query about the past. A worker
+		// may read personal values while a case waits at its task, and could get that right back by naming such a time.
 		return errs.New(errs.ErrDenied, "a service may do this only for an officer")
 	}
 	return nil
@@ -98,7 +99,8 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToWorkers}, nil
 	}
 
-	// A service never audits or administers, whoever its officer is, so those roles are left out.
+	// A service never audits or administers, whoever its officer is, so those roles are left out. So is the keeper of
+	// the official lists, because a service has no access to external cases.
 	full, err := c.Today.Districts.PostOf(ctx, home, who.Officer, district)
 	if err != nil {
 		return post{}, err

@@ -66,7 +66,8 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 }
 
 // AddEntries adds the entries of a case, redacted for a receiving desk, and its procedure. The case becomes the fold of
-// the journal, which unlike its row knows whether the last move can be taken back.
+// the journal, which unlike its row knows whether the last move can be taken back. After an error, c may hold just a
+// part of the journal, and must not be shown.
 func (r *Reader) AddEntries(ctx context.Context, c *presenter.Case) (err error) {
 	migrationsInRow := len(c.File.Former)
 	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
@@ -139,7 +140,7 @@ func (r *Reader) Inherited(ctx context.Context, c *presenter.Case) (*view.Inheri
 		return nil, errmap.Wrap(err)
 	}
 
-	// The journal may have grown since the row was read.
+	// The journal may have grown since the row was read. The min is a safeguard against a shorter one.
 	entries := journal.Entries[:min(int(c.File.Seq), len(journal.Entries))]
 
 	former, err := r.Node.Machines.Former(ctx, c.File)
@@ -193,8 +194,9 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 			doc.Zone, _ = r.Zone(ctx, log.Name) // a district that does not answer must not hide the others
 		}
 	}
+	// A receiving desk sees no log, but the times of its case. As above, a missing zone does not fail the response.
 	if len(doc.Positions) == 0 && district != "" && r.AdmitsDesks {
-		doc.Zone, _ = r.Zone(ctx, district) // a receiving desk sees no log, but the times of its case
+		doc.Zone, _ = r.Zone(ctx, district)
 	}
 
 	doc.Unsettled = r.ProjectionError()

@@ -86,6 +86,7 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 	}
 
 	// The streams are filtered and sorted by the store, and start after the cursor. Do the same for the loaded cases.
+	// merge applies matchesQuery again; here it just leaves fewer cases to sort.
 	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool {
 		isOnEarlierPage := b.after != nil && !b.follows(*b.after, item.position)
 		return isOnEarlierPage || !matchesQuery(b.query, &item.View.Case)
@@ -108,7 +109,8 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	}
 	b.logCount = len(logs)
 
-	// The filter covers the whole lineage, because a desk inherits what the districts that it continues took in.
+	// The filter covers the whole lineage, because a desk inherits what the districts that it continues took in. That
+	// is today's lineage even in a query about the past, as it is for the desk's rights.
 	if b.query.TakenInBy != "" {
 		b.receivers, err = b.ForLookup().Districts.Logs(ctx, b.query.TakenInBy)
 		if err != nil {
@@ -123,7 +125,8 @@ func (b *builder) collect(ctx context.Context, district string) error {
 		}
 	}
 
-	// An empty worklist may mean that there is no such officer.
+	// An empty worklist may mean that there is no such officer, which is an error. One who has a post in a unit has
+	// a stream for it, even if they have no work, so they need no such check.
 	foundNothing := len(b.loaded) == 0 && len(b.streams) == 0
 	if b.query.Mine != "" && foundNothing {
 		if err := b.checkOfficerIsListed(ctx, logs); err != nil {
@@ -281,6 +284,7 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 	if err := b.collectByID(ctx, district, toLoad); err != nil {
 		return err
 	}
+	// This marks the keyed cases too, which does no harm: matchesText accepts those before it reads the mark.
 	for i := firstNew; i < len(b.loaded); i++ {
 		b.loaded[i].needsTextCheck = needsTextCheck
 	}

@@ -123,6 +123,7 @@ func (b *builder) collectElsewhere(ctx context.Context, district string, listed 
 	if err != nil {
 		return err
 	}
+	// The lineage and the province are today's. A query about the past skips the districts that did not exist yet.
 	for _, log := range b.Districts.ExistingDistricts(ctx, logs) {
 		if slices.Contains(listed, log) {
 			continue

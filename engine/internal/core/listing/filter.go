@@ -141,7 +141,8 @@ func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) 
 	}
 
 	own := item.Own
-	if own == nil { // an external case has no journal, and is in no loop
+	// An external case has no journal, and is in no loop. So it can match only a query that asks for Settled alone.
+	if own == nil {
 		settled := item.External.Settlement()
 		item.View.Settled = &settled.At
 		return !asksForLoops && b.matchesSettlement(settled), nil

@@ -98,8 +98,9 @@ func (l *Lister) Each(
 }
 
 // CountLogs counts the cases in each group of logs from their summaries, except confidential and [store.Uncounted]
-// ones, and returns the counts in the order of the groups. recounted replaces the counts of some logs, and may be nil.
-// If some logs do not answer, it returns the counts of the others together with the error.
+// ones, and returns the counts in the order of the groups. recounted, which may be nil, replaces the counts of logs
+// whose stored summaries will not do, because they are behind or the query is about the past. If some logs do not
+// answer, CountLogs returns the counts of the others together with the error.
 func (l *Lister) CountLogs(
 	ctx context.Context, groups [][]string, by store.Grouping, recounted map[string][]store.Count,
 ) ([][]store.Count, error) {

@@ -42,7 +42,7 @@ func (b *builder) collectByText(ctx context.Context, district string) error {
 		return err
 	}
 	if len(ids) > b.directBudget {
-		b.directBudget = 0
+		b.directBudget = 0 // the remaining districts then cost a search for one id, and are paged too if it finds any
 		return b.collectFromSummaries(ctx, district)
 	}
 
@@ -179,8 +179,9 @@ func (b *builder) matchesCode(code string) bool {
 // matchesText reports whether the text, if there is one, finds a collected case for this caller. A match on a personal
 // value counts only if the caller may read that value.
 func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
-	// Nothing is left to compare without a text, or if the text is neither a name nor the end of a number. A number,
-	// key, code or id is not personal, so a match on one needs no right.
+	// Nothing is left to compare without a text, or if Mine or IDs overrides it and so b.search is unset. Nor is there
+	// if the text is neither a name nor the end of a number: it then found the case by its key, code or id. Those are
+	// not personal, and neither is a number, so a match on one needs no right.
 	hasTerms := b.query.Text != "" && b.search != store.SearchTerms{}
 	if !hasTerms || b.matchesNumber(item.View) {
 		return true, nil

@@ -103,7 +103,8 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		filter.Changed.From = b.settledFrom
 	}
 
-	// Overdue cases come before all that a stream yields, so after one of them it starts at its beginning.
+	// In the order by urgency, overdue cases come before all that a stream yields. If the previous page ended with one
+	// of them, the stream starts at its beginning.
 	if b.after != nil && !b.after.isOverdue {
 		filter.After = b.pageKey(*b.after, district)
 	}

@@ -93,7 +93,8 @@ func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.D
 	}
 
 	for _, name := range names {
-		// The district has cases of a procedure only if it has ever run a version, or may be asked for that opinion.
+		// Skip the procedures that the district has never run, to save a query for each. An opinion is the exception if
+		// other districts may ask this one: its case is opened here, under a procedure that the asking district runs.
 		adoptedName, opinion := procedure.SplitOpinion(name)
 		mayBeAsked := opinion != "" && len(district.Organisation().Answers()) > 0
 		if !mayBeAsked && len(district.Register.Timeline.Versions(adoptedName)) == 0 {
@@ -242,7 +243,9 @@ func (w *workload) whyWithoutOwner(item *Item) view.Why {
 	mayNeedTakeOver := holder.Returned && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
 
 	// Whoever leads the unit sees the cases that would otherwise lie unattended: nobody has the role, the officer is
-	// away without a substitute, or nobody has claimed the case although it is ready to be worked on.
+	// away without a substitute, or nobody has claimed the case although it is ready to be worked on. The first two
+	// also hold for a leader who asked for this opinion, and who may still assign it. IsCovered is true for an
+	// unclaimed case. An ended case has no holder, and so no leader; isOpen just spells that out.
 	switch {
 	case holder.Vacant && w.leads(holder.Unit):
 		return view.WhyVacant

@@ -92,6 +92,8 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]Found, error) {
 		scopes = append(scopes, allDistricts)
 	}
 
+	// The first three count as one way, so that a key in the request's district wins over a number in another.
+	// childrenByNumber comes after them, because it looks for the parent in every district.
 	finders := []caseFinder{
 		firstOf(f.casesByID, f.casesByNumber, f.casesByTypedKey),
 		f.childrenByNumber,
@@ -325,7 +327,8 @@ func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logListe
 	return found, nil
 }
 
-// ambiguousCase returns the error for a ref that fits several cases.
+// ambiguousCase returns the error for a ref that fits several cases. Each has a row and a number, because a look-up
+// finds an external case only as its single match.
 func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []Found) error {
 	var labels []string
 	for _, found := range matches {
@@ -395,7 +398,7 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 		logs = slices.DeleteFunc(logs, func(log string) bool { return !slices.Contains(within, log) })
 	}
 
-	// No desk takes a child case in, and looking it up would read its parent.
+	// No desk takes a child case in. Looking one up would load its parent, which the desk may have no right to see.
 	if number, _ := store.ParseNumber(ref); isChildNumber(number) {
 		return nil, nil
 	}

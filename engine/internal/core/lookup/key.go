@@ -163,7 +163,8 @@ func (f *Finder) CheckKey(ctx context.Context, district, key, commandID string) 
 	// would tell whether that case exists.
 	looksLikeNumber := hasFormOfNumber(key, officeCode) || confidentialNumber.MatchString(key)
 
-	// A case that is hidden from the caller counts too: for others the key would lead there.
+	// The form does not catch the id of a case, or a number under an earlier office code or from a district that this
+	// one continues. A case that is hidden from the caller counts too: for others the key would lead there.
 	logs := func() ([]string, error) { return f.Districts.Logs(ctx, district) }
 	found, err := firstOf(f.casesByID, f.casesByNumber)(ctx, key, logs)
 	if err != nil {
