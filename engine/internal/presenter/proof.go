@@ -32,7 +32,8 @@ func Proved(proof *view.CaseProof, state *register.State, entries []casefile.Ent
 		if timer.Limit.Unit != 0 { // a limit that lasts until a date, or is stated only in words, has no length
 			limit.Length = timer.Limit.Text().In(lang)
 		}
-		// The procedure is rebuilt from as much of the proof as could be read, so it may lack the clock.
+		// The check of a proof compares the hash of its definition, but does not parse it. So in a proof that its maker
+		// has sealed, the entries may name a clock that the definition lacks.
 		if clock := proved.Machine.Clock(timer.Name); clock != nil {
 			limit.Basis = clock.Basis
 		}
@@ -145,7 +146,7 @@ func (t provedTexts) list(path string) (all []string) {
 
 // machine returns the procedure with a canonical form and these texts, as far as it is needed to describe entries.
 // It has titles and the types of fields, but no rules. A name stands in for a missing title, except that a state tries
-// its duty first, and the procedure's own title stays empty.
+// its duty first, and the procedure's own title stays empty, for [Case.provedSummary] to take the name from the case.
 func (t provedTexts) machine(canonical string) *procedure.Machine {
 	var form struct {
 		Roles, Documents []string

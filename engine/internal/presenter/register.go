@@ -252,6 +252,7 @@ func (r *changeDescriber) describeFact(change *register.Change) (string, error) 
 		// A removal needs no wording, because loading a file keeps the districts that are continued already.
 		return r.Say("continues ") + titleOf(r.units, change.Key), nil
 	case organisation.ContinuedByFact:
+		// This fact is removed when the successor is merged in turn: the district then becomes part of the newest one.
 		return r.Say("part of ") + titleOf(r.units, change.Key) + textIf(isRemoved, r.Say(": removed")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", change.Position, change.Kind)
@@ -462,7 +463,8 @@ func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string 
 }
 
 // Renamed describes how the title of a district and the details of some officers differ. It spells out no login or
-// address: a scheduled plan stores these texts, and erasing an officer removes only their names from them.
+// address: a scheduled plan stores these texts, and erasing an officer removes only their names from them. That
+// includes the name in lists, which the erasure recognises by the marks «» around it.
 func Renamed(before, after *Names, officers []string) []i18n.Text {
 	var changes []i18n.Text
 	if before.District != after.District {

@@ -69,8 +69,12 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	switch kind {
 	case view.SlipReceipt:
 		// The receipt of the opening or of the first step shows a confirmed, earlier time of receipt, and the due date
-		// that follows from it. Any other receipt after the opening is dated when the applicant came, or else when the
-		// voided case that this one replaces was received, or else by its own entry.
+		// that follows from it. A receipt of a later step, as for a supplement, must not promise that date again,
+		// because the clock may have paused or restarted since.
+		//
+		// Any other receipt after the opening is dated when the applicant came, or else by its own entry. In a case
+		// that replaces a voided one, the receipt of that one stands in for the entry's time, so that the applicant
+		// keeps the original date. This does not distinguish the first receipt from a later one.
 		if isReception := entry.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
 			due = cmp.Or(c.backdatedDue(), due)
 		} else if entry.Kind != casefile.Opened {

@@ -147,13 +147,16 @@ func (b *timelineBuilder) addSegment(segment view.TimelineSegment, route history
 	isSameLane := last.Lane == segment.Lane
 	switch {
 	case isSameVisit && isSameLane && last.Title == segment.Title && last.To.Equal(segment.From):
+		// An entry such as a note or a claim does not split the segment. A new visit does, even to the same step.
 		last.To = segment.To
 	case last.Kind == view.SegmentWaiting && isSameLane && last.From.Equal(segment.From):
 		// The wait took no time, as when the answers had already come.
 		segment.Returned = last.Returned
 		*last = segment
 	default:
-		isForwardedBack := route == history.Forwarded && segment.Lane < last.Lane // lanes are in the order of first use
+		// A forward is no return by its route. But lanes are in the order of first use, so one to an earlier lane gives
+		// the case back to a unit that had it before, and is drawn as a return.
+		isForwardedBack := route == history.Forwarded && segment.Lane < last.Lane
 		segment.Returned = route.IsReturn() || isForwardedBack
 		b.Segments = append(b.Segments, segment)
 	}
@@ -220,6 +223,7 @@ func (b *timelineBuilder) addGapAtOtherDesk(e *history.Entry) {
 		Title: b.c.say("Received, but not yet entered"),
 	}
 
+	// addTimeUsed finds a lane by its unit, and this lane has none, so its time is counted here.
 	lane := &b.Lanes[segment.Lane]
 	used := b.c.History.Calendar.Between(segment.From, segment.To)
 	lane.Used += used

@@ -30,11 +30,12 @@ func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []sto
 			Name:  store.SearchPrefix + fieldExactMark + name,
 			Value: []byte(FieldSearchText(name, value)),
 		})
-		// A value without letters or digits has no words, and is found only by its exact text.
+		// A value without letters or digits has no words, and is found only by its exact text. The words in reverse
+		// are left out: they serve to find a person by the last word of a name, and a searchable field is not personal.
 		if words := SearchValues(name, value); len(words) > 0 {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldWordsMark + name,
-				Value: words[0].Value, // the words in order, not in reverse
+				Value: words[0].Value,
 			})
 		}
 	}

@@ -388,7 +388,7 @@ func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.Priv
 // searchValuesOfOne returns the search values for one private value of an entry. Only the applicant, documents, and
 // fields that hold a string or a personal number have any.
 func searchValuesOfOne(m *procedure.Machine, e *casefile.Entry, private store.PrivateValue) []store.PrivateValue {
-	if len(private.Value) == 0 { // it is only a salt, and has nothing to search by
+	if len(private.Value) == 0 { // the store allows a salt without a value, which has nothing to search by
 		return nil
 	}
 	if private.Name == ApplicantName {

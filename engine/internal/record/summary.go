@@ -54,7 +54,7 @@ func FullSummary(
 	if result := counted.Result; !result.At.IsZero() {
 		summary.Settled = result.At
 		summary.SettledLate = result.IsLate
-		summary.Month = result.Month + " " + result.Unit
+		summary.Month = result.Month + " " + result.Unit // [store.Group.Settlement] splits them again
 	}
 	return summary, err
 }

@@ -82,7 +82,11 @@ func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string 
 		if name, ok := stored.names[inForce.commitment]; ok {
 			return name
 		}
-		since = inForce.at // a finding can arise after its officer has left
+
+		// The record is an erasure, or its name is not stored. The officer may have left before the instant, as when a
+		// finding about their work arises later. So look for a departure from this record on, or else the name of the
+		// next person with their id would appear in that finding.
+		since = inForce.at
 	}
 	if commitsTo(earlier, stored.last) { // the names were read before the newest was stored
 		return stored.names[stored.last]

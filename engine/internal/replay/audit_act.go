@@ -168,6 +168,7 @@ func (ca *caseAudit) isRecountedBy(rec *register.Record) bool {
 func (ca *caseAudit) calendarActs() []act {
 	// A case that replaces a voided one counts from the receipt of that one.
 	from := cmp.Or(ca.c.Predecessor.Receipt, ca.c.Arrived)
+	// The last entry may be later than now, because the clock of its writer may be ahead of the auditor's.
 	to := calendar.Later(ca.now, ca.c.At)
 	if ca.c.Ended() {
 		to = ca.c.Visit.Stopped

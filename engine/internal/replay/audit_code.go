@@ -18,13 +18,15 @@ type procedureCopy struct {
 
 // findCopies returns the copies among a district's adoptions, by procedure. A copy got a code that another procedure
 // had already. Procedures that got a code at the same instant are variants, and that code makes neither a copy of the
-// other.
+// other. Copies matter because a district could otherwise lengthen a limit unseen, by adopting the same procedure under
+// a new name, which has no earlier version to compare with.
 func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 	namesByCode := map[string][]string{}      // the procedures that have had a code
 	firstAdoption := map[[2]string]adoption{} // by procedure and code
 	for _, name := range slices.Sorted(maps.Keys(adoptions)) {
 		for _, adopted := range adoptions[name] {
 			for code := range strings.SplitSeq(adopted.machine.Code, ", ") {
+				// A procedure without a code gives one empty string, which must not link it to others without one.
 				if code != "" && !slices.Contains(namesByCode[code], name) {
 					namesByCode[code] = append(namesByCode[code], name)
 					firstAdoption[[2]string{name, code}] = adopted

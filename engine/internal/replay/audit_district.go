@@ -115,7 +115,7 @@ func (a *audit) auditRegister() error {
 	if broken, ok := errors.AsType[*journal.ChainError](err); ok {
 		return a.discrepancy("", broken.Seq, broken.Reason)
 	}
-	if err != nil {
+	if err != nil { // With documents no other error, but one must not let the register pass
 		return a.discrepancy("", size, journal.Unreadable(err))
 	}
 
