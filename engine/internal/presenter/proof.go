@@ -195,6 +195,5 @@ func (t provedTexts) machine(canonical string) *procedure.Machine {
 			machine.Events = append(machine.Events, procedure.Named{Name: event, Title: title("events", event)})
 		}
 	}
-	slices.SortFunc(machine.Events, func(a, b procedure.Named) int { return cmp.Compare(a.Name, b.Name) })
 	return machine
 }
