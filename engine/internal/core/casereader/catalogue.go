@@ -57,7 +57,7 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 			return doc, err
 		}
 		// A version that some district still runs is shown as in use, even if another has withdrawn it. Otherwise it
-		// may have been withdrawn from all districts at once, or by a single one, as by going back to an earlier version.
+		// may have been withdrawn from all districts, or by one that went back to an earlier version or none.
 		if isUnused := len(version.Districts) == 0; isUnused {
 			version.IsWithdrawn = withdrawals.Has(listed.Name, listed.Version) ||
 				isWithdrawnInAny(titled, listed.Name, listed.Version, highest[listed.Name])
