@@ -91,6 +91,7 @@ func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspect
 
 	// One survey serves both kinds of query. If the query names a finding, Between is empty and matches no handover.
 	rounds := &roundFinder{between: query.Between, designed: query.Designed}
+	// MinCases must not be 0: survey.report ranks the units, and compareEnoughCases divides by it.
 	period := ReportQuery{From: query.From, To: query.To, Designed: query.Designed, MinCases: 1}
 	surveyed, err := call.survey(ctx, described, &period, &finding.Survey{Each: rounds.add})
 	if err != nil {
@@ -126,6 +127,7 @@ func (c *call) resolveInspection(ctx context.Context, d *presenter.District, que
 
 	case query.Finding == "" && units[0] != "" && units[1] != "":
 		for i := range units {
+			// Only the unit is looked up. The procedure, the state and the officer are left empty.
 			if err := c.Find.ResolveFilters(ctx, d.Register.District, new(""), new(""), &units[i], new("")); err != nil {
 				return err
 			}

@@ -149,7 +149,7 @@ func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID
 				return nil, err
 			}
 			// A case that was opened after the period may count from a receipt within it, which only its row shows. An
-			// open one is selected whatever its receipt: see logQuery.withLater.
+			// open one is selected whatever its receipt, because a report also counts the cases that are late now.
 			hasEnded := summary.Outcome != ""
 			if hasEnded && summary.Opened.After(r.to) {
 				later = append(later, summary.Case)
@@ -197,7 +197,8 @@ func (q *logQuery) selects(c *casefile.Case) bool {
 	return q.withLater && (!c.Ended() || !c.CountsFrom().After(q.to))
 }
 
-// read visits the records of the selected cases.
+// read visits the records of the selected cases. To save a read of the store for each case, it streams the part of the
+// log that was written in the period, and takes the records before and after that part from the journals.
 func (r *periodReader) read(ctx context.Context) error {
 	firstID, first := r.firstFiled()
 	if first == nil {

@@ -117,13 +117,13 @@ func newNetworkLevel(traffic *finding.LevelTraffic, minCases int) NetworkLevel {
 
 	for _, fanOut := range traffic.Network.FanOuts() {
 		if member := &doc.Members[memberIndex[fanOut.Unit]]; member.Cases >= minCases {
-			member.Entropy = new(float64(fanOut.Entropy) / 1000)
+			member.Entropy = new(float64(fanOut.Entropy) / 1000) // from thousandths of a bit
 		}
 	}
 	// Betweenness follows every edge, even that of a single handover, and is ranked among members of the same role.
 	for _, centrality := range traffic.Network.Centralities(1, traffic.Role) {
 		member := &doc.Members[memberIndex[centrality.Unit]]
-		member.Betweenness = float64(centrality.Betweenness) / 1e6
+		member.Betweenness = float64(centrality.Betweenness) / 1e6 // from millionths
 		member.Rank = centrality.Rank
 		member.Peers = centrality.Peers
 	}

@@ -145,7 +145,8 @@ func (o *overview) catchUp(ctx context.Context) error {
 	for _, log := range progress {
 		shouldRecount := log.End <= budget || o.isOfPast()
 		isObsolete := false
-		// After an upgrade a log gets a larger budget, because its obsolete summaries may not be shown instead.
+		// After an upgrade a log gets a larger budget, because its obsolete summaries may not be shown instead. A log
+		// that is recounted anyway needs no such test, since recount notices obsolete summaries itself.
 		if !shouldRecount {
 			if isObsolete, err = o.Node.Summaries.HasObsolete(ctx, log); err != nil {
 				return errmap.Wrap(err)
@@ -303,6 +304,7 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 		figures.External.Overdue += system.Overdue
 	}
 	// Each district loads its own lists on its own days, so the systems of several cannot be shown as one set.
+	// Without a system, Systems stays nil instead of becoming an empty slice.
 	if len(o.districts) == 1 && len(systems) > 0 {
 		o.doc.Systems = systems
 	}
@@ -452,6 +454,7 @@ func (o *overview) addLoop(ctx context.Context) error {
 	})
 
 	var loops []view.Loop
+	// To test whether a case circulates, the list loads its History, which Loop needs too.
 	query := engine.Query{Own: true, Circulating: true}
 	err := o.List.Each(ctx, worst.District, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
 		// Cases is 0 if the loop is not one between two units, which is the only kind that the overview shows.

@@ -28,7 +28,8 @@ func singleOut(doc *City, blamed map[string]bool) {
 		// Open cases in which an office is late count as late results, so that a district does not look better for
 		// leaving them open.
 		average.Settled += total.Overdue
-		// A district that is named for its lateness must not be praised in the same overview.
+		// A district that is named for its lateness must not be praised in the same overview. Nor is one of the worst,
+		// which districts with more overdue cases may have pushed off the short list to follow up.
 		for _, d := range doc.Districts {
 			if !slices.Contains(worst, d.District) && !slices.Contains(doc.FollowUp, d.District) {
 				candidates[d.District] = d.Plus(Punctuality{Settled: d.Overdue})

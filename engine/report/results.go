@@ -152,6 +152,7 @@ func (o *overview) countResults(ctx context.Context, districts []string, all map
 			for _, district := range batch {
 				results, sum := resultsIn(counts[district])
 				all[district] = results
+				// An overview of few districts does not use the cached results, but refreshes them for one of many.
 				if !o.isOfPast() {
 					o.cache().Put(district, &districtResults{results: results, sum: sum, readAt: o.At})
 				}

@@ -39,7 +39,8 @@ func readOrReuse[T any](
 	usesCache := mayLag && !o.isOfPast()
 	shared := cache.Shared[string, kept[T]](&o.Today.Node.Caches)
 	last, ok := shared.Get(district)
-	// A cached value serves only the period for which it was read.
+	// A cached value serves only the period for which it was read. Without Abs, it would outlast keptTTL for as long as
+	// its time lay in the future, as it does after the clock is set back.
 	isCurrent := ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < keptTTL
 	if usesCache && isCurrent {
 		return last.value, nil
@@ -168,6 +169,7 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 	}
 
 	from, to := o.bounds(district)
+	// IDs must not be nil even if there is no case to review, because nil would select every case.
 	query := engine.Query{IDs: []string{}, Own: true, Order: view.ByDue}
 	for _, log := range logs {
 		ids, summaries, err := o.casesToReview(ctx, log, from, to)
@@ -225,6 +227,7 @@ func (o *overview) casesToReview(
 		ids = append(ids, id.String())
 	}
 
+	// The open cases are not limited to the period, because one that is late now costs a unit its praise in any period.
 	open := store.SummaryQuery{District: log, Status: store.Open, Order: store.ByDue}
 	ended := store.SummaryQuery{
 		District: log,

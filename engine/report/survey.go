@@ -71,6 +71,7 @@ func (c *call) survey(
 		defer progress(0) // 0 tells the receiver that the reading has ended
 	}
 
+	// The district comes before its predecessors, because its cases may replace voided cases of theirs.
 	lineage := append([]*register.State{district.Register}, district.Continued...)
 	for _, state := range lineage {
 		base.Register = surveyedRegister{State: state, survey: surveyed}

@@ -138,6 +138,7 @@ func (s *survey) addPraised(doc *DistrictReport, external []presenter.ExternalCa
 		}
 	}
 
+	// No result is from before the period by now, so the range of months needs no start.
 	lastMonth := view.MonthOf(s.Calendar().DateOf(s.To))
 	units, sum := resultsByUnit(s.District, results, "", lastMonth)
 	doc.Praised = praised(faultlessUnits(units, blamed), sum)
@@ -202,6 +203,8 @@ func (s *survey) addCases(doc *DistrictReport) {
 	}
 
 	caseRef := func(id, procedure string) CaseRef {
+		// A finding may concern an uncounted case, such as a voided one, of a procedure that is no longer run. Nothing
+		// has supplied a title for that.
 		title := cmp.Or(titles[procedure], procedure)
 		return CaseRef{Case: id, CaseNumber: s.numbers[id], Procedure: procedure, ProcedureTitle: title}
 	}
@@ -290,6 +293,7 @@ func (s *survey) addBacklogs(doc *DistrictReport) {
 		}
 		i := indexOrLen(doc.Vacant, func(v Vacancy) bool { return v.Unit == queue.Unit && v.Role == queue.Role })
 		if i == len(doc.Vacant) {
+			// The role has no title if it is only in a procedure, or a version, that the district no longer runs.
 			doc.Vacant = append(doc.Vacant, Vacancy{
 				Unit:      queue.Unit,
 				UnitTitle: s.unitTitleAtEnd(queue.Unit),
@@ -374,7 +378,8 @@ func (s *survey) addUnjudged(doc *DistrictReport) {
 		}
 
 		row := &doc.Unjudged[i]
-		// An empty unit means the district as a whole, which gets a row but adds no unit to it.
+		// An empty unit means the district as a whole, which gets a row but adds no unit to it. A unit can come twice
+		// in a quarter, because the detectors start afresh when the indicators change, and in each log of a lineage.
 		if skipped.Unit != "" && !slices.Contains(row.Units, skipped.Unit) {
 			row.Units = append(row.Units, skipped.Unit)
 			row.UnitTitles = append(row.UnitTitles, s.unitTitleAtEnd(skipped.Unit))

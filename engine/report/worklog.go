@@ -113,6 +113,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog
 			return WorkLog{}, err
 		}
 		all = append(all, items...)
+		// The district's own log comes first, so a predecessor's name for the officer is only a fallback.
 		officerName = cmp.Or(officerName, described.NameAt(officer, to))
 	}
 

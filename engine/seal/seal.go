@@ -173,7 +173,8 @@ func Parse(text string) (Seal, error) {
 		return Seal{}, errSignature
 	}
 
-	// Package note accepts several spellings of one signature in base64, but a seal must have only one text.
+	// Package note ignores the unused bits in the last base64 digit of a signature. Refuse a text in which they are
+	// set, or somebody without the key could change that digit and still have a valid seal.
 	if _, err := base64.StdEncoding.Strict().DecodeString(signed.Sigs[0].Base64); err != nil {
 		return Seal{}, errForm
 	}

@@ -42,8 +42,8 @@ func (g *grant) isReplacedBy(other grant) bool {
 
 // Alerts returns alerts about the expiry of tokens that have not been replaced, in all reachable districts. An alert is
 // due 14 days before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long again
-// afterwards, unless the token is revoked, is replaced or is of no use for another reason. The alert for a token that
-// lives less than a week only counts down to the expiry, and then ends. Alerts checks no right and writes nothing.
+// after the expiry, unless the token is revoked, is replaced or is of no use for another reason. The alert for a token
+// that lives less than a week only counts down to the expiry, and then ends. Alerts checks no right and writes nothing.
 func (a *Access) Alerts(ctx context.Context) ([]view.Alert, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
@@ -115,7 +115,8 @@ func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) b
 		return false
 	}
 
-	// A district that has moved to another database took its tokens along.
+	// A district that has moved to another database took its tokens along. checkToken refuses them too, but this test
+	// reads nothing from the store, and so cannot fail.
 	if meta := a.host.Node.Registers.LastMetadata(token.district); meta != nil && meta.HasLeft {
 		return false
 	}

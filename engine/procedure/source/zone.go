@@ -40,7 +40,8 @@ func (z zoneName) copyTo(data *calendar.Data) bool {
 			return true
 		}
 
-		// On the last day of a leap year the bound may not lie ahead, so always advance by at least an hour.
+		// Where a zone follows a yearly rule, ZoneBounds ends each year after 365 days. On the last day of a leap year
+		// that bound does not lie ahead, so advance by at least an hour, or the loop would not end.
 		at = calendar.Later(nextChange, at.Add(time.Hour))
 		// A bound may change only the zone's abbreviation, or nothing. The calendar needs just the changes of offset.
 		if _, seconds := at.Zone(); seconds != offsetSeconds {
