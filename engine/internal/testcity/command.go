@@ -169,8 +169,9 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 			cmd.Values = map[string]string{engine.Reason: "so"}
 		}
 
-		// Recent cases get the commands, so that some advance far while the older ones are left lying. The moves are
-		// drawn without regard to the case's state, so refusals are expected.
+		// Recent cases get the commands, so that some advance far while the older ones are left lying. Every other
+		// command picks among the last 15 instead of the last 5, so a case that has lain for a while may still get one.
+		// The moves are drawn without regard to the case's state, so refusals are expected.
 		recent := min(len(ids), 5+i%2*10)
 		id := ids[len(ids)-1-random.IntN(recent)]
 		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, engine.ErrRefused) {

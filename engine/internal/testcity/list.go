@@ -9,7 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 )
 
-// OfficialLists returns the lists of external cases from Monday to Wednesday, 2 to 4 March 2026.
+// OfficialLists returns the lists of external cases from Monday to Wednesday, 2 to 4 March 2026. Case 0001 goes to
+// another unit and back, and becomes overdue. Case 0002 waits for documents, and is then missing from the last list.
+// Case 0003 ends in time. Case 0004 is new on Wednesday, and its due date has a time of day. The codes have two forms,
+// which both name the system H47.
 func OfficialLists() []externallist.List {
 	first := calendar.DateOf(2026, time.March, 2)
 	at := func(day int, clock int) externallist.Moment {

@@ -49,6 +49,8 @@ func PartTexts() map[string]string {
       studied: {title: Đã có kết quả | Studied, after: all children, to: asked}
   agreed:`,
 	).Replace(study)
+	// The permit's clock is not paused while the opinions are awaited. The applicant then keeps the promised date, and
+	// tests can check that a child's request for documents does not move it.
 	permit := strings.NewReplacer(
 		"    moves:\n      answered:", `      second: {procedure: opinion, at: police, with: {question: form, about: name}}
     moves:
