@@ -328,6 +328,7 @@ func (r *round) describeAlert(a alert, lang i18n.Lang) accountNotification {
 		about.to = leave.To
 	}
 	for _, id := range a.Units {
+		// The round read the register before the alerts, so it may not know a unit that has just been added.
 		title := id
 		if unit := r.district.Unit(id); unit != nil {
 			title = unit.Title.In(lang)

@@ -226,12 +226,13 @@ func (nf *notifier) readWithParts(ctx context.Context, key store.Key, lang i18n.
 // inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
 // can no longer be taken back.
 func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) error {
+	// After a merger the case stays in its old log, but the successor's name and working hours apply to the message.
 	district, _, err := nf.Districts.LineageOf(ctx, delivery.District)
 	if err != nil {
 		return err
 	}
 	sending := &round{notifier: nf, districtID: district}
-	if _, err := sending.begin(ctx); err != nil {
+	if _, err := sending.begin(ctx); err != nil { // its cache of registers is not needed: readWithParts makes one
 		return err
 	}
 
@@ -257,7 +258,9 @@ func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) 
 		return &subscription.PostponedError{Until: now.Add(unreadPartPause)}
 	}
 
-	// A rejected message is not sent again. Its dead letter stays for as long as that message is owed.
+	// A rejected message is not sent again. Its dead letter stays for as long as that message is owed. Otherwise the
+	// letter is outdated, as after a correction of the address, and is dropped even if another message is owed now.
+	// If that one is rejected too, tellApplicant stores a new letter.
 	isOwed := addressee.isOwedNotification(now)
 	if isOwed && !addressee.told.RejectedAt.IsZero() {
 		return nil
@@ -438,7 +441,7 @@ func (nf *notifier) willBeTold(ctx context.Context, key store.Key) (bool, error)
 	if errors.Is(err, errs.ErrUnavailable) {
 		return false, err
 	}
-	if err != nil { // a damaged case gets no message, and must not prevent the approval
+	if err != nil { // a case whose history cannot be read gets no message, and must not prevent the approval
 		return false, nil
 	}
 	a, err := nf.applicantOf(ctx, d)

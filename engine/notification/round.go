@@ -57,7 +57,7 @@ func (r *round) begin(ctx context.Context) (context.Context, error) {
 // restore, or once it has left for another database.
 func (r *round) run(ctx context.Context) error {
 	ctx, err := r.begin(ctx)
-	if errors.Is(err, errs.ErrNotFound) { // the directory may list a district that does not exist
+	if errors.Is(err, errs.ErrNotFound) { // the directory may list a district whose first record was never stored
 		return nil
 	}
 	if err != nil {

@@ -154,6 +154,8 @@ type difference struct {
 // owed. Its topic is "" if there is none. The case must have its personal values if its contact has changed.
 func (i *informed) differenceTo(current status, presented *presenter.Case, progress *view.Progress) difference {
 	owed := difference{topic: current.Topic}
+	// If the promised date is no longer that on the receipt, as after an apology, the message must say so. A plain
+	// status would give the date without saying that it replaces the other.
 	if current.isInProgress() && progress.PromisedBefore != nil && isDateReliable(progress) {
 		owed.topic = view.TopicNewDate
 	}
@@ -188,6 +190,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		told = onReceipt
 	}
 
+	// If a part asks for documents, Seq is an entry of that part's journal, and may equal told.Seq by chance.
 	isSameResult := told.Ending == "" && told.Seq == current.Seq && current.Part == ""
 	switch {
 	case current.follows(told, presented, progress):

@@ -164,7 +164,7 @@ func (n *workNotification) sentencesAbout(p *view.Printer, item workItem) []stri
 	case c.Outcome != nil: // the case has ended, so nothing is left to do
 	case item.Topic == view.TopicLate && c.Holder != nil: // a head needs to know whom to ask, not what the step is
 		sentences = append(sentences, p.Say("now with ")+c.Holder.Label())
-	case c.Duty != nil || c.StateTitle != "":
+	case c.Duty != nil || c.StateTitle != "": // an external case has no duty, only the status in its list, if any
 		sentences = append(sentences, p.Say("to do: ")+view.Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
 	}
 
