@@ -106,7 +106,8 @@ func (f *File) addUnitParts(all map[part]any) {
 	}
 }
 
-// addOfficerParts adds the personal details of each officer, and all their posts as one part.
+// addOfficerParts adds the personal details of each officer, and all their posts as one part. So two files that move
+// an officer to different units conflict, where a merge would give the officer both posts, which neither file meant.
 func (f *File) addOfficerParts(all map[part]any) {
 	posts := map[string]map[string]any{} // by officer and unit
 	for _, u := range f.Units {
