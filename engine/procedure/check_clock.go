@@ -21,6 +21,9 @@ func (s clockSpan) everStarts() bool { return slices.Contains(s.on, true) }
 // checkClockSpans computes the span of each clock. It reports clocks that never start (C24),
 // waiting states without a limit in which a clock runs (C37), triggers on a clock that is never on in
 // their state (C16), and clocks that stop in a working state where no other runs (C41).
+//
+// A wait without a limit, such as for a result to be collected, may last any time. A clock that ran on there would make
+// the case overdue although the office owes no work.
 func (c *compiler) checkClockSpans(g *graph) []clockSpan {
 	spans := make([]clockSpan, len(c.m.Clocks))
 	for i, clock := range c.m.Clocks {
@@ -41,7 +44,7 @@ func (c *compiler) checkClockSpans(g *graph) []clockSpan {
 			}
 		}
 
-		if g.reached[s] {
+		if g.reached[s] { // no clock is on in an unreachable state (C08), so its triggers would be reported too
 			c.checkExpiryTriggers(state, s, spans)
 		}
 	}
@@ -151,14 +154,16 @@ var unitLengths = map[calendar.Unit]int64{
 func (l Limit) Length() int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
 
 // checkDesignedPaths warns if the longest designed path under a clock exceeds the clock's limit
-// (C35). A designed path visits no state twice and uses no return, no move of everywhere and no
-// move that extends the clock. Each state counts with the limit that [pathSearch.stateLimit] gives it.
+// (C35). A designed path is that of a case in which nothing goes wrong, which is what the limit was set for. It visits
+// no state twice and uses no return, no move of everywhere, such as a withdrawal, and no move that extends the clock.
+// Each state counts with the limit that [pathSearch.stateLimit] gives it.
 //
 // It is no error, because published procedures do it. The clock binds all the same.
 func (c *compiler) checkDesignedPaths(g *graph, spans []clockSpan) {
 	for i, clock := range c.m.Clocks {
 		for index, guarded := range clock.Within.Limits {
-			// An until limit has no length to compare with, and an invalid limit is reported as C04.
+			// An until limit has no length to compare with. An invalid limit normally prevents the graph checks (C04),
+			// but gets here if the parser reported it under another code, such as C38.
 			limit := guarded.Limit
 			if limit.Until != "" || limit.Check() != nil {
 				continue
@@ -443,6 +448,7 @@ func (c *compiler) checkWarnings(path string, warnings []Warning, allowance Allo
 		c.fault("C04", path, "warn_at", wantWarnable)
 		return
 	}
+	// The search for a case's next alarm goes through each warning of a timer, so their number is bounded.
 	if len(warnings) > maxWarnings {
 		c.fault("C04", path, "warn_at", wantWarnings)
 	}
@@ -495,7 +501,8 @@ func (c *compiler) checkClocks() {
 			c.checkStateName(at, name)
 
 			// A clock that runs until a date cannot pause at all, because a pause would not move the date. Nor may a
-			// clock pause where the office works, which would hide the office's own time.
+			// clock pause where the office works, which would hide the office's own time. That includes a state with
+			// a task, whose definition has no waits_for. checkStateName has reported an unknown state.
 			state := c.def.State(name)
 			doesNotWait := state != nil && state.WaitsFor == ""
 			if clock.Within.hasUntil() || doesNotWait {
@@ -508,6 +515,8 @@ func (c *compiler) checkClocks() {
 		if len(starts) == 0 && c.def.Open != nil { // the clock starts at the opening
 			starts = c.def.Open.destinations()
 		}
+		// Stopping takes precedence over starting, so a start in such a state would have no effect. In a state that
+		// pauses it, the clock would run all the same, because a case does not pause a run that it has just started.
 		stopsOrPauses := func(state string) bool {
 			return slices.Contains(clock.Stops, state) || slices.Contains(clock.PausedIn, state)
 		}
@@ -530,6 +539,8 @@ func (c *compiler) checkExtensions(state *StateDef, move *Move) {
 			extended = clock.Within
 		}
 
+		// An extension is added to the count of the limit, so 5 days cannot be added to 10 working days. A share has no
+		// fixed count, because a case works it out from the total. The move can extend the total instead.
 		isOtherKind := func(l LimitDef) bool {
 			return l.Limit.Unit.Kind() != extension.Limit.Unit.Kind() || l.Limit.IsShare()
 		}

@@ -87,7 +87,8 @@ func (c *compiler) checkSupplements(g *graph) {
 
 	for s, state := range g.states {
 		hasTrigger := slices.ContainsFunc(state.Moves, func(m *Move) bool { return m.triggeredBy(TriggerSupplied) })
-		// A state may also wait for the applicant without a request, as when a result is to be collected.
+		// A state may also wait for the applicant without a request, as when a result is to be collected. And a request
+		// may lead to a state in which the office works on meanwhile. Neither is held to a single move onward.
 		waitsForDocuments := requested[s] && state.WaitsFor == WaitsForApplicant
 		if !hasTrigger && !waitsForDocuments {
 			continue
@@ -131,6 +132,8 @@ func (c *compiler) checkReturns(g *graph) {
 				continue
 			}
 
+			// A return leads to a state in which the case can have been before, so there must be a way to it without
+			// this move. Another branch of the same move to the same state is no such way.
 			isOtherEdge := func(other edge) bool { return other.move != e.move || other.to != e.to }
 			hasOtherPath := g.reach(g.starts(), isOtherEdge)[e.to]
 			if !hasOtherPath {
@@ -156,6 +159,7 @@ func (c *compiler) checkNotBy(g *graph) {
 		}
 	}
 
+	// Each copy reports the same fault, and sortFaults removes the repeats.
 	for _, state := range g.states {
 		for _, move := range state.Moves {
 			for _, event := range move.NotBy {
@@ -199,7 +203,7 @@ func (g *graph) canPrecede(target int, event string) bool {
 }
 
 // checkJoins reports moves that wait for children when none was opened (C16), and children
-// that no later move waits for (C31).
+// that no later move waits for (C31). Without such a move, a case could end before its child has answered.
 func (c *compiler) checkJoins(flow *graph) {
 	waitsForChildren := func(m *Move) bool { return m.triggeredBy(TriggerAllChildren, TriggerAnyChild) }
 
@@ -242,6 +246,7 @@ func (c *compiler) checkUsed() {
 	for _, clock := range c.m.Clocks {
 		used.addAllowance(clock.Within)
 	}
+	// A missing opening normally prevents the graph checks (C04), but not if the parser reported it under another code.
 	if c.m.Open != nil {
 		used.addMove(c.m.Open)
 	}
@@ -272,7 +277,7 @@ type usedNames struct {
 }
 
 // addState adds the names that a state uses: in its roles, its limits, its children and its moves. It does not read
-// what a move issues.
+// what a move issues. Issuing a document hands over a file and brings none in, so one that is only issued gets C36.
 func (u *usedNames) addState(state *State) {
 	u.roles = append(u.roles, state.Owner)
 	u.roles = append(u.roles, state.ForwardTo...)

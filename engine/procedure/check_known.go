@@ -15,7 +15,7 @@ func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 //
 // This is a forward must-analysis. A name is known in a state if every path from the opening
 // passes a move that requires it or a guard whose truth implies has() of it. That a child returns a
-// value does not make it known.
+// value does not make it known: the child may still be open, or may have ended without that value.
 func (c *compiler) checkKnown(flow *graph) {
 	knownByState := flow.knownNames()
 	for s, state := range flow.states {

@@ -87,7 +87,7 @@ func (m *Machine) lateApology() []Fault {
 		case warnsTooLate:
 			lateClocks = append(lateClocks, clock.Name)
 		case hasLongLimit:
-			return nil // one clock that warns in time is enough
+			return nil // one clock that warns in time is enough, since one apology covers every active clock
 		}
 	}
 

@@ -6,7 +6,8 @@ import (
 )
 
 // checkTask checks the task of an open state and its moves by a program, each of which needs the other (C48). C49 is
-// the warning that, apart from the moves of everywhere, only the program can take a case out of the state.
+// the warning that only the program can take a case out of the state, which is stuck if no answer comes. A move of
+// everywhere, such as a withdrawal, is not counted as a remedy for that.
 func (c *compiler) checkTask(def *StateDef, state *State) {
 	path := "states." + state.Name
 	// checkFinalState reports a task or a move in a final state, and the parser has reported an unreadable task.

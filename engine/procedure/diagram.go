@@ -84,10 +84,10 @@ func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 
 		var change i18n.Text
 		switch {
-		case slices.Contains(clock.Stops, to):
+		case slices.Contains(clock.Stops, to): // a stop that the file names is shown even at a final state
 			change = i18n.T("stops")
 		case m.State(to).Final():
-			continue // every clock ends there
+			continue // every clock ends there, so the arrow need not say so
 		case slices.Contains(clock.PausedIn, to):
 			change = i18n.T("pauses")
 		case slices.Contains(clock.PausedIn, from):

@@ -103,7 +103,7 @@ func (t Type) Title() i18n.Text {
 	case Instant:
 		return i18n.T("date and time")
 	case Enum:
-		return i18n.T("one of")
+		return i18n.T("one of") // the caller appends the values
 	}
 	return i18n.T("text")
 }

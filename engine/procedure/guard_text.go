@@ -334,7 +334,8 @@ func (d *describer) literal(e, other ast.Expr) i18n.Text {
 	case field == nil: // only a safeguard, because the type check has rejected undeclared fields
 	case field.Type == Enum:
 		return lowerFirst(field.ValueTitle(written))
-	case field.Type == Decimal && isNumber: // checkDecimals has rewritten it in millionths
+	case field.Type == Decimal && isNumber:
+		// checkDecimals has rewritten the number in millionths. The literal is no number in has(data.area) == true.
 		return i18n.Number(fromMillionths(number))
 	case field.Type == Money:
 		return i18n.Number(written)
