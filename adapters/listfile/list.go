@@ -109,6 +109,7 @@ func parse(book *officefile.Book, corrections Corrections) (*List, error) {
 	}
 
 	// A list may be empty, but only if it has a header, no codes in another column, and no numbers in the code column.
+	// A file that is wrongly taken for an empty list would have the open cases of the previous list reported as closed.
 	header := reader.layout
 	if reader.codeHeading != "" {
 		return nil, &misplacedCodes{found: reader.codeHeading, expected: header.columns[header.at[Code]].Heading}
@@ -146,7 +147,7 @@ func (r *parser) parseSheet(s *officefile.Sheet) {
 // parseRow reads a row as a case, as a header, or else as a remark. above has the cells of the row before.
 func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []string) {
 	if r.layout != nil {
-		// A code has no spaces, so any words that follow it in the cell are dropped.
+		// A code has no spaces, so any words that follow it are dropped, as in "H1.2-261201-0001 - Số phiếu: 12".
 		code, _, _ := strings.Cut(r.layout.value(row.Cells, Code), " ")
 		if codePattern.MatchString(code) {
 			// The columns are added at the first case, so that a table without cases, such as one of statistics, does
@@ -193,6 +194,7 @@ func (r *parser) checkMissedCase(sheet *officefile.Sheet, row officefile.Row) {
 	}
 
 	// A row with some code and a due date is a case. It is counted, because a total that the file states includes it.
+	// A date alone is too little: a row with an empty code cell is passed over like a subheading or a signature.
 	due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch)
 	if ok && code != "" && !due.IsZero() {
 		r.seen.rows++
@@ -220,6 +222,8 @@ func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Ro
 		// A hidden row may be an old one, so a visible row wins over it without raising a doubt. Two rows that are both
 		// visible or both hidden have equal weight, and are compared.
 		if isHidden == r.seen.hidden[code] {
+			// A system may list a row for each step of a case, so addRepeated lets the rows of one table differ. The
+			// layout is new below a repeated header, and the sheet is new where the rows go on without a header.
 			isOneTable := r.tables[i].sheet == sheet || r.tables[i].layout == r.layout
 			r.seen.addRepeated(&r.list.Cases[i], &found, isOneTable)
 		} else if isHidden {

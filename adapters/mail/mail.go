@@ -87,6 +87,8 @@ func connectionOptions(server *url.URL) ([]mail.Option, error) {
 	if port == 0 { // it parses, but no server can listen there
 		return nil, ErrServer
 	}
+
+	// A connection carries one message, so it needs no RSET to prepare it for another.
 	options := []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(timeout), mail.WithoutRset()}
 
 	ip, _ := netip.ParseAddr(server.Hostname())
@@ -151,6 +153,8 @@ func (s *Sender) SendNotification(ctx context.Context, notification view.Notific
 	if failure, ok := errors.AsType[*mail.SendError](err); ok {
 		return classify(failure, notification.To.Email)
 	}
+	// The library reports its failures as a SendError, so this is a safeguard. err is left out, as it may name the
+	// recipient.
 	return &errs.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
 }
 

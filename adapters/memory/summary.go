@@ -54,7 +54,8 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 		}
 
 		for _, row := range rows {
-			// A summary of an earlier state of the case must not replace that of a later one.
+			// A summary of an earlier state of the case must not replace that of a later one. One of the same state does
+			// replace it, because a refresh or a new edition computes it again although the case has no new entry.
 			if stored, exists := d.summaries[row.Case]; !exists || stored.Seq <= row.Seq {
 				d.summaries[row.Case] = row
 			}

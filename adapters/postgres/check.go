@@ -90,7 +90,8 @@ func (s *Store) checkDistricts(ctx context.Context) error {
 
 // checkAllStrays reports the first stray row: one whose district does not exist.
 func (s *Store) checkAllStrays(ctx context.Context) error {
-	// The expressions caseID and seq give the Case and Seq of the error. order follows the table's primary key.
+	// The expressions caseID and seq give the Case and Seq of the error. order follows the table's primary key. The
+	// table item is left out, because items may be stored before their district exists.
 	tables := []struct{ name, caseID, seq, order string }{
 		{"register", "null::uuid", "position", "position"},
 		{"cases", "case_id", "seq", "case_id"},

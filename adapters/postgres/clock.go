@@ -106,7 +106,7 @@ func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore
 
 // NextSweeps implements [store.Timers].
 func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	if len(sweeps) == 0 {
+	if len(sweeps) == 0 { // no query is needed, but a closed store or an ended context still fails the call
 		return nil, s.checkUsable(ctx)
 	}
 
@@ -133,6 +133,8 @@ func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Ti
 		Ordinal int64            `db:"n"` // the place in the parameters, from 1
 		SweepAt sqlstore.Instant `db:"sweep_at"`
 	}
+	// On Citus, first selects the worker whose share of the pool the query uses. Any of the ids will do, because the
+	// engine asks about the districts of one host at a time.
 	sortedIDs := districtIDs{first: ids[0], encoded: districts.bytes()}
 	if err := s.all(ctx, &found, sqlNextSweep, sortedIDs, afterTimes.bytes(), afterCases.bytes()); err != nil {
 		return nil, err

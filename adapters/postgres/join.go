@@ -99,7 +99,7 @@ func (s *Store) transactWith(
 		// it back to the program's pool with its settings restored.
 		failure, isOfProgram := errors.AsType[*store.ProgramError](err)
 		if isOfProgram && errors.Is(failure.Err, store.ErrTxUnusable) {
-			abort()
+			abort() // discarding the connection waits for its transaction to end, so the deferred call is too late
 			_ = conn.Raw(func(any) error { return driver.ErrBadConn })
 		}
 		return nil, err
@@ -109,7 +109,7 @@ func (s *Store) transactWith(
 	if err := tx.QueryRowContext(ctx, s.ifSameTables(sqlCommit), commitArgs(batch)...).Scan(&result); err != nil {
 		return nil, err
 	}
-	hasWon := len(result) > 0 && result[0] == kindWon
+	hasWon := len(result) > 0 && result[0] == kindWon // setOutcomes reports a result of the wrong length
 	if !hasWon {
 		return result, nil
 	}

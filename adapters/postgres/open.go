@@ -433,6 +433,8 @@ func migrate(ctx context.Context, config Config) error {
 
 	err = config.migrations.Apply(ctx, goose.DialectPostgres, db,
 		goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
+	// The first migration creates the role motcua_app and grants it to the owner, unless an administrator has done so.
+	// Owning the database does not give the right to do that.
 	if hasState(err, stateInsufficientPrivilege) {
 		return fmt.Errorf("%w; if your role may not create roles, "+
 			"ask an administrator to run: create role motcua_app nologin; grant motcua_app to your_role", err)

@@ -104,7 +104,8 @@ func (h host) connect(ctx context.Context) (driver.Conn, instance, error) {
 	}
 
 	reported, err := readFacts(ctx, conn.(driver.QueryerContext), sqlInstance)
-	// A role that may not ask still gets its connection. The instance is then unknown, and cannot be compared.
+	// An administrator can revoke the functions that sqlInstance calls, such as pg_control_system. The role then still
+	// gets its connection, but the instance is unknown, and cannot be compared.
 	if hasState(err, stateInsufficientPrivilege) {
 		return conn, instance{}, nil
 	}

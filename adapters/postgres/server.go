@@ -58,8 +58,9 @@ func serverOf(reported facts) server {
 		waitsForStandby: reported["synchronous_standby_names"] != "",
 		readsArchive:    reported["restore_command"] == "true",
 	}
+	// Without pg_read_all_stats the states of standbys are hidden, and none is counted as synchronous. But if commits
+	// wait for a standby, a connected one is taken to be that. If they do not, all standbys are asynchronous.
 	if decoded.waitsForStandby {
-		// Without pg_read_all_stats the states are hidden, but commits do wait for one standby.
 		decoded.synchronous = max(number("synchronous"), min(decoded.standbys, 1))
 	}
 	return decoded
@@ -174,7 +175,8 @@ func (s *Store) CheckServer(ctx context.Context) error {
 		if rewind.Occasion == "" { // there is no sign of a rollback
 			return nil
 		}
-		// admit has not called the handlers, as when the rows of an earlier time were put under the running server.
+		// admit saw no change of server, and yet the record names another database or timeline. That happens if the rows
+		// of a backup from there, including its record, are loaded into the existing tables of the running server.
 		return s.reconnect(ctx, current)
 	})
 }

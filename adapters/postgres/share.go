@@ -164,6 +164,7 @@ func (s *shares) onHost(ctx context.Context, statement string, first any, run fu
 		return run()
 	}
 
+	// The districts that were not in the directory at its last reading have the host "", and so use one share.
 	var key shareKey
 	switch first := first.(type) {
 	case int64:
@@ -199,7 +200,7 @@ func firstOf(args []any) any {
 // write makes one attempt at a write within its shares. A write takes none unless district is the id of a district.
 func (s *shares) write(ctx context.Context, district any, run func() error) error {
 	id, isDistrict := district.(int64)
-	// The check of pool is a safeguard: a store that was opened always has a size.
+	// Open sets the size of the pool. It is 0 in the zero value of shares, which limits nothing.
 	if !isDistrict || s.pool == 0 {
 		return run()
 	}

@@ -235,7 +235,8 @@ var summaryTypes = [...]oid.Oid{
 	oid.T_text, oid.T_timestamptz, oid.T_timestamptz, oid.T_text,
 }
 
-// putSummary appends one element for a summary to each column.
+// putSummary appends one element for a summary to each column. A missing RefreshAt or Due becomes a date in the far
+// future, because it must sort after the real ones. Any other zero time becomes NULL.
 func putSummary(columns []array, summary *store.Summary) {
 	columns[0].id(summary.Case)
 	columns[1].int(summary.Seq)
