@@ -5,7 +5,6 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -152,7 +151,7 @@ func (s *Store) OnReconnect(ctx context.Context, handler store.Reconnect) error 
 	s.gate.mu.Lock()
 	defer s.gate.mu.Unlock()
 	s.gate.incarnation = current.incarnation()
-	s.gate.handlers = append(slices.Clip(s.gate.handlers), handler)
+	s.gate.handlers = append(s.gate.handlers, handler)
 	s.gate.tables.Store(current.tables)
 	return nil
 }
