@@ -114,6 +114,7 @@ func (a *Access) issueWith(
 	}
 	// A service holds no post. For an officer, "since now" asks only whether they have a post at present.
 	if issued.Service == nil && !roster.HasServedSince(issued.Officer, now) {
+		// An unknown district has the zero roster, and so no title.
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", issued, &engine.Error{
 			Kind:    engine.ErrNotFound,
@@ -139,7 +140,8 @@ func (a *Access) issueWith(
 		return "", issued, err
 	}
 
-	// Expired grants stay stored, so each issue clears out those of its table.
+	// Expired grants stay stored, so each issue clears out those of its table. If that fails, the error is returned
+	// although the new grant is stored.
 	isExpired := func(old *grant) bool { return !issued.Created.Before(old.Expires) }
 	return secret, issued, a.deleteGrants(ctx, table, district, isExpired)
 }
@@ -219,6 +221,8 @@ var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_
 // missing or expired, if it is no token and of another epoch, or if it has lost its holder: see hasHolder. So a grant
 // does not revive when a merger gives its officer's id to someone else.
 func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string) (grant, error) {
+	// Anybody can send a secret, and its first part is used as the name of a district, so its form is checked before
+	// the store is asked.
 	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
 	}
@@ -446,7 +450,8 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 	if err != nil {
 		return err
 	}
-	// This fails once the district has moved to another database, and for an epoch that its register does not have.
+	// This fails once the district has moved to another database. It also fails for an epoch that its register does not
+	// have: such a token was issued in a history that this database lacks, so the register does not show it.
 	if !state.KeepsTokens(token.Epoch) {
 		return errUnauthenticated()
 	}

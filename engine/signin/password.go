@@ -272,6 +272,8 @@ func (a *Access) checkCode(
 		return "", err
 	}
 
+	// The delay ends only for an unused code. Otherwise somebody who saw a code being typed could send it again to
+	// clear the count of their wrong guesses.
 	a.limiter.resetCodes(source)
 	_, err = a.saveGrant(ctx, kv.Seen, usedCode, 4*factorStep)
 	return "", err
@@ -347,7 +349,8 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		return Invitation{}, err
 	}
 
-	// A first visit has no seed, and one of the wrong length is not from newSeed.
+	// A first visit has no seed, and one of the wrong length is not from newSeed. With an empty or short seed, whoever
+	// knows the link, such as its issuer, could work out the second factor.
 	if len(seed) != hex.EncodedLen(factorLength) {
 		seed = newSeed()
 	}
@@ -399,11 +402,13 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		return engine.Identity{}, err
 	}
 	// The tokens of a district that was merged are honoured only until the officer accepts an invitation to the
-	// continuing one. A token issued since the merger survives a first password, as no password can have earned it.
+	// continuing one, because the old district's administrator could have obtained one for any id. A token issued since
+	// the merger survives a first password, as no password can have earned it.
 	mustEnd := func(token *grant) bool {
 		isFromBeforeMerger := token.district != who.District
 		return token.Officer == who.Officer && (hadPassword || isFromBeforeMerger)
 	}
+	// The tokens end before saveAccount uses up the invitation, so that the officer can try again if this fails.
 	if err := a.deleteGrants(ctx, kv.Token, who.District, mustEnd); err != nil {
 		return engine.Identity{}, err
 	}
@@ -442,6 +447,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if err := checkStrength(password); err != nil {
 		return err
 	}
+	// Saving the same password would report a change, although whoever knows the password could still use it.
 	if password == in.Password {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
@@ -512,5 +518,6 @@ func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password 
 	if err := kv.Account.Put(ctx, a.items, who.District, who.Officer, acc); err != nil {
 		return err
 	}
+	// Sessions end last, so that one that was started with the old password during the steps above ends too.
 	return a.deleteGrants(ctx, kv.Session, who.District, isTheirs)
 }

@@ -36,7 +36,8 @@ func (c *Client) NewServiceToken(
 		return view.Token{}, err
 	}
 	// The right above is open to a caller with a token, but this one is not. Otherwise a stolen token could issue
-	// another that outlives its revocation.
+	// another that outlives its revocation. It is checked in the caller's own district, because an administrator who is
+	// delegated from another district does not have it in this one.
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
 		return view.Token{}, err
 	}
@@ -151,7 +152,8 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 			return false
 		}
 		var token struct{ Service view.Service }
-		// A body that does not decode names no service, and so reserves no name.
+		// The engine writes this field from a view.Service, so its own records decode. A body that does not decode
+		// names no service, and so reserves no name.
 		if err := json.Unmarshal(change.After, &token); err != nil {
 			return false
 		}

@@ -102,6 +102,8 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
 	}
 
+	// The second request of a double click waits here, and then finds the invitation of the first. With the lease alone
+	// it would get ErrConflict.
 	a.settingUp.Lock()
 	defer a.settingUp.Unlock()
 
@@ -167,7 +169,7 @@ func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(li
 
 // leaseSetup keeps other nodes from finishing a set-up until release is called or the lease lapses. Each node writes
 // its lease before it reads the others', so of two at least one sees the other and gives way. The caller must call
-// release even after an error.
+// release even after an error, because the lease may be stored by then and would block the next attempt.
 func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	own := grant{district: setupDistrict, name: rand.Text()}
 	release = func() {
