@@ -141,6 +141,7 @@ func CheckItems(district string, items []Item) error {
 		return invalid("items need a district")
 	}
 
+	// PostgreSQL writes the items with one upsert, which cannot change a row twice, so duplicates are refused.
 	type key struct{ kind, name string }
 	seen := make(map[key]bool, len(items))
 	for _, item := range items {
@@ -213,6 +214,8 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 	for i := range rows {
 		row := &rows[i]
 		isComplete := row.Case != uuid.Nil && !row.Opened.IsZero() && !row.Changed.IsZero()
+		// PostgreSQL writes the rows with one upsert, which cannot change a row twice. Because the rows must be sorted,
+		// comparing neighbours is enough to rule out duplicates.
 		isInOrder := i == 0 || bytes.Compare(rows[i-1].Case[:], row.Case[:]) < 0
 		if !isComplete || !isInOrder {
 			return invalid("summaries need a case and its times, and must be sorted by case without duplicates")

@@ -263,7 +263,8 @@ func wantGapless(t testing.TB, s store.Store, district string, n int64) {
 	}
 }
 
-// checkPoison puts each kind of malformed change into a batch of valid ones.
+// checkPoison puts each kind of malformed change at the start of a batch of valid ones. It must fail alone: the
+// others win, and leave no gap in the log. Other positions in the batch are not tried.
 func checkPoison(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 

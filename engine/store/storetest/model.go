@@ -24,6 +24,7 @@ func checkAgainstModel(t testing.TB, s store.Store) {
 		run++ // each run has its own districts, because the store is not emptied
 		m := &model{s: s, districts: map[string]*modelDistrict{}}
 		for _, name := range []string{"a", "b"} {
+			// The hash makes the name differ from those of other runs. The digit before it is not needed for that.
 			name += string(rune('0'+run%10)) + fullHex(string(rune(run)))[:8]
 			ok(rapidTB{t, r}, s.Append(ctx, name, 0, []store.RegisterRecord{record(1, start)}))
 
@@ -133,7 +134,8 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 		ch.Since = district.row(caseID).At
 	}
 
-	// Repair times that would make the change malformed. The model knows only the malformation drawn below.
+	// Repair times that would make the change malformed: Since is zero if a stale change expects entries of a case that
+	// has none, and At may have been drawn before Since. The model knows only the malformation drawn below.
 	if ch.Since.IsZero() != (expect == 0) || ch.Row.At.Before(ch.Since) {
 		ch.Since = hour(expect)
 		ch.Row.At = hour(expect + 1)
@@ -161,6 +163,7 @@ func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
 	if ch.Row.Officer == "\x00" { // the only malformation that draw makes
 		return store.Outcome{Kind: store.Failed, Err: store.ErrInvalid}
 	}
+	// A change without a command id is not found here, because apply does not record uuid.Nil.
 	if first, known := d.commands[lastEntry(ch).Command]; known {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}

@@ -130,6 +130,7 @@ func Statements(t *testing.T, files ...string) map[string]string {
 		ok(t, err)
 
 		for node := range ast.Preorder(file) {
+			// This matches a variable as well as a constant, and the code below requires it to have a value.
 			spec, isValue := node.(*ast.ValueSpec)
 			if !isValue {
 				continue

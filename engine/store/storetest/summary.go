@@ -138,7 +138,7 @@ func checkSummaryQueries(t testing.TB, db store.Store) {
 		rows = append(rows, row)
 	}
 	ok(t, db.Summarise(ctx, "d1", "r", 0, 1, rows))
-	ok(t, db.Summarise(ctx, "d2", "r", 0, 1, rows[:3]))
+	ok(t, db.Summarise(ctx, "d2", "r", 0, 1, rows[:3])) // must be in no result of d1
 
 	for name, filter := range summaryFilters {
 		want := slices.DeleteFunc(slices.Clone(rows), func(r store.Summary) bool { return !filter.keep(r) })
@@ -151,6 +151,8 @@ func checkSummaryQueries(t testing.TB, db store.Store) {
 	_, err := db.Summaries(ctx, store.SummaryQuery{District: "d1"}) // a query needs a limit
 	wantError(t, err, store.ErrInvalid)
 
+	// Every grouping separates the open cases from the granted ones. The rows have one month, one value of Found and
+	// two procedures. The open ones are also in two units, which gives the last grouping 2*2 + 2 groups.
 	wantGroups(t, db, store.Grouping{Found: true}, 2)
 	wantGroups(t, db, store.Grouping{Procedure: true}, 4)
 	wantGroups(t, db, store.Grouping{Month: true, Found: true}, 2)
@@ -228,6 +230,7 @@ func wantGroups(t testing.TB, s store.Store, by store.Grouping, groups int) {
 		}
 	}
 
+	// Rows 21 to 29 are late at hour 20, except row 25, which has ended.
 	if cases != 30 || late != 8 || len(counts) != groups {
 		t.Errorf("by %+v: %d cases, %d late, in %d groups", by, cases, late, len(counts))
 	}
@@ -242,6 +245,7 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	var rows []store.Summary
 	for i := range 24 {
 		ch := opening("d1", i, []string{"A-1201-", "A-1202-", ""}[i%3])
+		// A search must match the search value, and not the field "name" from which it is derived.
 		ch.Private = []store.PrivateValue{
 			{Seq: 1, Name: "@find>name", Value: []byte(names[i%4])},
 			{Seq: 1, Name: "name", Value: []byte("nguyen")},
@@ -274,6 +278,7 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	win(t, db, many)
 	wantSearches(t, db, rows)
 
+	// Erasing the field also removes its search value, which leaves five of the six cases named "nguyen van an".
 	erased, err := db.Erase(ctx, "d1", id(4), "name")
 	ok(t, err)
 	same(t, "erased", erased, 1)
@@ -360,7 +365,8 @@ func checkCounts(t testing.TB, s store.Store) {
 	}
 }
 
-// randomSummaries returns summaries for about two thirds of twelve cases.
+// randomSummaries returns summaries for about two thirds of twelve cases, so that a write replaces some stored rows
+// and leaves others, which must still be counted.
 //
 //i18n:keep sample
 func randomSummaries(rnd *rand.Rand) []store.Summary {
@@ -441,6 +447,8 @@ func checkOutdated(t testing.TB, db store.Store) {
 		slices.SortFunc(got, compareIDs)
 		same(t, "outdated", got, want)
 	}
+	// Rows of a later edition are not outdated, even past their refresh time. Otherwise an older program would rewrite
+	// the rows of a newer one during an upgrade.
 	outdated(1, hour(99), 9)
 	outdated(2, hour(5).Add(-time.Microsecond), 9, id(1))
 	outdated(2, hour(5), 9, id(1), id(2))
