@@ -124,8 +124,9 @@ func (v *CaseDetail) PersonalValues() PersonalValues {
 }
 
 // ForApplicant returns the case without the office's internal data, such as findings, reminders, requests for
-// corrections, and who had it for how long. The journal keeps the opening, what the applicant did, and the entries that
-// issued a slip or said what is lacking. next are the applicant's options.
+// corrections, and the time that each holder took. The present holder and the stages remain. The journal keeps the
+// opening, what the applicant did, and the entries that issued a slip or said what is lacking. next are the applicant's
+// options.
 func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
 	doc.Next = next

@@ -184,7 +184,7 @@ func (r WorkItem) Deadline(m DailyReport) i18n.Text {
 	hour := fmt.Sprintf("%02d:%02d", r.Due.Clock/60, r.Due.Clock%60)
 	day := NearDay(m.Today(), r.Due.Date)
 	// A case that is due on a day off must be finished before that day. "Tomorrow" would suggest that a working day is
-	// left, so the day is named.
+	// left, so the day is named. The condition also holds for today and earlier dates, for which day is not used.
 	if r.Due.Date < m.NextWorkingDay() {
 		day = i18n.Weekday(r.Due.Date.Weekday())
 	}
