@@ -11,8 +11,8 @@ var visitsOfState = regexp.MustCompile(`\bvisits\.\w+`)
 
 // WithStatesRenamed returns a copy of m in which each state has the name that rename gives it. No two states may get
 // the same name. The copy is for comparing m with another version: it keeps the rules hash of m, and cannot run a case.
-// The guards of moves use the new names too, because a migration compares them with those of the other version. The
-// guards of limits and of children keep the old names.
+// The guards of moves use the new names too, because a migration compares them with those of the other version. It
+// does not compare the guards of limits and of children, which keep the old names.
 func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	renamed := *m
 	renamed.fsms = nil // they know only the old names
@@ -27,6 +27,7 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 		return &state
 	})
 
+	// A migration compares these sets in order, and the new names may sort differently.
 	renameSet := func(states []string) []string { return slices.Sorted(slices.Values(mapSlice(states, rename))) }
 	renamed.Clocks = mapSlice(m.Clocks, func(old *Clock) *Clock {
 		clock := *old

@@ -51,7 +51,8 @@ func Amend(published, draft []byte, version int) Amendment {
 	publishedReader, root := parseYAML("", published)
 	draftReader, table := parseYAML("", draft)
 	isTable := table != nil && fitsTable(table) && table.get("within") != nil
-	// There is nothing to merge or to compare then, so the draft replaces the file and counts as a change.
+	// The merge needs both trees, the shapes of a table, and a total for amendTotal. Without them nothing can be
+	// compared either, so the draft replaces the file and counts as a change.
 	if root == nil || !isTable {
 		return Amendment{File: draft, IsChanged: true}
 	}
@@ -70,8 +71,9 @@ func Amend(published, draft []byte, version int) Amendment {
 	amendHeading(root, table)
 	result.amendSteps(root, table.get("steps"), notes)
 
-	// Compare now, because a new version and new legal sources alone do not count as a change. A restated total
-	// counts even if it changes only the TotalComment, which inline leaves out.
+	// Compare now, because a new version and new legal sources alone do not count as a change. Nor does amendRoles,
+	// which just gives titles to roles and bodies that the steps name. A restated total counts even if it changes only
+	// the TotalComment, which inline leaves out.
 	result.IsChanged = isRestated || root.inline() != before
 
 	amendRoles(root, table)
@@ -442,7 +444,8 @@ func rowLikeness(old, row pair) int {
 	}
 
 	sameDuty := isSameText(old.value, row.value, "duty")
-	// Two rows that both lack the key written would compare as equal, which says nothing about their roles.
+	// Two rows that both lack the key written would compare as equal, which says nothing about their roles. The owner
+	// needs no such test, because a valid step has one.
 	sameWritten := old.value.get("written") != nil && isSameText(old.value, row.value, "written")
 	sameRole := sameWritten || isSameText(old.value, row.value, "owner")
 

@@ -98,6 +98,7 @@ func (d *calendarFile) setLocalTime(r *reader) {
 	}
 
 	if hasZone {
+		// A calendar counts offsets in minutes, but some zones had offsets with seconds before 1972.
 		inWholeMinutes := d.zone.copyTo(&d.Data)
 		if !inWholeMinutes {
 			r.fault("C04", "from").Message = i18n.T("the zone's offset was not in whole minutes then; let the calendar begin later")

@@ -33,7 +33,8 @@ func District(file string, b []byte) DistrictFile {
 		return result
 	}
 
-	// An unknown key in a unit may be a failed declaration, which would explain unknown names.
+	// An unknown key in a unit may be a failed declaration, which would explain unknown names. After "oficers:", for
+	// example, the unit's officers are undeclared, and each mention of them would be one more fault.
 	hasUnknownKey := slices.ContainsFunc(fileReader.faults, func(f Fault) bool {
 		return f.Code == "C01" && strings.HasPrefix(f.Path, "units.")
 	})

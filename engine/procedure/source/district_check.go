@@ -30,7 +30,9 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 // inForce may be nil if no district is in force. The roles of the other machines are accepted
 // too: open cases may still need them, or a version that is yet to be adopted.
 func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine) Faults {
-	if d.reader.faults.ErrorCount() > 0 && d.District == "" { // not even its name could be read
+	// The checks look the district up by its name, so they end if not even that could be read, as after a syntax
+	// error. An empty name without an error does not end them, or the file would pass unchecked.
+	if d.reader.faults.ErrorCount() > 0 && d.District == "" {
 		return d.Faults()
 	}
 	if inForce == nil {
@@ -124,7 +126,7 @@ func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machi
 }
 
 // CheckValidOn warns about procedures of the file whose rules do not apply to cases opened on a
-// date. It returns nothing else.
+// date. It returns nothing else. The warnings quote the versions in d, so set those that the file leaves out first.
 func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date) Faults {
 	check := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
 	for _, p := range d.Procedures {
@@ -364,7 +366,7 @@ func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path
 		if i := indexOfBinding(scope.bindings, role); i >= 0 {
 			return scope.prefix + role, scope.bindings[i].Units
 		}
-		// A role that is not written rank@body has no body.
+		// A role that is not written rank@body has the body "", which must not match a binding with an empty key.
 		if i := indexOfBinding(scope.bindings, body); i >= 0 && body != "" {
 			return scope.prefix + body, organisation.UnitsOfBody(scope.bindings[i].Units, role, c.unit)
 		}

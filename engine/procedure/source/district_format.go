@@ -29,8 +29,8 @@ func FormatDistrict(file *organisation.File) []byte {
 	top.nest("closures", itemsOf(file.Closures, formatClosure))
 	top.nest("worked", itemsOf(file.Worked, formatWorkedDay))
 
-	// District requires units and roles, so they are written even if empty. The key procedures is optional, and
-	// reads back the same whether it is empty or absent.
+	// District requires units and roles, so they are written even if empty. So is the key procedures below, although
+	// it is optional and would read back the same if it were left out.
 	var units form
 	for i := range file.Units {
 		units.nestOrEmpty(file.Units[i].ID, formatUnit(&file.Units[i]))

@@ -53,7 +53,8 @@ func (c *districtCheck) checkTightening(at string, t organisation.Tightening, m 
 
 	fault := c.report(at, "allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
 	// "4 hours" looks shorter than "1 day", so the message must say why it was refused. The hint is a best effort, and
-	// compares only the first limits.
+	// compares only the first limits. An allowance that is not fixed has one. The test of t.Items is a safeguard for
+	// the index: a tightening that was read without limits has a fault, and has returned above.
 	inOtherUnit := len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind()
 	if inOtherUnit {
 		fault.Message = i18n.Rewordable("%v, in the same unit as the procedure: days and hours are never converted", fault.Message)

@@ -129,7 +129,7 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 		return hintUnclosed
 	case opensWithBracket && endsWithBracket: // a real list or map, in which a colon is normal
 		return i18n.Text{}
-	case opensWithBracket:
+	case opensWithBracket: // words follow the closing bracket, as in "[Draft] Permit", so a text was probably meant
 		return hintBracket
 	case strings.ContainsRune("!%&*@`|>", first):
 		return hintSpecialMark

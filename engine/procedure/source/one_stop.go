@@ -327,13 +327,15 @@ func (x *expansion) addRow(i int) {
 	}
 	state.Moves = append([]procedure.MoveDef{forward}, x.sendBack(i)...)
 
+	// Usually the examining steps propose a refusal, and the deciding step's owner signs it in a state of addRefusal.
+	// So the deciding step needs a move to refuse only if it examines, or if no step does.
 	switch {
 	case row.isOutside() && i == x.deciding: // the outside body refuses, and the desk only records it
 		record := refusal("record_refusal", "Ghi nhận từ chối", "Record a refusal", collectRefusalState)
 		state.Moves = append(state.Moves, record)
 	case x.examines(i):
 		state.Moves = append(state.Moves, x.askForSupplement(state.Name), x.refuse(i))
-	case row.decides && len(x.askers) == 0: // no step examines, so none can propose a refusal
+	case row.decides && len(x.askers) == 0: // no step examines, because this one and all before it are waits
 		state.Moves = append(state.Moves, x.refuse(i))
 	}
 

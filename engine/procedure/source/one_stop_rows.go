@@ -189,7 +189,8 @@ func (s *shortForm) countRowTimes() {
 		case timeOf == legalClock || !isStated:
 			row.state.Within = allowanceOfLimit(procedure.Limit{IsRest: true})
 		default:
-			// Any other time stays as it is written, or is reported by the compiler.
+			// Any other time stays as it is written, such as a reason or a list of guarded limits. An "as" with an
+			// unknown name is left for the compiler to report.
 		}
 	}
 }

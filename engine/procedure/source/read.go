@@ -191,8 +191,8 @@ func (r *reader) names(n *node, path string) (list []string) {
 	return list
 }
 
-// strings reads a list of strings. An item with a comma must be quoted: in [ ] the comma would
-// split it, and separate an article from its law.
+// strings reads a list of strings. An item with a comma must be quoted: in [ ] the comma would split it, and separate
+// an article from its law. A list with dashes would keep such an item whole, but the language has one rule for both.
 func (r *reader) strings(n *node, path string) []string {
 	if n.kind != listNode {
 		r.expected(n, path, wantList)

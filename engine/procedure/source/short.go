@@ -272,7 +272,7 @@ func (s *shortForm) checkStepNames(r *reader) {
 		isHandOver := name == collectState && i == len(s.steps)-1
 		hasTime := len(row.state.Within.Limits) > 0 || row.state.Within.As != ""
 		// The template makes the hand-over a wait for the applicant, with no limit and one move. It would silently lose
-		// a time, a back_to or a wait for an agency.
+		// a time, a back_to or a wait for an agency. A pause loses nothing, because the clock has stopped there.
 		switch {
 		case isHandOver && (hasTime || row.backTo != "" || row.isOutside()):
 			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")

@@ -56,6 +56,7 @@ type TableItem struct {
 // if the file is not in the short form, or if it has an empty value or a part whose shape a table does not expect.
 func ReadTable(b []byte, lang i18n.Lang) *Table {
 	r, root := parseYAML("", b)
+	// The tree of a file with a fault may lack a part, such as a repeated key, which File would silently drop.
 	if root == nil || len(r.faults) > 0 || !fitsTable(root) {
 		return nil
 	}
@@ -258,6 +259,7 @@ func mapsWithNeeds(root *node) []*node {
 // limit.
 func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 	total, totalIsCounted := officeMinutes(t.Total)
+	// The minutes of one unit of the total, such as 480 for "3 ngày", divide the sum below, and so must be known.
 	_, unit, _ := strings.Cut(t.Total, " ")
 	unitMinutes, unitIsCounted := officeMinutes("1 " + unit)
 	if !totalIsCounted || !unitIsCounted {
@@ -266,7 +268,8 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 
 	var stepMinutes int64
 	for _, step := range t.Steps {
-		// A cell that is no limit adds nothing, but a limit such as one in months makes the sum unknown.
+		// A cell that is no limit, such as "as step 2", adds nothing. A limit that cannot be counted in minutes, such
+		// as one in months or "same day", makes the sum unknown.
 		minutes, isCounted := officeMinutes(step.Within)
 		_, isLimit := parseLimit(step.Within)
 		if isCounted != isLimit {

@@ -168,6 +168,8 @@ func commentsOf(root *node, lines []string) comments {
 		line := min(tok.Position.Line, len(lines)) // a safeguard, because the lexer's number is used as an index
 		text := "#" + strings.TrimRight(tok.Value, " \t\n")
 		next, _ := slices.BinarySearchFunc(starts, line+1, compareLine) // the first node below the comment
+		// A comment after a value goes with the last node that starts on or before its line. There is none if next is
+		// 0, as in "--- # note" at the top of a file.
 		switch {
 		case next > 0 && !strings.HasPrefix(strings.TrimSpace(lines[line-1]), "#"): // it follows a value
 			owner := starts[next-1]

@@ -170,7 +170,8 @@ func (r *reader) checkBounds(tokens token.Tokens) bool {
 			openBrackets = max(openBrackets-1, 0)
 		}
 
-		// The parser copies a key into the path of every node below it, so a long key is costly.
+		// The parser copies a key into the path of every node below it, so a long key is costly. This bound is in
+		// bytes, and loose enough for any name; buildPair checks the exact one. The first token has no Prev.
 		followsKey := tok.Type == token.MappingValueType && tok.Prev != nil
 		if followsKey && len(tok.Prev.Value) > utf8.UTFMax*maxName {
 			r.faultAt(position(tok.Prev), "C04", "", excerpt(tok.Prev.Value), wantName)
@@ -316,7 +317,7 @@ func (r *reader) build(parsed ast.Node, path string) *node {
 		r.faultAt(position(parsed.GetToken()), "C38 anchor", path).Hint = hintAnchor
 		// The value under the anchor is still read, so that its own faults are found too.
 		return r.build(parsed.Value, path)
-	case nil: // no value, and so no token to take the position from
+	case nil: // a safeguard for buildScalar, which needs a token; a key without a value arrives as a NullNode
 		return &node{kind: emptyNode, pos: r.positions.At(path)}
 	}
 	return r.buildScalar(parsed, path)
@@ -407,7 +408,7 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 	case *ast.AliasNode:
 		r.rejectScalar(value, path).Hint = hintAnchor
 		return value
-	default:
+	default: // such as << used as a value, or a key with an anchor
 		r.rejectScalar(value, path)
 		return value
 	}
@@ -422,6 +423,8 @@ func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 	const yamlIndicators = "!%&*@`|>{}[]#\"',"
 	firstByte := n.text[:min(1, len(n.text))]
 
+	// YAML forbids an unquoted text that begins with an indicator or has a colon before a space or at its end. This
+	// parser lets some through, such as {title: Step 1: sign}, which other readers would refuse.
 	switch {
 	case n.plain && isDecimal(n.text):
 		n.kind = intNode
