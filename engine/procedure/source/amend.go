@@ -235,7 +235,7 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 		step := row
 		if j := continued[i]; j >= 0 {
 			step = old.pairs[j]
-		} else if name != collectState && (old.hasKey(name) || steps.hasKey(name)) {
+		} else if name != collectState && old.hasKey(name) {
 			// A new row must not take the name of an old step, because versions are compared by name. The hand-over is
 			// the exception: the template recognises it by the name collect.
 			step.key = &node{text: freeName(name, 2, isTaken)}

@@ -406,9 +406,9 @@ func (x *expansion) askForSupplement(step string) procedure.MoveDef {
 	}
 }
 
-// addHandOvers adds the hand-over of the result and, if a move leads to it, that of a refusal. described is the step in
-// which the file describes the hand-over, or the zero step. Its owner and its reason for having no limit apply to both,
-// and its duty, title and move only to that of the result.
+// addHandOvers adds the hand-over of the result and that of a refusal. described is the step in which the file
+// describes the hand-over, or the zero step. Its owner and its reason for having no limit apply to both, and its duty,
+// title and move only to that of the result.
 func (x *expansion) addHandOvers(described step) {
 	anyTime := i18n.Text{VI: "Người nộp đến nhận lúc nào cũng được", EN: "It may be collected at any time"}
 	waitForCollection := func(name string, duty i18n.Text, move procedure.MoveDef) procedure.StateDef {
@@ -433,16 +433,15 @@ func (x *expansion) addHandOvers(described step) {
 	duty := cmp.Or(described.state.Duty, i18n.Text{VI: "Trả kết quả", EN: "Hand over the result"})
 	x.addStep(waitForCollection(collectState, duty, giveResult))
 
-	// Compile would reject a state that no move leads to. No step describes this one, so addStep does not apply.
-	if x.leadsTo(collectRefusalState) {
-		giveRefusal := procedure.MoveDef{
-			Event: "give_refusal",
-			Title: i18n.Text{VI: "Trả văn bản từ chối", EN: "Hand over the refusal"},
-			Needs: withOptional(nil, procedure.CollectedBy, procedure.PostalCode),
-			To:    "refused",
-		}
-		x.def.States = append(x.def.States, waitForCollection(collectRefusalState, giveRefusal.Title, giveRefusal))
+	// Each procedure has a way to refuse (see addRow), so a move leads to this state. No step describes it, so addStep
+	// does not apply.
+	giveRefusal := procedure.MoveDef{
+		Event: "give_refusal",
+		Title: i18n.Text{VI: "Trả văn bản từ chối", EN: "Hand over the refusal"},
+		Needs: withOptional(nil, procedure.CollectedBy, procedure.PostalCode),
+		To:    "refused",
 	}
+	x.def.States = append(x.def.States, waitForCollection(collectRefusalState, giveRefusal.Title, giveRefusal))
 }
 
 // addSupplements adds the wait of each step that may ask for a supplement.

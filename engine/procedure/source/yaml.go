@@ -352,7 +352,7 @@ func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path strin
 		return
 	}
 	// The merge key, <<, serves to copy the pairs of an anchor, so it gets the fault of one.
-	if entry.Key.IsMergeKey() || keyToken.Type == token.MergeKeyType {
+	if entry.Key.IsMergeKey() {
 		r.faultAt(position(keyToken), "C38 anchor", path).Hint = hintAnchor
 		return
 	}
