@@ -37,7 +37,7 @@ func (c *call) createToken(
 	if in.Body.District != "" {
 		return doc, c.invalid("body.district", "goes only with service")
 	}
-	return account.NewToken(c.ctx(), "", "", life)
+	return account.NewToken(c.ctx(), "", "", life) // the district and the officer default to the caller's
 }
 
 func (c *call) revokeToken(

@@ -63,6 +63,7 @@ func (c *call) uploadAttachment(
 	if decoded, err := url.PathUnescape(name); err == nil {
 		name = decoded
 	}
+	// The name becomes part of the id, which is how it reaches the command that submits the file.
 	uploaded = uploaded.Named(name)
 	return render.UploadedAttachment{ID: uploaded.ID, Type: uploaded.Type, Size: uploaded.Size}, nil
 }

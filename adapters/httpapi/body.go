@@ -179,7 +179,8 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 	}
 	place = objectPlace + "." + name
 
-	// Names that differ only in case or normalisation could collide later.
+	// Two spellings of one name would overwrite each other later: encoding/json ignores case when it matches a field
+	// of a struct, and the engine converts the names of values to NFC.
 	folded := strings.ToLower(norm.NFC.String(name))
 	if seen[folded] {
 		return "", sc.fail(place, "the field appears twice")

@@ -73,6 +73,7 @@ const defaultFeeds = 32
 
 // admitFeed counts a feed of the caller until the request ends, or returns ErrQuota.
 func (c *call) admitFeed() error {
+	// A service has no right to a feed and has been refused already, so the caller is an officer.
 	who := c.caller.District + "/" + c.caller.Officer
 	limit := cmp.Or(c.Feeds, defaultFeeds)
 

@@ -104,6 +104,7 @@ func (c *call) adopt(
 		}
 	}
 
+	// An adoption may cover many districts, so the client is widened from the caller's own to all that they may see.
 	// If districts are not ready, Adopt returns their details beside the error. For a dry run, those are the answer.
 	doc, err = admin.For(c.client.Within("")).Adopt(c.ctx(), adoption)
 	hasUnreadyDistricts := errors.Is(err, engine.ErrInvalid) && doc.Districts != nil

@@ -58,8 +58,9 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 // echo.
 var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 
-// redact replaces the caller's input that a message quotes with an ellipsis, except for the names that the procedure
-// declares; machine may be nil. It also returns the place of one of the quoted inputs, or "" if it finds none.
+// redact replaces the caller's input that a message quotes with an ellipsis, because the API promises that a problem
+// is safe to log, and the input may be personal. The names that the procedure declares stay; machine may be nil. It
+// also returns the place of one of the quoted inputs, or "" if it finds none.
 func (c *call) redact(message string, machine *procedure.Machine) (redacted, place string) {
 	// An input with a closing mark of its own would end its quotation early for quotedPattern, so it goes first.
 	for _, input := range c.inputs() {
@@ -92,7 +93,8 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 		return "…"
 	})
 
-	// A translation may put marks of its own around a quotation, which then does not match by itself.
+	// A translation may put marks of its own around a quotation, as in «no «SECRET»». quotedPattern then matches from
+	// the outer mark, which gives a text that is no input, so the inputs are also looked for one by one.
 	for _, input := range c.inputs() {
 		if text := strings.TrimSpace(input.text); text != "" && !isDeclared(machine, text) {
 			redacted = strings.NewReplacer("«"+text+"»", "…", strconv.Quote(text), "…").Replace(redacted)
@@ -166,12 +168,14 @@ func (c *call) safeBodyPlace(path string) string {
 // name that is neither built in nor declared by the procedure.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
-	// With these codes, the refusal's first name may be an input of the form. The procedure is needed to vet that name.
+	// With these codes, the refusal's first name may be an input of the form: a value, a document, or the time limit
+	// for which an amount was sent. The procedure is needed to vet that name.
 	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeClock
 	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false
 	}
-	// safePlace keeps "body.values" only if the operation's body has that member.
+	// safePlace keeps "body.values" only if the operation's body has that member. It would panic for an operation
+	// without a body, which the test of bodyTexts rules out.
 	bodyIsForm := len(c.bodyTexts) > 0 && c.safePlace("body.values") == "body.values"
 	if !bodyIsForm {
 		return "", false

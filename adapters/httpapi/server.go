@@ -128,6 +128,8 @@ func (s *server) parseAddresses() error {
 		}
 		s.host = public.Hostname()
 		s.base = public.Path
+		// If a browser sends no Sec-Fetch-Site, its Origin is compared with Host. A proxy may have rewritten Host, and
+		// the server's own forms would then be refused as cross-origin.
 		if err := s.origins.AddTrustedOrigin(public.Scheme + "://" + public.Host); err != nil {
 			return err
 		}

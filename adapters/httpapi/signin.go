@@ -222,6 +222,7 @@ func (s *server) addSignInChoices(r *http.Request, page *signInPage) error {
 		page.NeedsSetup, _ = admin.IsEmpty(r.Context(), s.engine) // in doubt, the form is shown
 	}
 
+	// Without a district there is nobody to play, and the empty list of officers would hide the hint about the set-up.
 	var rosters signin.Officers
 	page.CanImpersonate = s.canImpersonate(r) && len(titles) > 0
 	if page.CanImpersonate {

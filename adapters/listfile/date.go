@@ -106,7 +106,8 @@ func findDate(text string) (date calendar.Date, from, to int) {
 }
 
 // timeOfDay parses the minutes after 00:00 from the text around a date. It returns 0 if there is no time, and for
-// 24:00, the end of the date. It reports false for a time that does not exist.
+// 24:00, because a case that is due on a date without a time is late from the end of that date too. It reports false
+// for a time that does not exist.
 func timeOfDay(left, right string) (int, bool) {
 	match := clockAfter.FindStringSubmatch(right)
 	if match == nil {

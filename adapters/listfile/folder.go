@@ -120,6 +120,7 @@ func Open(names []string, today calendar.Date, corrections Corrections) (*Folder
 	if len(asked) == 0 {
 		return nil, &FileError{File: allNames, Err: i18n.NewError("there is no .xlsx, .xls or .csv file")}
 	}
+	// A report may be asked for as of a past day, and must not use the lists that came after it.
 	asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today })
 	if len(asked) == 0 {
 		return nil, &FileError{File: allNames, Err: i18n.NewError("there is no list dated %s or earlier", today)}

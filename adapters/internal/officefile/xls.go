@@ -171,7 +171,8 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 			return err
 		}
 	case recString:
-		// This is the text result of the preceding formula. A truncated one is kept as far as it goes, with no error.
+		// This is the text result of the preceding formula. Unlike the text of a cell, it is not checked for
+		// truncation: a truncated one is kept as far as it goes.
 		return w.book.Put(w.line, w.column, record.text())
 	case recMerged:
 		w.readMerged(record)

@@ -46,6 +46,8 @@ func Start(t testing.TB) *Server {
 	users := fmt.Appendf(nil, `{"identities": [{"name": "test", "credentials": [{"accessKey": %q, "secretKey": %q}], "actions": ["Admin"]}]}`, key, secret)
 	check(t, os.WriteFile(usersFile, users, 0o600))
 
+	// So that several servers can run at once, the listeners get free ports, and the unused Iceberg catalogue, whose
+	// default port is fixed, is turned off with port 0.
 	args := []string{
 		"server", "-dir=" + dir, "-ip=127.0.0.1", "-master.volumeSizeLimitMB=64", "-volume.max=100",
 		"-s3", "-s3.config=" + usersFile, "-s3.port.iceberg=0",

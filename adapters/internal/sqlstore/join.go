@@ -34,7 +34,8 @@ func RunProgram(
 	defer preventAbort()
 
 	err := program(limited, tx)
-	// If abort has started, the transaction is lost, even if the function has succeeded.
+	// If abort has started, the transaction is lost, even if the function has succeeded. The function may also see the
+	// deadline and return just before abort starts, which limited.Err reveals.
 	isAbortPrevented := preventAbort()
 	isInTime := isAbortPrevented && limited.Err() == nil
 	switch {
@@ -51,6 +52,8 @@ func RunProgram(
 		if ctx.Err() != nil { // the cancellation may have caused the failure, so the function is not blamed
 			return err
 		}
+		// ErrTxDone means that the function has called Commit or Rollback. It has no code from the database, so
+		// isDatabaseFailure would take it for an outage.
 		if isProgramsFault := errors.Is(err, sql.ErrTxDone) || !isDatabaseFailure(err); isProgramsFault {
 			return Unusable(err)
 		}

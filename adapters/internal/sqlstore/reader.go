@@ -119,6 +119,7 @@ func (r *Reader) Districts(ctx context.Context, names ...string) ([]store.Distri
 		})
 	}
 
+	// The statement for several names returns its rows in no order.
 	slices.SortFunc(all, func(a, b store.District) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil
 }

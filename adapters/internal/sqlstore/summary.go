@@ -137,8 +137,10 @@ func withUpperBound(r store.TimeRange) store.TimeRange {
 // summary returns the row as a store.Summary. It returns a *store.CorruptError if due_at, late_at or settled_at is
 // invalid, and does not check the other columns.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
-	// In these columns an invalid time would pass for "none" here, while the database still sorts and filters by it.
-	// An invalid time in another column becomes the zero time without an error.
+	// A case may lack these three times, so an invalid one would pass for "none", even in an audit, while the database
+	// still sorts and filters by it. A due date after never would pass too, and keeps the case out of the lists.
+	// An invalid time in another column becomes the zero time without an error. For opened_at and changed_at an audit
+	// notices that, because a case has both.
 	if r.DueAt.Invalid || r.DueAt.After(never) || r.LateAt.Invalid || r.SettledAt.Invalid {
 		why := InvalidColumn("summary")
 		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}
@@ -200,9 +202,11 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 	}
 
 	orderBy := column + direction + ", case_id" + direction
-	// A filter by procedure or for open cases selects an index other than the primary key, so its order must stay.
+	// Ended cases have no due date, so their order by due date is that of their ids. The index by due date lacks them,
+	// but the primary key gives that order without sorting. This does not help if the query reads another index: the
+	// one by procedure, or one of open cases, as a query for ended cases does if it also names a holder or a due date.
 	if query.Order == store.ByDue && query.Status == store.Ended && query.Procedure == "" && !OnlyOpen(query) {
-		orderBy = "case_id" + direction // ended cases have no due date, so the primary key has this order
+		orderBy = "case_id" + direction
 	}
 
 	replacements := []string{
