@@ -131,10 +131,7 @@ const maxFaults = 100
 // transform is huma's response hook. It turns a document into text if the caller prefers text/plain and the document
 // has such a form, and huma's validation errors into a Problem.
 func (s *server) transform(ctx huma.Context, _ string, body any) (any, error) {
-	c, inCall := ctx.Context().Value(callKey{}).(*call)
-	if !inCall { // the request has not passed beginCall, so its language and inputs are not at hand
-		return body, nil
-	}
+	c := ctx.Context().Value(callKey{}).(*call) // huma responds only to requests that beginCall has passed on
 
 	if s.prefersPlainText(ctx) {
 		if text, ok := render.TextOf(body, c.lang); ok {

@@ -7,7 +7,6 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -100,7 +99,7 @@ func (c *call) adopt(
 		}
 		adoption.Calendar, err = source.Calendar("calendar.yaml", []byte(body.Calendar))
 		if err != nil {
-			return doc, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err), Err: err}
+			return doc, err
 		}
 	}
 
