@@ -102,8 +102,9 @@ func rankOf(text string) string {
 		return rank
 	}
 
-	// An officer may sit at the desk or be a clerk. But a division too receives cases, from the desk, so those
-	// words alone do not put its officer at the desk.
+	// An officer may sit at the desk or be a clerk. But a division ("phòng") too receives cases, from the desk, so
+	// "Chuyên viên Phòng Kinh tế tiếp nhận hồ sơ" stays an officer. So does a division's officer who is named before a
+	// clerk, because the clerk is then taken for another person.
 	withoutReceiving := strings.Replace(plain, " tiep nhan ho so ", " ", 1)
 	switch {
 	case has(plain, "phong") && !has(withoutReceiving, deskWords...):
@@ -258,6 +259,7 @@ func (p phrase) name(kind string) (body, phrase) {
 	hasLowerCase := strings.ContainsFunc(strings.Join(p, ""), unicode.IsLower)
 
 	var parts []string
+	// The bound on the words ends a name that runs on into a sentence without any word that endsName knows.
 	for len(p) > 0 && len(parts) < 16 {
 		// A compound is taken whole, because one of its syllables alone could end the name.
 		length := p.starts(compounds...)
@@ -277,6 +279,7 @@ func (p phrase) name(kind string) (body, phrase) {
 
 			// An abbreviation enters the initials whole, so that "VHXH" has those of "Văn hóa - Xã hội" and spellOut
 			// can join the two. In a text that is all in capitals, only the lack of a vowel marks an abbreviation.
+			// A single capital is none: it may be a syllable, as in "Y tế".
 			isInCapitals := len(word) > 1 && written == strings.ToUpper(written)
 			if isInCapitals && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")) {
 				named.initials += word
@@ -388,10 +391,13 @@ func readActor(text string) mention {
 		// The leader of a division or of the service centre does not sign for the agency.
 		actor.rank = procedure.RankHead
 	case actor.rank == "" && actor.hasNoBody() && !has(plain, "phong") && plain != "":
-		// Nothing was recognised, so the words themselves name the body: see unknownKind.
+		// Nothing was recognised, so the words themselves name the body: see unknownKind. A bare "Phòng" has no body
+		// either, because readBodies drops it, but it means the table's own division. Like an empty cell, it stays a
+		// plain officer, whose body the table supplies.
 		firstWords := phrase(strings.Fields(shorten(plain, maxName+1)))
 		actor.agency, _ = firstWords.name(unknownKind)
-		// If no word is left, or the first is a number, the actor joins the consulted bodies, which are outside.
+		// The body of a role must begin with a letter. If no word is left, or the first is a number, the actor joins
+		// the consulted bodies instead, which have a valid name and are outside.
 		if actor.agency.name == "" || actor.agency.name[0] <= '9' {
 			actor.agency = consulted
 		}
@@ -474,15 +480,17 @@ func (m *mention) placeAgency(plain string) {
 		// A leader at the desk leads the service centre, and readActor then makes them a head.
 		m.agency = serviceCentre
 	case isAtDesk && m.rank == procedure.RankClerk && kind == serviceCentre.kind:
-		// Without an agency, the clerk takes that of an earlier row or of the table: see agencyOf.
+		// "Văn thư Trung tâm Phục vụ hành chính công" issues the papers of the agency that has the case, and would
+		// otherwise count as another body. Without an agency, the clerk takes that of an earlier row or of the table:
+		// see agencyOf.
 		m.agency = body{}
 	case m.rank == "" && m.meansConsultedBodies(plain):
 		// An actor with a rank is a person in one body, even if its words mention consulting.
 		m.division = body{}
 		m.agency = consulted
 	case kind == provinceOffice.kind && (m.isOfCommune || (namesCouncil && !m.isOfProvince)):
-		// In a commune, the office is a division of the committee. A name that includes the council, as in "Văn phòng
-		// HĐND và UBND", is taken for a commune's unless the words name the province.
+		// In a commune, the office is a division of the committee. It serves the council too and is called "Văn phòng
+		// HĐND và UBND", so such a name is taken for a commune's unless the words name the province.
 		m.division = body{kind: "van_phong"}
 		m.agency = communeCommittee
 	case m.isOfCommune && (m.agency.isZero() || isCommittee):

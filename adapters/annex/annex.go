@@ -138,6 +138,8 @@ func Read(content []byte, opts Options) (*Report, error) {
 		return nil, i18n.NewError("the file has more than %d tables; split it into several", maxTables)
 	}
 
+	// "Quyết định số 15/QĐ-UBND" must begin with its number, as the result of findDecision does. Otherwise
+	// makeAmendment would take the two spellings for different decisions.
 	givenDecision := decisionLead().ReplaceAllString(officefile.Clean(opts.Decision), "")
 	opts.Decision = cmp.Or(givenDecision, findDecision(sheets))
 
@@ -282,6 +284,7 @@ func (p *Procedure) save(folder string, used map[string]bool) error {
 			p.Name = name
 			p.Text = bytes.Replace(text, []byte("procedure: "+stem), []byte("procedure: "+name), 1)
 		}
+		// Two identical tables have the same text under one name, so writeNew would let them share a file.
 		if used[name] {
 			continue
 		}

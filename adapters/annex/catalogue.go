@@ -233,7 +233,8 @@ func (c Catalogue) checkTitles(tables []*table) {
 			t.amends = first
 			isAmended[first] = true
 			t.note("only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code", first.shortTitle())
-		// With several near titles or its own code, the table stays new. It needs no advice if it has that code.
+		// With several near titles or its own code, the table stays new. It may have the code of first already, if
+		// several procedures or several tables share that code. match has noted that, and the advice would not help.
 		case !t.codeAndLevel().HasCodeOf(first.Heading):
 			t.note("«%s» (code: %s) exists already; if the table amends it, give the table that code and title", first.shortTitle(), cmp.Or(first.Code, "–"))
 		}

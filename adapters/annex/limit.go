@@ -131,6 +131,7 @@ func amountsIn(text, unit string) (list []amount, ok bool) {
 			found.unit = "giờ"
 		}
 
+		// "Ngày 5 tháng 3" is not five months, "tháng 3 năm 2027" not three years, and "trước 15 giờ" not 15 hours.
 		isDate := (before == "ngày" && found.unit == "tháng") || before == "tháng"
 		isTimeOfDay := found.unit == "giờ" && hasPrefix(before, "trước", "sau", "lúc")
 		if isDate || isTimeOfDay {
@@ -248,6 +249,7 @@ func (t *table) readTotal(closing *row) amount {
 		total = above
 	case above.isZero():
 	case above.minutes() != total.minutes():
+		// Nothing shows which of the two is right. The table's own row is preferred, and the note asks for a check.
 		t.note("the text above the table says %s and its last row %s; the row was taken", above, total)
 	case above == total.inWorkingTime(): // the two agree, and the text above may add that it is working time
 		total = above

@@ -32,6 +32,7 @@ func (t *table) readActors() {
 
 		switch {
 		case applicant().MatchString(words(s.Role)):
+			// "Tổ chức, cá nhân" would otherwise pass for an outside body. The applicant files at the desk.
 			s.mention = mention{rank: desk}
 			t.note("line %d is the applicant's; the one-stop desk holds the case there", s.line)
 		case s.Role != "":
@@ -99,7 +100,8 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 			// After hints of the province, only a leader or clerk counts: a department may merely consult the commune.
 			return commune, true
 		case decides.is(communeCommittee), level == commune && decides.is(body{kind: "ubnd"}):
-			// The commune decides, so a body such as the land registry is only asked.
+			// The commune decides, so a body such as the land registry is only asked. A bare "Lãnh đạo UBND" counts as
+			// the commune's if an earlier row has hinted at a commune.
 			level = commune
 		// The province's own offices, its departments and the land registry settle the level. Its police do not: a
 		// procedure of either level may ask them.
@@ -189,7 +191,8 @@ func (t *table) complete(agency body, own mention) body {
 		if !other.needsName() && (isSameKind || (isAny && isOwn)) {
 			return other
 		}
-		// The table's own agency is itself named only by its kind, so that is completed in turn.
+		// The table's own agency is itself named only by its kind, as in "Lãnh đạo Sở", so that is completed in turn.
+		// isAny is false in that call, so it goes no deeper.
 		if isAny && isOwn && !other.isUnspecified() {
 			return t.complete(other, own)
 		}
@@ -223,7 +226,8 @@ func (t *table) agencyOf(i int, own mention) body {
 		}
 	}
 
-	// Look back within this part, for a row other than the desk's that shows which agency has the case. A commune's
+	// Look back within this part, for a row other than the desk's that shows which agency has the case. A mere officer,
+	// as of the police, may just have been asked, but one of a department ("Sở") is taken to have the case. A commune's
 	// own division does not look back: it falls to the commune's committee.
 	for j := i; j > 0 && !t.beginsPart(j) && !isInCommune; j-- {
 		before := &t.steps[j-1]
@@ -339,7 +343,7 @@ func (t *table) roleIn(s *step, division body) string {
 		names = []string{cmp.Or(s.home, anyAgency).id()}
 	}
 
-	name := strings.TrimLeft(strings.Join(names, "_"), "0123456789_")
+	name := strings.TrimLeft(strings.Join(names, "_"), "0123456789_") // a role's body must begin with a letter
 	name = strings.TrimRight(name[:min(len(name), maxBody)], "_")
 	return strings.TrimSuffix(s.rank+"@"+name, "@")
 }
@@ -363,6 +367,7 @@ func (t *table) isDivisionInDoubt(agency body) bool {
 		switch division, _ := s.division.inCommune(); {
 		case s.rank == desk || s.isLeaderOrClerk() || !s.home.is(agency): // in no division of this agency
 		case division.isZero() && len(named) > 1:
+			// The row could belong to any of those divisions, so taking the nearest would be a guess.
 			return true
 		case division.isZero():
 			hasBareOfficer = hasBareOfficer || s.rank == procedure.RankOfficer
@@ -429,8 +434,8 @@ func (t *table) checkOwners() (needsBody bool) {
 			needsBody = true
 			t.note("line %d: the division of «%s» is not clear, so it is %s for now; name the table's own division", current.line, written, current.Owner)
 		}
-		// The table's body changes neither the desk nor a settled role. But that of a division may still end in
-		// a vague agency.
+		// The table's body changes neither the desk nor a settled role. But a row that names its division is settled
+		// even if its agency is vague, as in "officer@to_chuc_so", so it still needs the check below.
 		if current.rank == desk || (current.isSettled && current.division.isZero()) {
 			continue
 		}
@@ -606,7 +611,8 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 			unconfirmed = append(unconfirmed, actor)
 		}
 
-		// An actor that names no body and has only a rank is usually not settled: its body still depends on this table.
+		// An actor that names no body, such as "Lãnh đạo Sở", is settled only if its answer gives a body, the desk or
+		// an outside body. Otherwise the answer may just correct the rank, and the body still depends on this table.
 		s.isSettled = actor.NamesBody || actor.IsOutside || actor.Owner == desk || strings.Contains(actor.Owner, "@")
 		if s.isSettled {
 			s.Answer = actor.Answer

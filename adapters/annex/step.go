@@ -284,7 +284,7 @@ func (t *table) setLimits(steps []step) {
 			t.note("line %d is not counted: a case waits there, and the total is paused", current.line)
 		case sameDayLimit(cell) != "":
 			current.within = sameDayLimit(cell)
-			// A longer text may hold a condition that the limit leaves out.
+			// A text of more words than "Ngay trong ngày làm việc" may hold a condition that the limit leaves out.
 			if strings.Count(plain, " ") > 4 {
 				t.note("line %d: «%s» was read as %s", current.line, shorten(cell, 200), current.within)
 			}

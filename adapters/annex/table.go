@@ -30,7 +30,8 @@ func readHeadings(headings row) (columns, bool) {
 	cols.searchOtherHeadings(&candidates)
 
 	// A column such as "Trình tự" or "Các bước" may hold the label or the duty. So if one of the two has several
-	// candidates and the other has none, they share them.
+	// candidates and the other has none, it keeps its likeliest and gives up another: beside "Nội dung", "Trình tự" is
+	// the label.
 	labels, duties := candidates.labels, candidates.duties
 	switch {
 	case len(labels) == 0 && len(duties) > 1:
@@ -100,8 +101,9 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 		case begins(plain, "don vi", "co quan", "bo phan", "chu the", "doi tuong thuc hien", "tham quyen") &&
 			!has(plain, "phoi hop", "tinh"):
 			found.roles = append(found.roles, column)
-		// The rest go to searchOtherHeadings, which matches words anywhere. A text with a number, or a column such as
-		// results, forms or remarks, could match there by chance, so it is kept out.
+		// The rest go to searchOtherHeadings, which matches words anywhere. A text with a number, a step's cell such as
+		// "Không tính thời gian", or a column such as results, forms or remarks, could match there by chance, so it is
+		// kept out.
 		case !strings.ContainsAny(plain, "0123456789") &&
 			!begins(plain, "khong", "ket qua", "san pham", "bieu mau", "ho so", "ghi chu", "cach"):
 			found.others = append(found.others, column)
@@ -204,8 +206,8 @@ func findTables(rows []row) []*table {
 			f.add(r)
 			continue
 		}
-		// Earlier headings with rows under them are a table, although no step was recognised in it. Earlier headings
-		// with nothing under them are simply replaced.
+		// Earlier headings with rows under them are a table, although no step was recognised in it, so that table.read
+		// either reads those rows or says why it cannot. Earlier headings with nothing under them are simply replaced.
 		if f.headings != nil && f.split < len(f.pending) {
 			f.begin()
 		}
@@ -236,8 +238,9 @@ func (f *finder) add(next row) {
 		f.keep(next)
 	case f.headings != nil:
 		f.pending = append(f.pending, next)
-	case current == nil && columns{role: -1}.isStep(next): // a step before any headings
-		// The table is recorded although it cannot be read, so that table.read reports its missing headings.
+	case current == nil && columns{role: -1}.isStep(next):
+		// This is a step before any headings. Without columns, only a label such as "Bước 1" in the first cell shows
+		// that. The table is recorded although it cannot be read, so that table.read reports its missing headings.
 		f.current = &table{isHeadless: true, columns: columns{role: -1}, line: next.line}
 		f.introduce(f.current, f.pending)
 		f.pending = nil
@@ -375,7 +378,7 @@ func (f *finder) introduce(next *table, text []row) {
 	}
 
 	f.tables = append(f.tables, next)
-	if at == len(text) { // there is no title
+	if at == len(text) { // no text stands above the table, so it has no title
 		next.about = text
 		return
 	}
@@ -405,7 +408,9 @@ func (t *table) noteTextAfter(text []row, isLast bool) {
 func (t *table) readTextAbove(text []row, before *table) {
 	hasCode := nationalCode().MatchString(t.title)
 	if !isCase(t.title) {
-		// Several procedures may be listed above one table, each with its national code. Only the last is its title.
+		// Several procedures may be listed above one table, each with its national code. Only the last is its title. If
+		// the title has no code, a code above may be the table's own. A row of several cells may belong to an index of
+		// the annex. Neither gets the note.
 		for _, r := range text {
 			if hasCode && nationalCode().MatchString(r.text()) && len(r.filled()) == 1 {
 				t.note("line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))

@@ -102,7 +102,8 @@ func (t *table) procedure(name string, opts *Options) (Procedure, error) {
 		}
 	}
 
-	// Without a machine the file does not compile, and its first error is returned. Warnings become notes.
+	// Without a machine the file does not compile, and its first error is returned. The faults are sorted by position,
+	// so warnings may come before it. If the file compiles, they become notes.
 	machine, _, faults := source.Procedure("", result.Text, nil)
 	for _, fault := range faults {
 		if machine == nil && !fault.Warning {
@@ -138,9 +139,10 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 		}
 	}
 
-	// A procedure stands if a district has adopted it. One of the province needs no district for that unless it is
-	// withdrawn, but its own decision may still give it another date. A procedure that does not stand gets a new
-	// version to adopt, unless this import only repeats the decision and the date.
+	// A procedure that stands needs no new version for a table that changes nothing. It stands if a district has
+	// adopted it. One of the province usually runs in no district, so it also stands if it is not withdrawn, except
+	// against its own decision, which may be imported again to correct the date. A procedure that does not stand gets a
+	// new version to adopt, unless this import only repeats the decision and the date.
 	stands := old.isAdopted || (old.Level == province && !old.isWithdrawn && !isSameDecision)
 	isSameImport := isSameDecision && old.From == opts.From
 	result.IsUnchanged = !amended.IsChanged && (stands || isSameImport)
@@ -150,7 +152,8 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 
 	result.NeedsBody = false
 	result.Text = nil
-	// An unchanged procedure has a file only if the published one belongs to the decision that is being imported.
+	// If this decision has published the procedure already, its adoption may have been broken off. The caller gets the
+	// published file, so that importing the annex again can finish the adoption.
 	if isSameDecision {
 		result.Text = old.file
 	}
@@ -345,6 +348,7 @@ func (t *table) format(name string, total amount, opts *Options) []byte {
 	file.line("title: %s", quote(t.fullTitle()))
 
 	file.legal(t.problems, opts)
+	// The comment repeats the total, so that a later import can tell a correction by hand from an amendment.
 	file.line("follows: one-stop-3\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
 	file.outsideRoles(t.steps)
 
@@ -430,7 +434,8 @@ func (f *procedureFile) step(s *step) {
 		f.line("    within: %s", quote(s.within))
 	}
 
-	// The title is the duty, shortened and without its number. It is left out if it would only repeat the duty.
+	// The title is the duty, shortened and without its number. It is left out if it equals the duty, which is its
+	// default.
 	if title := shorten(cmp.Or(numbering().ReplaceAllString(duty, ""), duty), 60); title != duty {
 		f.line("    title: %s", quote(title))
 	}

@@ -173,6 +173,8 @@ func (f Seals) read(district, name string) (kept seal.Kept, err error) {
 
 	kept.Contradicts = strings.HasSuffix(name, contradicting)
 	kept.Received, err = receivedAt(name)
+	// The time of receipt is recorded only in the name, and an audit selects seals by it. A seal in the wrong folder
+	// would be taken for the history of another district.
 	isRenamed := err != nil
 	isMoved := kept.District != district
 	if isRenamed || isMoved {
@@ -197,6 +199,7 @@ func writeSeal(path, text string) error {
 	}
 	defer os.Remove(draft.Name()) // it is gone already unless something failed
 
+	// CreateTemp makes a file that only its owner can read. A seal is no secret, so it gets the usual permissions.
 	_, err = draft.WriteString(text)
 	if err := errors.Join(err, draft.Chmod(0o644), draft.Sync(), draft.Close()); err != nil {
 		return err

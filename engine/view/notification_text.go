@@ -83,6 +83,7 @@ func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary 
 		}
 		return summary
 
+	// Package notification chooses TopicNewDate only for a case that has a promised date, so c.Promised is set.
 	case topic == TopicNewDate && c.PromisedBefore == nil: // it may be the first date that the applicant is given
 		body.Line("%s", body.Say("The result is due by %s.", due(c.Promised)))
 		return body.Say("has a date for its result: ") + due(c.Promised)

@@ -77,7 +77,9 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 		standing.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
 	case c.Suspended:
 		standing.Headline = i18n.T("of_case::Suspended")
-	case c.Overdue && !deadline.IsZero(): // the headline needs a date to measure the excess from
+	case c.Overdue && !deadline.IsZero():
+		// A missed limit normally keeps its date. The test of deadline is a precaution, because the headline would
+		// otherwise measure the excess from the zero time.
 		standing.Urgency = StepLate
 		standing.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
 	case deadline.IsZero() && c.WaitsFor != nil:

@@ -38,7 +38,8 @@ func (p *poster) scan(ctx context.Context) error {
 		for _, hook := range hooks {
 			name := hook.subscription()
 			isStored[name] = true
-			// A subscription without logs would read those of all districts, so such a webhook gets none.
+			// Add stores at least one log, so an empty list means a damaged item. A subscription without logs would
+			// read those of all districts, so such a webhook gets none.
 			if all[name] == nil && len(hook.Logs) > 0 {
 				all[name] = p.newSubscription(&hook)
 			}
@@ -85,7 +86,9 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscri
 
 	message := envelope{Type: "case." + string(event.Entry.Kind), Timestamp: event.Entry.At, Data: event}
 	isWanted := hook.gets(event.Procedure, event.IsConfidential)
-	// An epoch belongs to no procedure. The webhook gets every epoch that began after it was added.
+	// An epoch belongs to no procedure. The webhook gets every epoch that began after it was added. Its subscription
+	// may also deliver an earlier one, if no entry was written in between, but the receiver has nothing to drop for
+	// that.
 	if epoch := event.NewEpoch; epoch != nil {
 		message = envelope{Type: "district.epoch", Timestamp: epoch.At, Data: epoch}
 		isWanted = epoch.At.After(hook.Added)
@@ -166,7 +169,8 @@ func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook
 	if err != nil {
 		return false, err
 	}
-	// The command line is the operator. If no register records an author, there is nobody whose right could end.
+	// The command line is the operator. Add records the author before it stores the webhook, so a missing record is not
+	// expected. Without one, there is nobody whose right could end.
 	if author.Officer == register.CommandLine || since.IsZero() {
 		return false, nil
 	}
@@ -180,6 +184,7 @@ func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook
 	if err != nil {
 		return asSuspension(err)
 	}
+	// Checking the right is not enough: once the author has left, somebody else may have been given the same id.
 	if !home.Timeline.HasServedSince(author.Officer, since) {
 		return true, nil
 	}
