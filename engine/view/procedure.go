@@ -236,7 +236,7 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		Documents:    []ProcedureDocument{},
 		Data:         []ProcedureField{},
 		Clocks:       []ProcedureClock{},
-		Open:         newMove(machine, machine.Open),
+		Open:         newMove(machine.Open),
 		States:       []State{},
 		Confidential: machine.Confidential,
 		Machine:      machine,
@@ -266,7 +266,7 @@ func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedu
 		doc.Clocks = append(doc.Clocks, newProcedureClock(machine.Clock(clock.Name)))
 	}
 	for _, state := range def.States {
-		doc.States = append(doc.States, newState(machine, machine.State(state.Name)))
+		doc.States = append(doc.States, newState(machine.State(state.Name)))
 	}
 	return doc
 }
@@ -310,7 +310,7 @@ func newProcedureClock(clock *procedure.Clock) ProcedureClock {
 }
 
 // newState describes a state. A final one has only its name, title, national status and outcome.
-func newState(machine *procedure.Machine, state *procedure.State) State {
+func newState(state *procedure.State) State {
 	doc := State{
 		Named:          Named{state.Name, state.Title},
 		NationalStatus: int(state.NationalStatus),
@@ -334,7 +334,7 @@ func newState(machine *procedure.Machine, state *procedure.State) State {
 	for _, child := range state.Opens {
 		doc.Opens = append(doc.Opens, newChildDefinition(child))
 	}
-	doc.Moves = mapSlice(state.Moves, func(move *procedure.Move) Move { return newMove(machine, move) })
+	doc.Moves = mapSlice(state.Moves, newMove)
 	return doc
 }
 
@@ -350,8 +350,8 @@ func newChildDefinition(c procedure.Child) ChildDefinition {
 	return v
 }
 
-// newMove describes a move, under the title of its event if the machine has that event.
-func newMove(machine *procedure.Machine, move *procedure.Move) Move {
+// newMove describes a move. Except for the opening, the compiler has given it the title of its event.
+func newMove(move *procedure.Move) Move {
 	doc := Move{
 		Event:      move.Event,
 		Title:      move.Title,
@@ -364,10 +364,6 @@ func newMove(machine *procedure.Machine, move *procedure.Move) Move {
 		NoTakeBack: move.NoTakeBack,
 		WhenText:   guardText(move.When),
 		Extensions: move.Extends,
-	}
-	// The event is nil for the opening, which is not among the events and keeps its own title.
-	if event := machine.Event(move.Event); event != nil {
-		doc.Title = event.Title
 	}
 	if move.After != nil {
 		doc.After = orNull(move.After.Text())
