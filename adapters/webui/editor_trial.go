@@ -154,8 +154,9 @@ func (t *trialRun) replay(steps []string) (*banner, error) {
 // submit applies the new step of a form, if there is one. If the move has fields that the user has not confirmed, it
 // returns the form to open instead. If the step is refused, it returns the reason, with the form of its move, if any.
 func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err error) {
-	// The button of a move sends "do", and the one that lets time pass sends "wait". Otherwise the step
-	// can only come from a form that is open already, with its input.
+	// The button of a move sends "do", and the one that lets time pass sends "wait". Otherwise the step can only come
+	// from a form that is open already, with its input. Its confirm button sends "sure". Choosing another actor sends
+	// the form without a button, and then the hidden input "open" names the move.
 	step := url.Values{}
 	event := form.Get("do")
 	if event == "" && !form.Has("wait") {

@@ -153,7 +153,9 @@ func (req *request) addDistrictUse(page *procedurePage, version int, adoption vi
 	for _, name := range slices.Sorted(maps.Keys(adoption.Tightened)) {
 		limits := strings.Join(adoption.Tightened[name], req.say(" or "))
 		i := slices.IndexFunc(page.Rows, func(row stateRow) bool { return row.Name == name })
-		if i < 0 { // the name is that of a clock of the whole case, not of a state
+		// A name without a row is taken for a clock of the whole case. The district's line has room for one text,
+		// which names no clock, so a later clock replaces an earlier one.
+		if i < 0 {
 			use.Tightened = limits
 			continue
 		}
@@ -361,7 +363,8 @@ func (d *moveDescriber) describe(row int, move *procedure.Move) moveRule {
 	switch {
 	case move.Automatic():
 		parts = append(parts, d.say("automatic"))
-	// The row already names the holder's role. Others who share a move with the holder are not named.
+	// The row already names the holder's role, so a move that the holder can make gets no "by", even if others can
+	// make it too.
 	case !slices.Contains(move.By, procedure.ByHolder):
 		var roles []string
 		for _, name := range move.By {
@@ -394,6 +397,8 @@ func (d *moveDescriber) describeTargets(row int, move *procedure.Move) (targets 
 			if rows[row].onMainPath && d.diagram.nextOnMainPath(row) == targetRow {
 				onMainPath = true
 			}
+		// A state beside the main path has no row if only a common move leads there, because addSideStates follows just
+		// the states' own moves. There is then no step number to name.
 		case targetRow >= 0 && targetRow < row:
 			targets = appendPhrase(targets, d.say("back to step %s", rows[targetRow].number))
 		}

@@ -140,9 +140,9 @@ func (req *request) askAdoption(page *adoptPage, form *inputs) (admin.Adoption, 
 	}
 
 	// Without districts, the engine chooses among all of them. That is for a central administrator, so anybody
-	// else names their own wards. If there is only one ward, the user was not asked where, and the engine's choice
-	// could leave it out, so an adoption names it. A central undo does not, because a withdrawal bars the version
-	// only if it is for all districts.
+	// else names their own wards. If there is only one ward, the user was not asked where, so an adoption names it:
+	// the engine would leave it out of a new procedure of the province's level, for example. A central undo names no
+	// ward, because a withdrawal bars the version only if it is for all districts.
 	isCentral := req.can(auth.OpProcedurePublish, "")
 	adoptsInOnlyWard := len(wards) == 1 && page.Undo == ""
 	if !isCentral || adoptsInOnlyWard {

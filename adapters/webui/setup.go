@@ -293,8 +293,9 @@ func (s *setup) mergeUnits(rows []staffRow) {
 		}
 	}
 
-	// The answer for a role is a unit's id, which an officer's id may follow after a space.
-	// The hidden input with the value that was shown (wasPrefix) is rewritten along with the answer.
+	// The answer for a role is a unit's id, which an officer's id may follow after a space. The hidden input with the
+	// value that was shown (wasPrefix) is rewritten too. Otherwise the two would differ, and ask would take an untouched
+	// suggestion for the user's own choice, instead of replacing it with the suggestion for the merged staff.
 	for name, values := range s.posted {
 		isRoleAnswer := strings.HasPrefix(strings.TrimPrefix(name, wasPrefix), "role.")
 		unit, _, _ := strings.Cut(values[0], " ")

@@ -47,7 +47,9 @@ func (s *setup) suggest(role neededRole) string {
 	// These two questions ask for the officers who enter the answers of outside bodies.
 	switch role.Name {
 	case outsideUnit:
-		return found[len(found)-1].post() // the last is rarely the head
+		// Entering answers is clerical work, and the last of a list is rarely the head. If the next question matches
+		// the same staff, this also leaves the first of them free to be the second person.
+		return found[len(found)-1].post()
 	case outsideSecond:
 		// The second person must not be the officer who was chosen first.
 		if s.file.Unit(outsideUnit).ListsOfficer(first.Login) {
