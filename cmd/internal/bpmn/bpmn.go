@@ -70,7 +70,9 @@ func (g *drawing) addColumns() {
 	var visit func(c *column) []*column
 	visit = func(c *column) []*column {
 		var ways [][]*column
-		for _, back := range []bool{false, true} { // moves that send the case back come last
+		// Moves that send the case back are followed last, so that the forward moves set the order of the states that
+		// both kinds lead to.
+		for _, back := range []bool{false, true} {
 			for _, e := range c.allExits() {
 				if e.back == back && !e.to.Final() && !seen[e.to] {
 					seen[e.to] = true

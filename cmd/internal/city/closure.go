@@ -94,7 +94,8 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 		}
 
 		for _, clock := range seen.Clocks {
-			// A clock that has stopped counts only if it stopped after its due instant.
+			// A clock that has stopped counts only if it stopped after its due instant. Expired does not prove that,
+			// because a stop can take effect before a recorded expiry, as when a child's end is delivered late.
 			if clock.Expired && (clock.Active || clock.Stopped.After(clock.Due)) {
 				list = append(list, overdueTimer{p, clock.Name, clock.Due})
 			}
@@ -133,7 +134,8 @@ func (l overdueTimer) relabel(stillOverdue bool) {
 			o.Ambiguous = closedAfterwards
 		}
 	}
-	// A closure that lifts the expiry of a clock is itself something that due-moved must find.
+	// A closure that lifts the expiry of a clock is itself something that due-moved must find. That indicator reports
+	// no lifted limit of a step (see liftsLateness in package finding), so a step gets no label.
 	if !stillOverdue && l.clock != procedure.VisitClock {
 		l.labelSince("due-moved", l.latest.Opened) // the operator entered the closure
 	}
