@@ -61,8 +61,8 @@ func Draw(m *procedure.Machine, d *procedure.Definition, lang i18n.Lang) string 
 	return g.xml()
 }
 
-// addColumns makes a column for the opening and for each state that is not final. Among the states that can be reached
-// from the opening, a move leads to the right unless it closes a circle.
+// addColumns makes a column for the opening and for each state that is not final. It finds them by following the moves
+// from the opening, since Compile rejects an unreachable state. A move leads to the right unless it closes a circle.
 func (g *drawing) addColumns() {
 	seen := map[*procedure.State]bool{}
 
@@ -85,14 +85,6 @@ func (g *drawing) addColumns() {
 	}
 
 	g.columns = visit(&column{exits: g.exitsOf(g.m.Open)})
-
-	// A state that no chain of exits reaches from the opening is drawn too, at the end.
-	for _, state := range g.m.States {
-		if !state.Final() && !seen[state] {
-			seen[state] = true
-			g.columns = append(g.columns, visit(g.columnOf(state))...)
-		}
-	}
 }
 
 // addLanes puts each column into the lane of its role. Lanes stand in the order in which their roles first appear.
