@@ -93,7 +93,7 @@ func (c *Cluster) Promote() error { return Exec(c.Address("postgres"), "select p
 func (c *Cluster) Tool(name string) string { return filepath.Join(c.bin, name) }
 
 // newCluster starts a cluster on the files that a program creates. If the server then does not answer, it returns
-// the cluster together with the error.
+// the cluster together with the error, so that the caller can close it: its supervisor is running by then.
 func newCluster(bin string, lines []string, program string, args ...string) (*Cluster, error) {
 	cluster := &Cluster{bin: bin, done: make(chan error, 1)}
 	if os.Getuid() == 0 { // PostgreSQL refuses to run as root
@@ -171,6 +171,7 @@ func (c *Cluster) init(lines []string, program string, args []string) (err error
 		}
 	}
 
+	// The files will be thrown away, so there is no need to wait until they are on the disk.
 	data := filepath.Join(c.dir, "data")
 	args = append(args, "-D", data, "--no-sync")
 	output, err := c.command(program, args...).CombinedOutput()

@@ -128,6 +128,7 @@ func create(t testing.TB, address, options string) string {
 	}
 	if os.Getenv(EnvDSN) != "" { // otherwise it is removed with the cluster
 		t.Cleanup(func() {
+			// "force" ends the sessions that the test has left open, which would prevent the drop.
 			if err := Exec(server, `drop database if exists `+name+` with (force)`); err != nil {
 				t.Logf("drop: %v", err) // a leftover database is no fault of the code under test
 			}

@@ -201,6 +201,7 @@ func (p *Proxy) forwardRequests(conn *link) {
 			_, _ = conn.server.Write(request)
 		}
 
+		// The pause lets a test choose how far the server gets with the statement before the client notices the cut.
 		if triggered {
 			time.Sleep(pause)
 			p.cut(conn, how)
