@@ -20,7 +20,8 @@ func answerText(answer view.Answer, lang i18n.Lang) string {
 		status = p.Say("Already recorded")
 	}
 
-	// An external case has no journal, so there is no entry to name.
+	// An external case can get a reminder, or have its personal values erased. It has no journal, so there is no entry
+	// to name, and the warning says what the command has done.
 	if answer.External != nil {
 		p.Line("%s: %s %s. %s.", status, p.Say("case"), answer.Number, deref(answer.Warning))
 		return p.String()

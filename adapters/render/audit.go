@@ -48,6 +48,7 @@ func auditText(audit view.Audit, lang i18n.Lang) string {
 
 // auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.
 func (p *Printer) auditFigures(districts []view.AuditFigures) {
+	// A district with nothing to count, such as one without cases, would just add a line of zeros.
 	isAllZero := func(f view.AuditFigures) bool { return f == view.AuditFigures{District: f.District} }
 	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
 

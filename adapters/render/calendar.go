@@ -54,7 +54,8 @@ func NewWorkingTime(cal *calendar.Calendar, from, to string) (result WorkingTime
 	result.OpenTime = open.String()
 	result.Calendar = cal.Version()
 
-	// A year is provisional as a whole, so one date of each year is enough to ask about.
+	// A year is provisional as a whole, so one date of each year is enough to ask about. In the first year that date is
+	// not simply 1 January, because the calendar may begin later, and a date outside it is not provisional.
 	for year := first.Year(); year <= last.Year(); year++ {
 		firstOfYear := max(first, calendar.DateOf(year, time.January, 1))
 		if cal.Provisional(firstOfYear) {
@@ -199,6 +200,7 @@ func (p *Printer) monthLines(month calendar.YearMonth) []string {
 	week := strings.Repeat("    ", daysSinceMonday)
 	for _, day := range month.Days {
 		mark := " "
+		// A make-up day with a closure of some hours is both worked and closed. Offices open on it, so it gets the "+".
 		switch {
 		case day.Worked:
 			mark = "+"

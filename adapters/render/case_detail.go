@@ -73,6 +73,8 @@ func (p *Printer) particularRows(v *view.CaseDetail) (rows Table) {
 	if v.Key != "" {
 		rows.Row(p.Say("Key:"), v.Key)
 	}
+	// Progress is set when the reader is the applicant. Why is the office's reason for refusing, or for asking for more
+	// documents, and is empty if it has given none.
 	if v.Progress != nil && v.Progress.Why != "" {
 		rows.Row(p.Say("Reason:"), v.Progress.Why)
 	}
@@ -154,7 +156,7 @@ const microsPerMinute = int64(time.Minute / time.Microsecond)
 
 // writeHolderTimes writes the table of working time by holder.
 func (p *Printer) writeHolderTimes(v *view.CaseDetail) {
-	if len(v.Holders) == 0 {
+	if len(v.Holders) == 0 { // an applicant, for example, is not told how long each holder took
 		return
 	}
 
@@ -194,7 +196,8 @@ func (p *Printer) writeHolderTimes(v *view.CaseDetail) {
 func (p *Printer) relativeRows(v *view.CaseDetail) [][]string {
 	var rows Table
 	if v.Parent != nil {
-		// The number of a child case is that of its parent, followed by a dot and a suffix.
+		// The number of a child case is that of its parent, followed by a dot and a suffix. max prevents a panic if a
+		// caller passes a number without a dot.
 		parentNumber := v.Number[:max(0, strings.LastIndex(v.Number, "."))]
 		rows.Row(p.Say("Parent case:"), parentNumber)
 	}
@@ -253,11 +256,11 @@ func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 	for _, k := range v.Clocks {
 		text := p.Say("time_limit::stopped")
 		switch {
-		case k.Running && k.Paused:
+		case k.Running && k.Paused: // a paused clock counts as running too
 			text = p.Say("paused")
 		case k.Running && k.Due != nil:
 			text = p.Say("until ") + view.FormatDue(*k.Due, v.Zone) + view.ProvisionalNote(k.Provisional).In(p.Lang)
-		case k.Running:
+		case k.Running: // for example, its date is to come from a field that is still empty, or lies beyond the calendar
 			text = p.Say("running, no due date yet")
 		}
 		if k.Target != nil { // the district has set itself a tighter limit

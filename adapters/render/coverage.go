@@ -50,7 +50,7 @@ func (p *Printer) writeCoverageTable(coverage admin.Coverage) {
 		rows.Row(
 			truncate(proc.Title, 48),
 			strings.Join(slices.Compact(versions), ", "),
-			titleOf(coverage.Titles, deref(proc.Best)),
+			titleOf(coverage.Titles, deref(proc.Best)), // the most punctual district; blank if none has settled enough
 			fmt.Sprintf("%d/%d", len(proc.Districts), len(coverage.Districts)),
 			FormatCount(int(sum.Cases)),
 			FormatCount(int(sum.Late)),

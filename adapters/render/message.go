@@ -136,7 +136,7 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 			note = standing.Due
 		}
 		// If the delay is charged to an earlier holder, the note says where, so that the present one is not blamed.
-		// For an external case, Origin says that.
+		// An external case has no Inherited. Its Origin says the same, and replaces the note below.
 		if c.Inherited != nil {
 			note = i18n.T("Time lost at %s", c.Inherited.UnitTitle)
 		}

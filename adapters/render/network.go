@@ -22,6 +22,8 @@ func (p *reportPrinter) network(district *report.DistrictReport) {
 	units := &district.Network.Units
 	title := func(unit string) string { return unitTitle(*district, unit) }
 
+	// The last column is the entropy of the unit that gets a case next: 0 bits if it is the same one each time, and 1
+	// if two are equally likely.
 	members := Table{{
 		"", p.Say("cases"), p.Say("back and forth"), p.Say("returns sent"), p.Say("returns received"),
 		p.Say("passed on without work"), p.Say("next unit, bits"),

@@ -15,7 +15,8 @@ import (
 func optionsText(options view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	// An ended case may still have options, such as corrections, so the list goes on after this line. An empty list
-	// gets the line as well, whatever its cause, so that the output is not blank.
+	// gets the line as well, so that the output is not blank. That is misleading for an applicant, whose list is also
+	// empty while an open case offers them no move.
 	if options.IsEnded || len(options.Options) == 0 {
 		p.Line("%s", p.Say("The case has ended."))
 	}

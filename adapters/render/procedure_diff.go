@@ -182,6 +182,7 @@ func (p *Printer) differenceSentence(change *Difference) string {
 		return change.Of + ": " + strings.Join(parts, "; ")
 	}
 
+	// Of is empty for the procedure itself, and What for the length of a time limit, which has no label.
 	subject := change.Of + textIf(change.Of != "" && change.What != "", ", ") + change.What
 	switch {
 	case was == "":

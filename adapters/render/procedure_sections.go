@@ -138,8 +138,9 @@ func (w *procedurePhrases) procedureProperties(proc view.Procedure) []property {
 func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []section) {
 	for _, role := range proc.Roles {
 		s := w.namedSection("roles.", role, "the role")
-		// A name of the form rank@body may be corrected by hand and keep the title that its table wrote, so show the
-		// name too.
+		// A role written rank@body may take its title from the words of the published table (the key "written"). If
+		// somebody corrects the owner from officer@kinh_te to officer@van_phong and leaves those words, the old role
+		// and the new one have the same title, so the name is added to tell them apart.
 		if strings.Contains(role.Name, "@") {
 			s.title += " (" + role.Name + ")"
 			s.phrase += " (" + role.Name + ")"
@@ -264,6 +265,7 @@ func (w *procedurePhrases) childSection(path string, child view.ChildDefinition)
 func (w *procedurePhrases) moveSection(path string, move view.Move, step string) section {
 	title := move.Title.In(w.lang)
 	who := joinMapped(move.By, ", ", w.role)
+	// The phrase is shown if the move is new or gone. Both versions have an opening, so its empty step is not seen.
 	result := section{path: path, title: title}
 	if move.After != nil { // the engine makes such a move, so there is no role to name
 		result.phrase = w.say("«%s», automatically %s, while «%s»", title, move.After.In(w.lang), step)
@@ -285,7 +287,8 @@ func (w *procedurePhrases) moveSection(path string, move view.Move, step string)
 		targetsInNotation = append(targetsInNotation, strings.TrimSpace(branch.When+" → "+branch.To))
 	}
 
-	// Where a key appears twice, the second is the file's notation, which catches a change that the prose hides.
+	// Where a key appears twice, the second is the file's notation, which catches a change that the prose hides, such
+	// as a move that now leads to another state with the same title.
 	result.properties = []property{
 		textProperty(".title", w.say("title"), title),
 		listProperty(".to", w.say("leads to"), targetsInProse),

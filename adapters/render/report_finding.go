@@ -21,7 +21,9 @@ var severityTexts = map[finding.Severity]i18n.Text{
 // over. So a unit can explain itself before its superiors read the finding.
 func (p *reportPrinter) findings(district *report.DistrictReport) {
 	switch {
-	case district.Indicators == nil: // nothing was looked for, so "no findings" would mislead
+	// A district has no indicators if its file was loaded while the engine's Config.Indicators returned nil. Nothing
+	// was looked for then, so "no findings" would mislead.
+	case district.Indicators == nil:
 		p.heading("This district has no indicators; load its file again.")
 	case len(district.Findings) == 0:
 		p.heading("There are no findings.")
@@ -29,6 +31,7 @@ func (p *reportPrinter) findings(district *report.DistrictReport) {
 		p.heading("FINDINGS")
 	}
 
+	// A report for one unit is where that unit sees the findings that it has yet to answer.
 	showsUnready := p.All || p.Unit != ""
 	isHidden := func(f report.CaseFinding) bool { return !f.Ready && !showsUnready }
 	shown := slices.DeleteFunc(slices.Clone(district.Findings), isHidden)

@@ -31,7 +31,9 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 	var lines []string
 	for _, v := range rollout.Versions {
 		switch {
-		case v.IsAmended: // this also explains why it may concern no district
+		// A district that runs a later version than the decision's is not taken back to the older one. If that leaves
+		// the version with no district, this line says why, so it is preferred to the next.
+		case v.IsAmended:
 			lines = append(lines, p.Say("  left alone where a later version has replaced it: %s", v.Title))
 		case v.Districts == 0:
 			lines = append(lines, p.Say("  concerns no district: %s", v.Title))

@@ -47,6 +47,7 @@ func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	}
 	w.SetColumnConfigs(numberColumns)
 
+	// Render leaves the last line without a newline. Trimming also keeps an empty line from consisting of the indent.
 	for line := range strings.Lines(w.Render()) {
 		p.WriteString(strings.TrimRight(indent+line, " \n") + "\n")
 	}

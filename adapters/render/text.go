@@ -165,7 +165,7 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return workingTimeText(response, lang), true
 	case Year:
 		return yearText(response, lang), true
-	case interface{ Text(i18n.Lang) string }:
+	case interface{ Text(i18n.Lang) string }: // a result that brings its own text, such as the report of an import
 		return response.Text(lang), true
 	}
 	if pointer := reflect.ValueOf(value); pointer.Kind() == reflect.Pointer && !pointer.IsNil() {

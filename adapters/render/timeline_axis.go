@@ -70,7 +70,8 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 		return s
 	}
 
-	// A gap without a bar stays to scale unless it is longer than all the work, when it would crowd out the bars.
+	// A gap without a bar stays to scale unless it is longer than all the work, when it would crowd out the bars. For
+	// example, after four hours of work, the ten days until the due date get the room of one hour.
 	skipTo := func(to time.Time) {
 		if !to.After(end) {
 			return
@@ -85,6 +86,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 		skipTo(segment.From)
 		s := extend(segment.To)
 		// A pause is not the office's time and may last for weeks, so a long one is folded to leave room for the work.
+		// The limit of a third is for a quick case, in which a pause of maxPauseDays would still dwarf the bars.
 		if segment.Kind == view.SegmentPaused {
 			s.shown = min(s.actual, maxPauseDays*axis.day, work/3)
 		}
@@ -119,6 +121,8 @@ func (a *timeAxis) distribute() {
 		return end
 	}
 
+	// Each length is rounded down, so the largest scale that fits may exceed the length of the axis. The search
+	// therefore goes up to twice that length.
 	scale := sort.Search(2*a.length(), func(scale int) bool { return layOut(scale+1) > a.end })
 	a.end = layOut(scale)
 }

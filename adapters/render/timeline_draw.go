@@ -147,7 +147,8 @@ func (d *drawing) drawBackground() {
 	}
 
 	// Tint the time for which the applicant waited past the due date: until the case was settled or, without such a
-	// time, to the end of the axis. A zero Due has no place on the axis at which the tint could begin.
+	// time, to the end of the axis. A clock stays overdue if a change leaves it without a due date, as when it is
+	// extended beyond the end of the calendar. Due is then zero, so there is no place at which the tint could begin.
 	if d.t.IsOverdue && !d.t.Due.IsZero() {
 		end := d.axis.end
 		if !d.t.Result.IsZero() {
@@ -238,7 +239,9 @@ func (d *drawing) drawRequests() {
 		tracks = append(tracks, track)
 	}
 
-	// The thickness of a bar is known only now, because it depends on the number of tracks in its lane.
+	// The thickness of a bar is known only now, because it depends on the number of tracks in its lane. One or two
+	// tracks each get the thickness of a step's bar, and more share the room of two. A bar leaves a pixel free on each
+	// side to set it off from its neighbours, but stays at least one pixel thick.
 	for i, b := range bars {
 		trackCount := len(trackEnds[d.shown[b.Lane]])
 		pitch := min(2*d.barRadius, 4*d.barRadius/trackCount)
@@ -331,7 +334,8 @@ func (d *drawing) drawMoments() {
 		d.drawCrossing(m.class, d.axis.position(m.at), across)
 	}
 
-	// A dot shows where the case is now, unless the case has ended or the user is looking at an earlier time.
+	// A dot shows where the case is now, unless the case has ended or the user is looking at an earlier time. The
+	// segments are drawn after the requests, so the last bar is the case's latest segment.
 	if last := d.bars[len(d.bars)-1]; last.To.Equal(d.t.Now) && d.t.ViewedAt.IsZero() {
 		dot := d.box(around(last.along.end, 6), around(last.across.middle(), 6))
 		d.rect("t-here", dot, 6)

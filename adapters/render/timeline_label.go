@@ -270,7 +270,9 @@ func (d *drawing) labelBars() {
 			d.labelInside(b, along, "t-note", b.Title)
 		case b.Kind == view.SegmentListed, d.isUpright: // such a bar is too thin to hold text
 			d.labelBeside(b, along, "t-note", clause)
-		case b.OverAt.IsZero(): // without an excess, the label spans the whole bar and may give its length
+		// The length is that of the whole bar. With an excess, the label stands on the part before it, and the length
+		// would be read as that of the part.
+		case b.OverAt.IsZero():
 			d.labelInside(b, along, "t-on-bar", b.Title, clause, length)
 		default:
 			d.labelInside(b, along, "t-on-bar", b.Title, clause)
