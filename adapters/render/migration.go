@@ -71,7 +71,5 @@ func (p *Printer) writeMigratedCases(migration *view.Migration, reason string) {
 			cells = make([]string, len(cells))
 		}
 	}
-	if len(rows) > 0 {
-		p.Table("  ", 4, rows...)
-	}
+	p.Table("  ", 4, rows...)
 }
