@@ -173,8 +173,9 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 		}
 
 		if errors.Is(err, engine.ErrNotFound) {
+			// A store may list a district whose first record was never stored. It has no history to witness yet.
 			if !slices.Contains(known, district) {
-				continue // it is listed, but not created yet
+				continue
 			}
 			w.isContradicted = true
 			err = i18n.NewError("the district has seals, but is no longer there")

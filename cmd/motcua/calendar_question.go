@@ -77,7 +77,7 @@ func (q *dueQuestion) limit() (calendar.Limit, error) {
 		return calendar.Limit{}, i18n.NewError("cannot read cut-off %q; write it like 15:00", *q.Cutoff)
 	}
 	limit.CutOff = cutOff
-	return limit, limit.Check()
+	return limit, limit.Check() // a limit in hours or minutes takes no cut-off
 }
 
 func (q *dueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err error) {

@@ -85,7 +85,7 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 	}
 
 	// A case opens under the version in force. If that is another one, the case would not follow the file that the user
-	// named.
+	// named. A failure to read the district is returned after the loop.
 	file := source.Read(text).Definition
 	district, err := s.District(ctx)
 	for _, inForce := range district.Procedures {

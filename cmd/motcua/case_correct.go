@@ -98,7 +98,7 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 		return s.printRefusal(s.app.PrintResult(doc, err))
 	}
 
-	// If the correction is not possible, Do says what is wrong.
+	// If the correction is not possible, Do says what is wrong. Declining has a preview only for an earlier receipt.
 	if err == nil {
 		if option := doc.Options[0]; option.Possible && option.Preview != nil {
 			fmt.Fprint(s.app.Err, option.Preview)

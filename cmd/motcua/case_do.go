@@ -85,7 +85,7 @@ func (s *session) nameHolder(ctx context.Context, id string, refusal *casefile.R
 		return // the refusal is complete without the name
 	}
 	holder := doc.Holder
-	if holder == nil {
+	if holder == nil { // the case has ended
 		return
 	}
 

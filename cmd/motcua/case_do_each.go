@@ -228,7 +228,7 @@ func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result eng
 	}
 
 	answer.detail = after.StateTitle
-	if holder := after.Holder; holder != nil {
+	if holder := after.Holder; holder != nil { // a case that has ended has none
 		answer.detail += " — "
 		if holder.Officer != nil {
 			answer.detail += holder.OfficerLabel() + ", "

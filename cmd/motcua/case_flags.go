@@ -104,6 +104,7 @@ func (f *commandFlags) checkEvent() error {
 	// A move of the procedure may use --officer and --unit to name who gets the next step, so those two flags are
 	// checked only for built-in events.
 	isBuiltin := !casefile.BuiltinTitle(f.Event).IsZero()
+	// Of the built-in events, forward takes a unit. Units for child cases belong to a move that requests such cases.
 	hasNeedlessUnit := f.Unit != "" && f.Event != engine.Forward
 
 	var flag string
@@ -271,8 +272,9 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 	f.Event = cmp.Or(f.Event, resolve(errs.NounMove, f.move))
 	f.Finding = resolve(errs.NounFinding, f.Finding)
 
-	// An assignment accepts --set officer=… in place of --officer. The value is removed, because it is no field, and
-	// the engine refuses needless ones. For another event, "officer" may be a field of the procedure.
+	// The form of an assignment calls its choice "officer", so --set officer=… is accepted in place of --officer. The
+	// value is removed, because it is no field, and the engine refuses needless ones. If --officer is given too, the
+	// value stays, and does not override the flag. For another event, "officer" may be a field of the procedure.
 	if officer, ok := f.Values["officer"]; ok && f.Event == engine.Assign && f.Officer == "" {
 		f.Officer = officer
 		delete(f.Values, "officer")
@@ -296,7 +298,7 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 		return typed, nil
 	}
 	// Only an unknown name is passed on. An ambiguous name or a failed read ends the command here, and so does an
-	// unknown unit, which is reported as not found instead of being left for the procedure to refuse.
+	// unknown unit. A mistyped unit is thus bad input, with the nearest names, and not a refusal of the procedure.
 	unknown, ok := errors.AsType[*engine.Error](err)
 	if !ok || !errors.Is(unknown.Kind, engine.ErrNotFound) || noun == errs.NounUnit {
 		return typed, err
@@ -311,7 +313,8 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 	}
 
 	// With isActorUnknown, printRefusal omits (except with --json) the refusal that the actor may not do this, because
-	// the message below gives the real reason. The built-in actors are valid although no officer has their names.
+	// the message below gives the real reason. "parent" and "program" are not officers, so they get that message too.
+	// But the engine knows them, and its refusal, such as "nobody can act as the parent case", must be shown.
 	isActor := isOfficer && (typed == f.Actor || typed == f.For)
 	isBuiltinActor := typed == casefile.Parent || typed == casefile.Program
 	if isActor && !isBuiltinActor {

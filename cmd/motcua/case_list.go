@@ -82,7 +82,9 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 	}
 
 	if f.isMine {
-		f.Mine = f.viewer // the engine then leaves out the confidential cases that this officer may not see
+		// Mine needs no viewAs: the engine resolves the name, and leaves out the confidential cases that this officer
+		// may not see.
+		f.Mine = f.viewer
 	} else if f.viewer != "" {
 		if err := sess.viewAs(ctx, f.district, f.viewer); err != nil {
 			return err
@@ -205,6 +207,8 @@ func (f *sampleFlags) add(app *app, cmd *cobra.Command) {
 
 // parse returns the sample, or nil if no flag asks for one.
 func (f *sampleFlags) parse(cmd *cobra.Command) (_ *view.Sampling, err error) {
+	// Any one of the flags asks for a sample. The engine then refuses one without a size or a seed, so that --seed alone
+	// does not list every case as if it had been drawn.
 	if !slices.ContainsFunc([]string{"sample", "seed", "seal", "up-to"}, cmd.Flags().Changed) {
 		return nil, nil
 	}

@@ -65,7 +65,9 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) err
 	bar.Done()
 	s.warn(doc.Warnings)
 
-	hasDetailsForScript := s.app.JSON && doc.Districts != nil // a script also gets the details of a failure
+	// A script also gets the details of a failure, such as the districts that are not ready. Districts is nil if Adopt
+	// failed before it had any, for example on an unknown version.
+	hasDetailsForScript := s.app.JSON && doc.Districts != nil
 	if adoptErr == nil || hasDetailsForScript {
 		if err := s.app.Print(doc); err != nil {
 			return err
@@ -144,6 +146,7 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 	if errors.Is(err, engine.ErrNotFound) {
 		if cal, _ := procedures.Calendar(name); cal != nil {
 			o.Calendar = cal
+			// The program has one edition under this name, so it need not be named, but must not pass for another.
 			if edition := cal.Data().Edition; version != "" && version != edition {
 				return cli.BadInput("this program has calendar %s in edition %s; for edition %s, give its file", name, edition, version)
 			}

@@ -155,8 +155,8 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		if err == nil {
 			return published, nil
 		}
-		// A shipped procedure can be compared before it is published, and readProcedure finds it below. The kind of
-		// error is not examined, so a failed read falls back to the shipped version too.
+		// A shipped procedure can be compared before it is published, and readProcedure finds it below. The fallback is
+		// meant for "not found", but the kind of error is not examined, so a failed read takes it too.
 		if !slices.Contains(procedures.Names(), name) {
 			return view.Procedure{}, err
 		}

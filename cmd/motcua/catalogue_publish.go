@@ -31,8 +31,9 @@ func cataloguePublishCmd(app *app) *cobra.Command {
 }
 
 // catalogueFiles reads the procedure files of a folder. It skips other kinds of YAML file, such as a calendar or a
-// district that is kept beside them. The files are marked as national, so that publishing them requires the status
-// codes of the national portal even from the operator.
+// district that is kept beside them. `catalogue publish` fills the catalogue that all districts share, so the files are
+// marked as national: publishing them requires the status codes of the national portal even from the operator, who is
+// exempt from that rule for other files, such as one given to `case open`.
 func catalogueFiles(folder string) ([]engine.File, error) {
 	if !isFolder(folder) {
 		return nil, cli.BadInput("no such folder: %q", folder)

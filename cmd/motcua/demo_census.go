@@ -69,7 +69,7 @@ func countStoredCases(district *report.DistrictCount, cases []view.ListedCase) {
 		switch {
 		case c.Outcome != nil:
 			ended[procedure.Outcome(*c.Outcome)]++
-		case c.Suspended:
+		case c.Suspended: // it may be in a state of waiting too, and is counted once
 			suspended++
 		case c.WaitsFor != nil:
 			waiting++
@@ -87,6 +87,7 @@ func countStoredCases(district *report.DistrictCount, cases []view.ListedCase) {
 	district.Done = ended[procedure.Done]
 	district.Refused = ended[procedure.Refused]
 	district.Withdrawn = ended[procedure.Withdrawn]
+	// The rest have lapsed, or were transferred or cancelled.
 	district.Other = district.Cases - district.Open - district.Done - district.Refused - district.Withdrawn
 }
 

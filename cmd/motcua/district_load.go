@@ -143,7 +143,8 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 		return err
 	}
 
-	// A dry run must write nothing, so it does not publish the procedures. It finds them beside the district's file.
+	// A dry run must write nothing, so it does not publish the procedures. It finds them through File.Beside, which
+	// searches the folders of the files that were named.
 	if len(l.procedures) > 0 && !l.DryRun {
 		if _, err := admin.For(sess.Client).Publish(ctx, l.procedures...); err != nil {
 			return err

@@ -174,6 +174,7 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 		return page, err
 	}
 
+	// The file is grouped by unit rule, but the log is read only once, so the table has held the rows back until now.
 	if table == nil {
 		return page, nil
 	}

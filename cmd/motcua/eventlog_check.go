@@ -50,7 +50,7 @@ The exit status is 1 if there are more deviations than --fail-on allows.`),
 }
 
 func (l *logCheck) run(_ *cobra.Command, args []string) error {
-	// Unlike a flag declared with Require, this also refuses an empty value.
+	// Unlike a flag declared with Require, this also refuses --procedure "", which an unset shell variable gives.
 	if l.procedure == "" {
 		return cli.MissingFlag("--procedure")
 	}

@@ -42,6 +42,7 @@ notifications are sent.`),
 			if dryRun {
 				return app.PrintResult(admin.For(s.Client).Approval(ctx))
 			}
+			// The command takes no base from an earlier dry run, so "" approves whatever waits now.
 			return app.PrintResult(admin.For(s.Client).Approve(ctx, ""))
 		}),
 	}
