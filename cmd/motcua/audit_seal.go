@@ -63,8 +63,10 @@ func (s *session) sealAllDistricts(ctx context.Context) (render.Seals, error) {
 	all := render.Seals{Seals: []audit.Seal{}}
 	for _, district := range logs.Districts {
 		doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
+		// On Citus, a district's name is entered in the directory before its first record is stored. If that record is
+		// still being written, or has failed, there is nothing to seal, and the other districts still need their seals.
 		if errors.Is(err, engine.ErrNotFound) {
-			continue // it is listed, but not created yet
+			continue
 		}
 		if err != nil {
 			return render.Seals{}, err

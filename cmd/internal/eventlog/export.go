@@ -284,7 +284,7 @@ func (j *Export) eventAttributes(
 func appendActorAttributes(attrs []Attribute, entry *casefile.Entry, district string) []Attribute {
 	by := "officer"
 	switch entry.Actor {
-	case casefile.Engine:
+	case casefile.Engine: // its id is "", which appendString would leave out
 		by = "engine"
 	case casefile.Applicant, casefile.Parent, casefile.Program:
 		by = entry.Actor

@@ -202,6 +202,8 @@ type Perspectives []*Perspective
 func (u Perspectives) MarshalJSON() ([]byte, error) {
 	var out bytes.Buffer
 	enc := json.NewEncoder(&out)
+	// The caller's encoder escapes the result if it wants to, but cannot undo an escape. cli.NewJSONEncoder wants none,
+	// so that a unit named R&D is written as it is.
 	enc.SetEscapeHTML(false)
 
 	out.WriteByte('{')

@@ -111,7 +111,8 @@ func (f *finder) find() {
 			out.Parameters[parameter.Name] = parameter.Value
 		}
 
-		// A party may have no unit, and is then left out. Trimming turns unnamedUnit back into the empty name.
+		// A party may have no unit, as when a case lies idle before any event has named one, and is then left out.
+		// Trimming turns unnamedUnit back into the empty name.
 		for _, party := range detected.Parties {
 			if party.Unit != "" {
 				out.Units = append(out.Units, strings.TrimSpace(party.Unit))

@@ -121,6 +121,8 @@ func (m *Mapping) Check(machine *procedure.Machine) error {
 	for _, activity := range sortedKeys(m.Activities) {
 		meaning := m.Activities[activity]
 		for _, event := range meaning.Events {
+			// The checker tries events as moves of the procedure, and has special handling for these two: a case must
+			// be opened first, and a suspended one makes no move until it is resumed. It has none for a claim or a note.
 			isBuiltin := event == procedure.OpenEvent || event == casefile.EventResume
 			if !isBuiltin && machine.Event(event) == nil {
 				found.add(m, "activities."+activity, "the procedure has no event %q", event)

@@ -57,7 +57,7 @@ func (r *mappingReader) fault(path string, msg i18n.Msg, args ...any) {
 
 // parse returns the syntax tree of the file, or nil after a fault.
 func (r *mappingReader) parse(b []byte) ast.Node {
-	// The bounds come first, so that a hostile file cannot exhaust the parser's memory or stack.
+	// The bounds come first, because the parser's memory and stack grow with the size and the nesting of the file.
 	if len(b) > maxMappingBytes || isTooDeep(b) {
 		r.fault("", "the mapping is larger than 256 KB or nested too deeply")
 		return nil

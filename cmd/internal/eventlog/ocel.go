@@ -190,7 +190,7 @@ func (s *ocelReader) readEvent() error {
 	for i := range event.Attributes {
 		attr := &event.Attributes[i]
 		attr.Name = s.names.fromString(attr.Name)
-		s.keys.note([]byte(attr.Name))
+		s.keys.note([]byte(attr.Name)) // s.attributes notes keys too, but does not see an event that belongs to no case
 		if text, ok := attr.Value.(string); ok {
 			attr.Value = s.names.fromString(text)
 			s.buffered += int64(len(text))
@@ -290,7 +290,8 @@ func (s *ocelReader) assemble(id string) error {
 		source := &s.events[index]
 		event := Event{Seq: seq, Attrs: s.attributes(source)}
 		if !s.o.SkipTimes {
-			// An unreadable time leaves the event without one, and does not fail the whole log.
+			// An unreadable time leaves the event without one, and does not fail the whole log. So does a time without
+			// an offset if Options.Zone is nil.
 			event.At, _ = parseTime(source.Time, s.o.Zone)
 		}
 
@@ -339,6 +340,8 @@ func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 		}
 	}
 
+	// If the event has attributes of its own with these keys, both are kept. The analysis reads the last of a repeated
+	// key, and so gets the event's type and time.
 	add(Attribute{Key: "concept:name", Text: event.Type})
 	add(Attribute{Key: "time:timestamp", Kind: Date, Text: event.Time})
 	return attrs

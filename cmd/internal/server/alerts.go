@@ -145,6 +145,8 @@ func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 		a.passed = found
 		return found
 	}
+	// One part that stays unreadable makes every reading fail, while the other alerts are still read. Without a limit,
+	// an old alert would then be shown for as long, even if somebody had removed its cause.
 	if time.Since(a.passedAt) > staleAlertLife {
 		return found
 	}

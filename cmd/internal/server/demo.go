@@ -93,8 +93,8 @@ func demoPace(
 			return ctx.Err()
 		}
 
-		// Visitors are let in when warm is closed. The clock and the background work are first brought up to that
-		// morning, so that the first pages are up to date.
+		// Visitors are let in when warm is closed. The clock is first moved to that morning, and RunOnce does the
+		// background work, which includes writing the summaries, so that the first pages are up to date.
 		if endsWarmUp := last.IsZero(); endsWarmUp {
 			if err := eng.Advance(ctx, demoMorning); err != nil {
 				return err

@@ -259,7 +259,8 @@ func (l *HTTPSListener) guard(s *http.Server) {
 
 		// A browser needs the server's own root before it can use HTTPS, so it may get the page that offers the root,
 		// the root itself and the assets in plain HTTP, and the home page leads there. With a public authority, every
-		// plain request is redirected to HTTPS.
+		// plain request is redirected to HTTPS. The pages serve those paths for GET, and another method such as POST
+		// would reach their fallback route, which is for signed-in users, so it is redirected to HTTPS too.
 		hasOwnRoot := l.root != nil
 		path := r.URL.Path
 		isForTrustPage := path == "/trust" || path == "/trust/motcua.crt" || strings.HasPrefix(path, "/assets/")
