@@ -68,6 +68,8 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 		return store.Outcome{Kind: store.Failed, Err: reason}, nil
 	}
 
+	// A caller who got no answer sends the change again. It must learn that the change has won, even if the lease or the
+	// register has moved on since, so this comes before both of those checks.
 	first, err := b.replay(change, district)
 	if err != nil {
 		return store.Outcome{}, err
@@ -200,7 +202,8 @@ func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, 
 	series := row.Number.Series
 	count = row.Number.Count
 
-	// A case without a series gets no number, and a child case brings its own count.
+	// A child case brings its own count. The store also accepts a case without a series, which gets no number, although
+	// the engine gives a series to the cases that it opens.
 	needsCount := series != "" && count == 0
 	if needsCount {
 		var last int64

@@ -68,6 +68,8 @@ func WriteAtomically(ctx context.Context, config Config, forAudit bool, fill, ch
 		return fmt.Errorf("write %s: %w", target, err)
 	}
 
+	// The draft of a killed process holds personal values in a hidden folder. A failure to remove it fails this call,
+	// before anything is written, and so does not go unnoticed.
 	if err := removeOldDrafts(filepath.Dir(target), config.Now()); err != nil {
 		return fmt.Errorf("write %s: %w", target, err)
 	}

@@ -34,6 +34,8 @@ func (s *Store) CommitWith(
 	release := sync.OnceFunc(unlock) // a timeout of first releases the lock early
 	defer release()
 
+	// database/sql rolls a transaction back when its context ends. As in write, ctx must not do that to one that has
+	// begun. It is passed on only to the function first.
 	var outcome store.Outcome
 	err = s.transact(context.WithoutCancel(ctx), func(t *tx, sqlTx *sql.Tx) (err error) {
 		if err := runOrAbort(ctx, sqlTx, first, release); err != nil {

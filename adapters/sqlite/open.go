@@ -182,7 +182,7 @@ func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err 
 		return err
 	}
 	s.readers.SetMaxOpenConns(readConns)
-	s.readers.SetMaxIdleConns(readConns)
+	s.readers.SetMaxIdleConns(readConns) // the default of 2 would close the others, with their prepared statements
 
 	_, s.virtual, err = s.Clock(ctx)
 	if err != nil {
@@ -422,7 +422,7 @@ var ErrUnfinished = errors.New("its -wal file holds commits, and its folder is n
 const immutable = "immutable"
 
 // chooseReadMode picks a way to read the file that leaves it and its folder as they were. By default
-// even a read-only connection leaves a -wal and a -shm behind. It follows the last of these rules that applies:
+// even a read-only connection leaves a -wal and a -shm behind. Each of these rules overrides those above it:
 //
 //   - Normally the file is opened read-write but never written. SQLite then removes its extra files
 //     when the last connection closes.

@@ -349,6 +349,8 @@ func storeErrorFor(err error) error {
 	if errors.Is(err, sql.ErrNoRows) {
 		return store.ErrNotFound
 	}
+	// The end of a context says nothing against the data. Alone it would reach the last line anyway, so this test matters
+	// only if err also wraps an error of SQLite.
 	if isContextError(err) {
 		return store.ErrUnavailable
 	}

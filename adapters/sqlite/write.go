@@ -51,7 +51,7 @@ func (t *tx) districtForAppend(name string, expect int64) (districtRow, error) {
 }
 
 // appendRecords adds records to the end of a district's register. It returns a *store.PastError if one is older than
-// anything before it.
+// an earlier record or an entry of the district, because a backdated post or calendar would change past decisions.
 func (t *tx) appendRecords(district *districtRow, records []store.RegisterRecord) error {
 	last := district.LastAt.Time
 	epoch := district.EpochAt.Time
@@ -216,6 +216,8 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 		if erased == 0 {
 			return nil
 		}
+		// The items are included for the drafts of the case, which may quote its values. The engine deletes those first,
+		// without IsErasure, and leaves their copies to this call.
 		return t.clearGaps(itemAndPrivatePages)
 	})
 	if err != nil {
@@ -269,7 +271,8 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 		if err != nil {
 			return err
 		}
-		// The statement skips a district whose log is not empty: its secret is fixed from the first entry on.
+		// The statement skips a district whose log is not empty. The codes on receipts and the handles of applicants derive
+		// from the secret, so another one would invalidate those of the existing cases.
 		if updated == 0 {
 			return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
 		}

@@ -39,6 +39,8 @@ func (c *change) closeDays() error {
 	}
 	closure.Title = c.ask("reason", "text", c.say("Reason"), "").required().title(i18n.Text{})
 
+	// Unlike other refusals, this one returns at once. With a mistyped year, the loop below could add a closure
+	// for each of thousands of days.
 	if !isClosablePeriod(from, to) {
 		last.refuse("The last day must follow the first, by at most %d days.", maxClosedDays)
 		return nil
@@ -250,7 +252,7 @@ func readClosures(in *input, year int, known []calendar.Closure, local calendar.
 
 		// The file has one closure for each day of the period.
 		for day := from; day <= to; day++ {
-			if hasClosureOn(list, day) {
+			if hasClosureOn(list, day) { // the input keeps only its first refusal, so the other lines need not be read
 				in.refuse("%s appears twice.", local.FormatDate(day))
 				return nil
 			}
@@ -276,8 +278,8 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 			swap = known[i] // it keeps its title
 		}
 
-		// The day off must be in the file, or be a weekday on which the calendar is closed already. A closed weekend
-		// does not count, or a line with its two dates the wrong way round would pass.
+		// The day off must be in the file, or be a weekday on which the calendar is closed already, such as a holiday of the
+		// common calendar. A closed weekend does not count, or a line with its two dates the wrong way round would pass.
 		isListed := hasClosureOn(c.file.Closures, dayOff)
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {

@@ -149,8 +149,10 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 	dryRun := !isConfirmed || isStale || c.withheld != nil
 
 	options := admin.LoadOptions{On: c.on, DryRun: dryRun}
+	// A change may consist of adoptions alone, to which adopt gives the date. Loading the unchanged file with that date
+	// would store an empty plan beside them. A dry run stores nothing, so it can keep the date.
 	if !dryRun && string(text) == c.exported.File {
-		options.On = 0 // the file is unchanged, so there is nothing to plan; adopt passes the date on by itself
+		options.On = 0
 	}
 	result, err := admin.For(c.client).LoadDistrict(c.ctx(), engine.File{Name: digest[:12], Text: text}, options)
 	if err != nil {

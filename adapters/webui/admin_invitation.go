@@ -72,7 +72,8 @@ func (a *administration) inviteAll() error {
 			return err
 		}
 
-		// The user is signed in already, and needs no slip. Somebody who has no post now could not use one.
+		// The user is signed in already, and needs no slip. Somebody whom the file lists without a role, and who heads no
+		// unit, is not serving and could not use one.
 		if id != a.user.Officer && rosters[district].HasServedSince(id, a.now) {
 			waiting = append(waiting, id)
 			page.Waiting = append(page.Waiting, officer.Title)

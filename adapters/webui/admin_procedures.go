@@ -114,7 +114,8 @@ func (c *change) adopt(dryRun bool) ([]string, error) {
 		doc, err := admin.For(c.client).Adopt(c.ctx(), adoption)
 		if err != nil {
 			// A dry run does not see the edited file, which will be loaded first and fill the missing roles. If the
-			// change has a date, the file may only be planned, so the error stands.
+			// change has a date, the file may only be planned, so the error stands. A refusal comes with a report on this
+			// district; an earlier failure, such as a missing right, comes with none.
 			districts := doc.Districts
 			lacksOnlyRoles := len(districts) == 1 && districts[0].Unfilled != nil && districts[0].Problems == nil
 			willBeFilled := dryRun && c.on == 0 && lacksOnlyRoles

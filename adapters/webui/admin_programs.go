@@ -121,7 +121,9 @@ func (a *administration) askService(form *inputs) (service auth.Service, validit
 		Tasks:         strings.Fields(tasks.Value()),
 		Procedures:    procedures.Values,
 	}
-	dayCount, _ := strconv.ParseInt(days.Value(), 10, 16) // what is no number gives 0, which is refused
+	// What is no number gives 0, which is refused. A huge one is clamped to 16 bits, so that the duration
+	// cannot overflow into one that is accepted.
+	dayCount, _ := strconv.ParseInt(days.Value(), 10, 16)
 	return service, time.Duration(dayCount) * 24 * time.Hour
 }
 
@@ -161,7 +163,8 @@ func (a *administration) webhooks() error {
 	if editedID != "" {
 		page.Submit = a.say("Confirm")
 	}
-	if query.Has("dropped") && form.posted == nil { // a removal has redirected here
+	// A removal has redirected here. The forms post to the same URL, and their answers must not repeat the message.
+	if query.Has("dropped") && form.posted == nil {
 		dropped, _ := strconv.Atoi(query.Get("dropped"))
 		page.Lead = a.say("The webhook is removed, and %d undelivered {event|events} are discarded.", dropped)
 	}

@@ -96,8 +96,8 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	var ofOutside []neededRole
 	ofBody := map[string][]neededRole{}
 	for _, role := range c.neededRoles(list) {
-		// The roles of one body share a question, which is asked below. One that is bound to units by its own name is
-		// treated like any other role.
+		// The roles of one body, written rank@body, share a question, which is asked below. A district file may also bind
+		// such a role by its full name. That overrides the body's binding, so it is treated like any other role.
 		if _, body := procedure.SplitRole(role.Name); body != "" && c.boundTo(role.Name) == nil {
 			ofBody[body] = append(ofBody[body], role)
 			continue
@@ -199,11 +199,11 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 				c.addRole(unit.ID, officer.ID, rank)
 			}
 		}
-		// No default gives the rank of a signer or a clerk, and the unit may lack a head or other officers.
 		if len(unit.OfficersInRole(role.Name)) > 0 {
 			continue
 		}
 
+		// No default gives the rank of a signer or a clerk, and the unit may lack a head or other officers.
 		label := c.say("Who is «%s»?", role.Title.In(c.lang))
 		in := c.choose("role."+role.Name, label, "", "", c.posts()).hint(c.someOf(role.procedures)).required()
 		if in.Value() != "" {

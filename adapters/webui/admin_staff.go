@@ -221,12 +221,13 @@ func (c *change) usedIDs() (func(string) bool, error) {
 		return nil, err
 	}
 
+	// A newcomer's login is their id by default, so an id must not be a colleague's login either.
 	used := map[string]bool{}
 	for _, person := range c.file.People() {
 		used[person.Login] = true
 	}
-	// Officers are recorded as part of their units, so the past records of units have the ids of both. A record whose
-	// value cannot be read as a unit is skipped.
+	// Officers are recorded as part of their units, so the past records of units have the ids of both. The record of a
+	// unit's removal has no value and adds nothing, but an earlier one has its ids.
 	for _, ch := range past.Changes {
 		var unit organisation.Unit
 		if ch.Kind == string(organisation.UnitFact) && json.Unmarshal(ch.After, &unit) == nil {
@@ -236,6 +237,7 @@ func (c *change) usedIDs() (func(string) bool, error) {
 			}
 		}
 	}
+	// The stored names, which include those of leavers, are a second source. They normally add no id to those above.
 	return func(id string) bool { return used[id] || c.district.Names[id] != "" }, nil
 }
 

@@ -95,7 +95,7 @@ func (req *request) showCase() error {
 }
 
 // requestedMoveForm returns the form of the move that the query names, or nil if the user cannot make that move.
-// The form is filled from the user's draft, or else from the query.
+// The form is filled from the user's draft, or else from the query, in which a link may name the officer to ask.
 func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*moveForm, error) {
 	option := findOption(c.Next, query.Get("do"))
 	if option == nil || !option.Possible { // the URL has no ?do, or the case has moved on since the link was shown
@@ -219,7 +219,7 @@ func (req *request) documentRows(c *view.CaseDetail) []documentRow {
 	for _, document := range c.Documents {
 		row := documentRow{name: document.Name, Title: document.Title}
 		switch {
-		case document.Erased:
+		case document.Erased: // the record of a document on paper can be erased too, and the note then says that
 			row.Note = req.say("Erased")
 		case document.OnPaper:
 			row.Note = req.say("Received on paper")
@@ -271,7 +271,8 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 	var drastic []moveButton
 	for i := range detail.Next {
 		option := &detail.Next[i]
-		// A move towards the result that is refused because of a time limit is listed, although it is not possible yet.
+		// A move towards the result may have to wait, as for a waiting period to run out. It gets no button, so it is listed
+		// with the reason of its refusal, which tells the officer why the case cannot go on yet.
 		if option.Onward && deref(option.Refusal).Code == casefile.CodeClock {
 			page.NotYet = append(page.NotYet, *option)
 		}
