@@ -162,7 +162,9 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 				unit = leaders
 			}
 
-			// For a role rank@body, the unit's staff get the rank, and the body is bound to the unit.
+			// For a role rank@body, the unit's staff get the rank, and the body is bound to the unit. Procedures share
+			// roles, so repeats are skipped. A body gets several units if its ranks suggest different ones, as
+			// signer@land and clerk@land do.
 			rank, body := procedure.SplitRole(role.Name)
 			if !slices.Contains(roles[unit], rank) {
 				roles[unit] = append(roles[unit], rank)
@@ -186,7 +188,9 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 		"PROCEDURES\n", listed.String(),
 		"DESK", strings.Join(roles[desk], ", "),
 		"LEADERS", strings.Join(roles[leaders], ", "),
-		"OFFICE, ", strings.Join(append(roles[office], ""), ", "), // no comma is left if the office has no role
+		// The templates have "[OFFICE, administrator]" as well as "[OFFICE]". The first is replaced together with its
+		// comma, because an office without roles would otherwise leave "[, administrator]".
+		"OFFICE, ", strings.Join(append(roles[office], ""), ", "),
 		"OFFICE", strings.Join(roles[office], ", "),
 	}
 }

@@ -84,6 +84,8 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Add(&b.callerList, "--callers N,...", "Measure with these numbers of concurrent callers")
 	flags.Add(&b.Time, "--time DURATION", "Run each contender for this long in each round")
 	flags.Range(&b.Rounds, 1, cli.Unlimited, "--rounds N", "Run N rounds")
+	// A caller spins until it finds a case that no other is moving, and 512 cases are twice the 256 callers that
+	// prepare the load.
 	flags.Range(&b.Cases, 512, cli.Unlimited, "--cases N", "Spread the moves over N cases")
 	flags.Range(&b.History, 0, cli.Unlimited, "--history N", "First write N journal entries of closed cases")
 
@@ -91,7 +93,8 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Range(&b.Wards, 0, cli.Unlimited, "--wards N", "Measure the first requests and the memory of motcua serve with N wards")
 	flags.Add(&b.Program, "--program FILE", "With --city, --wards or --years, start this motcua program")
 
-	// The upper bound is there because a district has 9,999 case numbers a day.
+	// A district has 9,999 case numbers a day. At 20 entries a case, the upper bound takes 9,000 of them, and leaves
+	// enough for the 600 cases that the measurement of the seal adds.
 	flags.Range(&b.Audit, 400, 180_000, "--audit N", "Measure only the audit of a ward with N entries, and then its seal")
 	flags.Range(&b.Sealed, 0, cli.Unlimited, "--sealed N", "With --audit, lengthen the log to N entries before it is sealed")
 	flags.Add(&b.Subscriber, "--subscriber", "Measure only a subscription: what it costs the moves, and how soon its handler is called")
@@ -100,6 +103,7 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Range(&b.Pending, 100, cli.Unlimited, "--pending N", "With --timers, keep N cases waiting for a distant deadline")
 	flags.Range(&b.Storm, 100, cli.Unlimited, "--storm N", "With --timers, make N cases fall due at the same instant")
 
+	// The last week is the one measured, and at least one before it must fill the city with open cases.
 	flags.Range(&b.Life, 2, 52, "--life N", "Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
 	// The upper bound is there because the calendar begins in 2020.
 	flags.Range(&b.Years, 1, 6, "--years N", "Measure only motcua serve on a ward with N years of history and with one quarter, on PostgreSQL, at 5,000 cases a year")
@@ -115,7 +119,7 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 		return cli.BadInput("--years starts two databases of its own; leave out --db")
 	}
 	if b.Years > 0 && !given("cases") {
-		b.Cases = 5000 // with --years, Cases is the number for each year
+		b.Cases = 5000 // with --years, Cases is the number for each year, and the flag's help promises this one
 	}
 
 	// These benchmarks replace the comparison with the ceiling, which needs Districts. Giving --districts brings it

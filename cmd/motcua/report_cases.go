@@ -32,7 +32,8 @@ func reportCasesCmd(app *app) *cobra.Command {
 			case err != nil:
 				return err
 			case format == "csv":
-				// The heading of printAsOf would spoil the CSV. Its warning of unsettled work is skipped with it.
+				// The heading of printAsOf would spoil the CSV, which is written even with --json. The warning of
+				// unsettled work would not, but it is part of printAsOf and so is lost too.
 				return render.InspectionCSV(app.Out, doc, app.Lang)
 			}
 			return s.printAsOf(doc, doc.AsOf)

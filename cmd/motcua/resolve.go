@@ -130,7 +130,8 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	}
 	day := calendar.DateOf(at.Date())
 	isDueByThen := func(planned calendar.Date) bool { return planned <= day }
-	// A real clock cannot be moved. Unless a planned file is due by then, the officers and units are the same as now.
+	// A real clock cannot be moved. Unless a planned file is due by then, the officers and units are the same as now. A
+	// virtual clock is then left for the command to move, because it cannot go back if a name proves to be mistyped.
 	// A failure is only a warning, because it may concern other cases than the command's.
 	if health.IsVirtual && slices.ContainsFunc(health.Planned, isDueByThen) {
 		s.warnUnsettled(s.engine.Advance(ctx, at))

@@ -125,6 +125,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 	result, epochs, err := backup.Restore(ctx, to.engine, from.store, options)
 	bar.Done()
+	// A restore is one transaction, which on Citus needs the owner's URL. Plain PostgreSQL does not return this error.
 	if errors.Is(err, postgres.ErrNotOwner) {
 		return cli.BadInput("on Citus only the owner can restore; use the owner's URL in place of %q", cli.Redact(a.DB))
 	}

@@ -94,6 +94,8 @@ func (s *serve) openLiveEngine(
 	ctx context.Context, st store.Store, attachments store.Attachments, site string, log *slog.Logger,
 ) (*engine.Engine, error) {
 	notifications, _ := s.Notifications(site) // the settings have been checked
+	// Unlike a command, the server has the audit plugin, which runs in the background the audits that pages and the API
+	// request.
 	eng, err := openEngine(ctx, engine.Config{
 		Store:       st,
 		Attachments: attachments,

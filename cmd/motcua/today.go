@@ -45,6 +45,7 @@ Without arguments, the command shows a sample.`),
 // run prints the daily report of the named lists, or of a sample if there are none. With a page or a message on
 // standard output, an explanation of the lists goes to standard error.
 func (t *today) run(cmd *cobra.Command, names []string) error {
+	// JSON is not among the choices of --format, so any format that the user typed contradicts --json, even text.
 	if t.JSON && cmd.Flags().Changed("format") {
 		return cli.BadInput("--json cannot be used with --format")
 	}

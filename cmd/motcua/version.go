@@ -70,6 +70,8 @@ func describeBuild(info *debug.BuildInfo, source string) buildInfo {
 		}
 	}
 
+	// A build with a version but no commit, as from `go install …@v0.4.1`, is identified by that version. The folder
+	// may have changed since the build, so it is consulted only if nothing else is known.
 	if build.Version == developmentVersion && build.Revision == "" {
 		if revision, modified, ok := readCheckout(source); ok {
 			build.Revision = revision

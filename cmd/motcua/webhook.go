@@ -106,11 +106,13 @@ Changing a webhook, even without flags, makes you its author and ends any suspen
 			adviseAllowing(s)
 		}
 
-		// Without a new secret there is nothing to hand to the receiver, so the text is just a confirmation.
+		// Without a new secret there is nothing to hand to the receiver, so the text is just a confirmation. Such a
+		// change is also how a webhook is taken over after its author has left, who may still know the secret.
 		if !change.NewSecret {
 			defer s.advise("The secret is unchanged. If somebody who has left knows it, run motcua webhook change %s --new-secret.", id)
 			return app.PrintEither(doc, app.Say("Webhook %s is changed.\n", id))
 		}
+		// Change has already retried, but the receiver refuses the new signatures until it has been given the secret.
 		s.advise("Webhook %s is changed. Give this secret to the receiver, and then run motcua webhook retry %[1]s. The secret is never shown again.", id)
 		return app.Print(doc)
 	})

@@ -34,7 +34,8 @@ type Date struct {
 const epoch = 2440588
 
 // Of returns the lunar date of a Gregorian date. On 2054-05-07 and 2062-04-09, each the last day of a lunar month, its
-// estimate of the month is one too high, and it returns day 0 of the next month.
+// estimate of the month is one too high, and it returns day 0 of the next month. That does not affect [Propose], which
+// looks for the 1st and the 10th day of a month.
 func Of(d calendar.Date) Date {
 	julianDay := int(d) + epoch
 	k := int((float64(julianDay) - 2415021.076998695) / synodic) // lunar months since 1900
@@ -49,6 +50,7 @@ func Of(d calendar.Date) Date {
 		year++
 	}
 	previous11, next11 := month11(year-1), month11(year)
+	// A month has 29 or 30 days. The extra days of a year add up to far less than 29, so the division drops them.
 	monthsSince := (monthStart - previous11) / 29
 
 	// If thirteen months lie between the two, the leap month repeats the number of the month before it.
@@ -163,7 +165,8 @@ func sin(degrees float64) float64 { return math.Sin(degrees * math.Pi / 180) }
 func Propose(year int) ([]calendar.Closure, bool) {
 	tet, hasTet := Find(year, 1, 1)
 	kingsDay, hasKingsDay := Find(year, 3, 10)
-	// The Labour Code 2019 applies from 2021, and the lunar method is valid until 2100.
+	// The Labour Code 2019 applies from 2021, and the lunar method is valid until 2100. Find is not expected to fail
+	// in those years, but its zero date must not become a holiday.
 	if !hasTet || !hasKingsDay || year < 2021 || year > 2100 {
 		return nil, false
 	}
@@ -171,7 +174,7 @@ func Propose(year int) ([]calendar.Closure, bool) {
 	days := proposal{}
 	days.add(calendar.DateOf(year, 1, 1), newYear)
 
-	before := calendar.Date(2) // days of Tết before lunar 1/1
+	before := calendar.Date(2) // by custom, this many of the five days of Tết come before lunar 1/1
 	if tet.Weekday() == time.Tuesday {
 		before = 1 // the five days then run from Monday to Friday
 	}

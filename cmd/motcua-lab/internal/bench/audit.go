@@ -94,8 +94,9 @@ func growWard(ctx context.Context, p database, entries int) error {
 	return errors.Join(e.RunOnce(ctx), p.vacuum(ctx))
 }
 
-// takeSeal seals the ward with a new engine, and returns the seal and the time that sealing took. Unless last is the
-// zero Seal, it also checks the proof that the new seal extends last.
+// takeSeal seals the ward, and returns the seal and the time that sealing took. It uses a new engine, so that nothing
+// left in memory by earlier work can shorten that time. Unless last is the zero Seal, it also checks the proof that the
+// new seal extends last.
 func takeSeal(ctx context.Context, db database, last seal.Seal) (seal.Seal, time.Duration, error) {
 	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
@@ -210,7 +211,10 @@ func timeAudit(ctx context.Context, st store.Store, seals seal.Archive) (rate, c
 
 // measureSeal lengthens the ward's log to at least opts.Sealed entries, and measures the seal of its last hour.
 func measureSeal(ctx context.Context, opts Options, db database, result *AuditResult) error {
-	realTail := min(opts.Audit, 10_000) // the real entries between the filler and the last hour
+	// A seal and its proof read the entries of two blocks of 4,096 at most, here at the end of the log. Filler entries
+	// are a few bytes long and would make that look too cheap, so real ones come between the filler and the last hour.
+	// A smaller opts.Audit shortens this tail too, which keeps a small run short.
+	realTail := min(opts.Audit, 10_000)
 	if err := writeFiller(ctx, db, int64(opts.Sealed-realTail-hourOfEntries)); err != nil {
 		return err
 	}

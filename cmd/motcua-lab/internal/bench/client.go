@@ -82,6 +82,7 @@ type serverProcess struct{ *exec.Cmd }
 func (w *client) start(ctx context.Context, program, db, attachments string) (*serverProcess, error) {
 	args := []string{"serve", "--json", "--db", db, "--attachments", attachments, "--listen", "127.0.0.1:0"}
 	server := &serverProcess{exec.CommandContext(ctx, program, args...)}
+	// When ctx ends, the server is asked to shut down, and is killed only if it is still running a minute later.
 	server.Cancel = func() error { return server.Process.Signal(syscall.SIGTERM) }
 	server.WaitDelay = time.Minute
 	stdout, err := server.StdoutPipe()
@@ -94,6 +95,7 @@ func (w *client) start(ctx context.Context, program, db, attachments string) (*s
 
 	var started struct{ URL string }
 	if err := json.NewDecoder(stdout).Decode(&started); err != nil {
+		// A server that fails to start closes its output, so its exit status says more than the decoder's EOF.
 		return nil, fmt.Errorf("%s serve did not start: %w", program, server.stop())
 	}
 	w.url = started.URL

@@ -138,7 +138,8 @@ func newFixture(ctx context.Context, opts Options, db database, districts int) (
 		return nil, err
 	}
 
-	// Move enough cases for the ceiling to learn their typical size.
+	// The ceiling runs first, and takes its rows and their sizes from earlier moves of the engine; see typicalMove.
+	// About one move per case gives it a fair sample, and the many callers merely get that done sooner.
 	for moved := 0; moved < len(fix.cases); {
 		load, err := runLoad(ctx, 256, 0, opts.Time, moveRandomCase(ctx, fix.cases, direct(eng)))
 		if err != nil {

@@ -76,12 +76,14 @@ func runLoad(
 		})
 	}
 
+	// A caller's first action can be much slower than the rest, for example if it must connect, and is not measured.
 	sleep(ctx, warm)
 	awaitCount(ctx, &load.warmedCallers, int64(callers))
 
 	load.isMeasuring.Store(true)
 	began := time.Now()
 	sleep(ctx, measured)
+	// An action may outlast the whole measurement. Without this wait there would be no latency, and a rate of 0.
 	awaitCount(ctx, &load.measuredActions, 1)
 	result.duration = time.Since(began)
 	load.isMeasuring.Store(false)

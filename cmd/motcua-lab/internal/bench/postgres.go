@@ -29,6 +29,7 @@ type postgresDB struct {
 // start starts a server unless there is a URL, and checks that the database is empty.
 func (p *postgresDB) start(ctx context.Context) (err error) {
 	if p.url == "" {
+		// These settings make checkpoints rare, because one would slow whichever contender happened to be running.
 		p.cluster, err = pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h")
 		if err != nil {
 			return err
@@ -53,7 +54,7 @@ func (p *postgresDB) start(ctx context.Context) (err error) {
 	if p.admin, err = p.connect(); err != nil {
 		return err
 	}
-	p.admin.SetMaxOpenConns(2)
+	p.admin.SetMaxOpenConns(2) // merely a bound: the benchmark uses one of these connections at a time
 	return p.admin.PingContext(ctx)
 }
 

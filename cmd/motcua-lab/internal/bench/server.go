@@ -176,7 +176,8 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 		return 0, err
 	}
 
-	// The made-up summaries take their edition from a real one.
+	// The made-up summaries take their edition from a real one. With an outdated edition the engine would try to
+	// recompute them, although their cases do not exist.
 	if err := c.engine.RunOnce(ctx); err != nil {
 		return 0, err
 	}
@@ -185,11 +186,12 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if len(made) == 0 {
+	if len(made) == 0 { // not expected, because RunOnce has just summarised the fixture's cases
 		return 0, fmt.Errorf("no summaries in %s", first)
 	}
 
-	// Only the last district is filled through the store. The database copies its rows to the others.
+	// Only the last district is filled through the store, and the database copies its rows to the others. That district
+	// has no real cases, whose summaries would be copied too.
 	perDistrict := rows / cityDistricts
 	last, others := names[len(names)-1], names[:len(names)-1]
 	for done := 0; done < perDistrict; done += fullPage {
@@ -231,12 +233,13 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 }
 
 // pastSummary returns the summary of the nth past case; the case itself does not exist. One in nine was late, and three
-// in seven have findings.
+// in seven have findings. The openings spread over a year that ended 1,000 hours ago, and a case lasts less than 900,
+// so that it has ended by now. Its id has the form of a version 7 UUID: n makes it unique, and 1<<63 sets the variant.
 func pastSummary(n int, edition int64) store.Summary {
 	const hoursInYear = 8760
 	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%hoursInYear+1000) * time.Hour)
 	ended := opened.Add(time.Duration(n%900) * time.Hour)
-	kind := n % 37 // selects the procedure
+	kind := n % 37 // selects the procedure; a prime, so that it varies independently of lateness and findings
 
 	summary := store.Summary{
 		Case:        uuid.UUID{6: 0x70, 8: 0x80},
@@ -324,6 +327,7 @@ func (c *fixture) queries(web *client, lookup string) []query {
 			get("binh", "/api/v1/cases?open=true&order=due&limit=50"),
 		},
 		{"list latest", list(engine.Query{Order: "-" + view.ByChange}), get("binh", "/api/v1/cases?order=-changed&limit=50")},
+		// 0007 is the end of the number of a district's seventh case of the day.
 		{"find", list(engine.Query{Text: "0007"}), get("binh", "/api/v1/find?text=0007&limit=50")},
 		{"mine", list(engine.Query{Mine: "binh"}), get("binh", "/api/v1/mine?limit=50")},
 		{"case", readCase, getCase("/api/v1/cases/")},

@@ -36,6 +36,7 @@ func measureSubscriber(ctx context.Context, opts Options, db database, steps *pr
 	for _, callers := range opts.Callers {
 		var without, with, ratios, p50, p99 []float64
 		for round := range opts.Rounds {
+			// A name that was used before would resume where it stopped, and get the entries of the runs in between.
 			name := fmt.Sprintf("on-%d-%d", callers, round)
 			for i := range 2 {
 				subscribes := (i+round)%2 == 1 // the order alternates from round to round
@@ -108,7 +109,8 @@ func runSubscribed(
 		return 0, sample{}, errors.Join(err, stopEngine())
 	}
 
-	// The time that the subscriber needs to catch up counts as part of the load.
+	// The time that the subscriber needs to catch up counts as part of the load. The generous timeout is there so that
+	// a lost event fails the benchmark instead of hanging it.
 	loadEnded := time.Now()
 	if subscribes {
 		if err := recorder.await(ctx, load.total, time.Minute+100*opts.Time); err != nil {

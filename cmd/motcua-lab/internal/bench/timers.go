@@ -94,7 +94,7 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		return result, err
 	}
 
-	setClock(firstStormOpened + time.Hour + time.Second)
+	setClock(firstStormOpened + time.Hour + time.Second) // just past the instant at which the storm is due
 	began := time.Now()
 	if err := eng.RunOnce(ctx); err != nil {
 		return result, err
@@ -111,7 +111,8 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 	}
 
 	// On PostgreSQL an old snapshot keeps the index entries of fired timers from being removed, which can slow a sweep.
-	// So the second storm fires while one is held. On SQLite release is nil, and the last sweep is not reported.
+	// So the second storm fires while one is held. On SQLite release is nil. The same steps run there for simplicity,
+	// but the last sweep is not reported.
 	release, err := db.holdSnapshot(ctx)
 	if err != nil {
 		return result, err

@@ -97,6 +97,7 @@ func measureYears(ctx context.Context, opts Options, report *Report) (err error)
 	for i := range wards {
 		w := &wards[i]
 		w.http = &http.Client{}
+		// The two databases are unrelated, so each server gets a folder of attachments of its own.
 		w.server, err = w.start(ctx, opts.Program, w.db.address(), fmt.Sprintf("%s/%d", attachments, i))
 		if err != nil {
 			return err
@@ -186,6 +187,7 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		return err
 	}
 
+	// binh sends the timed requests, which include reports on the whole ward, and so gets an auditor's right to read.
 	addAuditor := strings.NewReplacer("[checker]}", "[checker, auditor]}", "roles: {", "roles: {auditor: [office], ")
 	if err := loadDistrict(ctx, eng, "ward", addAuditor.Replace(districtFile)); err != nil {
 		return err
