@@ -210,7 +210,6 @@ func (p *postgresDB) newCeiling(ctx context.Context, districts []string) (*ceili
 		return nil, err
 	}
 	db.SetMaxOpenConns(ceilingCallers)
-	db.SetMaxIdleConns(ceilingCallers)
 
 	c, err := loadCeiling(ctx, db, "motcua_ceiling.cases", &p.counter)
 	if err != nil {

@@ -286,8 +286,7 @@ func (c *fixture) queries(web *client, lookup string) []query {
 	// The requests over HTTP.
 	get := func(officer, path string) request {
 		return func(ctx context.Context) error {
-			district := anyDistrict()
-			return web.sendAs(ctx, district, officer, http.MethodGet, strings.ReplaceAll(path, "NAME", district), "")
+			return web.sendAs(ctx, anyDistrict(), officer, http.MethodGet, path, "")
 		}
 	}
 	getAsAuditor := func(path string) request {
