@@ -65,7 +65,9 @@ func (p *process) slowestUnit(from, to time.Time) (unit string, isOver bool) {
 	for _, period := range p.owed {
 		minutes := p.staffedMinutes(period.unit, calendar.Later(period.from, from), calendar.Sooner(period.to, to))
 		usedByUnit[period.unit] += minutes
-		// A wait for others has no unit to blame, and a step without a limit cannot be overrun.
+		// A wait for others has no unit to blame, and a step without a limit cannot be overrun. As in the engine's
+		// indicators, the visits to a step add up against one limit, so a case that comes back brings no new time. A
+		// limit in days has more or fewer minutes depending on when the visit began, and the unit gets the most.
 		if period.unit != "" && period.allowed > 0 {
 			usedInStep[period.step] += minutes
 			allowedInStep[period.step] = max(allowedInStep[period.step], period.allowed)
@@ -113,8 +115,9 @@ func (p *process) currentRun() (started time.Time) {
 	return started
 }
 
-// mergeDelays leaves one label for each episode of delay: one run of a clock, for one unit. It drops a delay that
-// began during a loop of the same unit in that case.
+// mergeDelays leaves one label for each episode of delay: one run of a clock, for one unit. The engine gives such an
+// episode one finding, so further labels would be scored as missed. It drops a delay that began during a loop of the
+// same unit in that case.
 func mergeDelays(labels []Label) []Label {
 	// A delay that no unit is blamed for belongs to no unit's episode, and is kept as it is.
 	isDelay := func(l Label) bool {

@@ -108,6 +108,8 @@ func (w *workload) unite() {
 		text = copyOfficers(text, second.text, role)
 	}
 
+	// Like the old wards, it gets no random arrivals or scenarios (quiet), and waitUntil labels its cases as those of a
+	// disrupted ward (disruptedAt).
 	newWard := &district{
 		city:        w.City,
 		name:        name,
@@ -119,6 +121,7 @@ func (w *workload) unite() {
 	w.districts = append(w.districts, newWard)
 	w.err = w.reload(newWard)
 
+	// The load has also given the old wards the new ward's units and officers, who now work on their open cases.
 	for _, old := range oldWards {
 		old.successor = newWard
 		if w.err == nil {
@@ -169,9 +172,12 @@ func mergeOffices(text string) string {
 	return edits.Replace(strings.Join(keptLines, ""))
 }
 
-// vacate removes all officers who may sign. New ones are appointed two weeks later.
+// vacate removes all officers who may sign. New ones are appointed two weeks later. They get new ids, because the
+// engine refuses the id of an officer who has left unless the file shows that the same person returns.
 func (w *workload) vacate() {
 	staffed := w.text
+	// The signer "an" heads both the leaders' unit and the committee above it. The second pair removes the latter post,
+	// because a file is refused if a head is not one of its officers.
 	removeSigners := strings.NewReplacer(
 		"head: an, officers: {an: [signer], binh: [signer]}", "officers: {}",
 		", head: an}", "}",

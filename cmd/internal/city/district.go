@@ -320,6 +320,7 @@ func addListItem(text, list, item string) string {
 // reload loads the edited district file into the engine. Unless the district has a disruption, it then tries to
 // reassign the cases whose officer has left.
 func (c *City) reload(d *district) error {
+	// The engine's clock may lag behind c.now, and the file must not take effect at that earlier time.
 	if err := c.sweep(); err != nil {
 		return err
 	}
@@ -350,6 +351,7 @@ func (c *City) reload(d *district) error {
 // handOverLeaversCase tries to reassign a case whose officer has left. It labels the possible side effects as
 // ambiguous: the unit may now do quicker work first, and a case that could not be assigned may lie unclaimed.
 func (c *City) handOverLeaversCase(d *district, id, unit string) error {
+	// The label lasts until well after the end of the simulation, so that it overlaps any later finding about the unit.
 	label := Label{
 		District:  d.name,
 		Indicator: "easy-first",

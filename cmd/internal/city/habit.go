@@ -70,6 +70,7 @@ func (h habit) schedule(all *workload) {
 		isControl = !isControl
 	}
 
+	// The habit must be found amid the leaves and replacements that an ordinary district has too.
 	town.scheduleStaffChanges(all.district)
 }
 

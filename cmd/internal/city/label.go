@@ -113,7 +113,7 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	// reminder, and to an unclaimed case that several officers could take. "after" applies to supplied papers that
 	// somebody has looked at, and to a step that is overdue.
 	hasSupplement := p.hasSupplement(&idle.observation)
-	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) {
+	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // no command since the papers ended the wait
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
 		return // the stricter threshold has been applied from the earliest instant, so the others add nothing
 	}
@@ -125,7 +125,8 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	if remindedAt, ok := p.firstReminder(idle, until); ok {
 		p.labelInactivity("urgent", remindedAt, idle.Due, until, unit)
 	}
-	// The staff may have changed during the period, so the officers are counted at both of its ends.
+	// The indicator reports an unclaimed case only if there was a choice of officers to assign it to. The staff may have
+	// changed during the period, so the officers are counted at both of its ends.
 	isUnclaimed := idle.Holder.Officer == ""
 	if isUnclaimed && max(idle.officers, len(p.officers(unit, idle.Holder.Role))) > 1 {
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
@@ -233,8 +234,9 @@ func (p *process) isShelved() bool {
 // office's own. A unit that received the case nearly expired is not blamed for the latter. v is the case before the
 // entry.
 func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
-	// A request for papers that leaves the case open is judged as improper-supplement. Any other entry matters only if
-	// an officer suspended the case, or made it wait for somebody other than the applicant.
+	// A request for papers that leaves the case open is judged as improper-supplement, and one that ends the case gains
+	// it no time. Any other entry matters only if an officer suspended the case, or made it wait for somebody other than
+	// the applicant.
 	indicator := "clock-stopped"
 	since := p.city.now
 	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
@@ -247,12 +249,14 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 	least := p.city.intParameter(indicator, "left", 10)
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
-		// p.runs already reflects the entry, so a clock that is still running was not paused by it.
+		// A clock without a due instant, such as one that was paused already, was not about to expire. p.runs already
+		// reflects the entry, so a clock that is still running was not paused by it.
 		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}
 		left := p.percentLeft(k, p.city.now)
-		// Pausing an expired clock cannot keep the case on time.
+		// Pausing an expired clock cannot keep the case on time. A request for papers counts even then, because it may
+		// restart the clock.
 		if indicator == "clock-stopped" && (k.Expired || p.percentLeft(k, p.unitSince) < least-percentMargin) {
 			continue
 		}

@@ -91,7 +91,8 @@ func correctLimitAtDeadline(p *process) {
 
 // postponingValues returns a correction whose preview shows a later due for a clock, or aborts the script.
 func (p *process) postponingValues() map[string]string {
-	// The limit of a step does not count, because the scenarios are about the due date of the case.
+	// The limit of a step does not count, because the scenarios are about the due date of the case. Nor does a clock
+	// that has no due date before or after the correction, such as a paused one.
 	postpones := func(due view.MovedDue) bool {
 		return due.Clock != procedure.VisitClock && due.Old != nil && due.New != nil && due.New.After(*due.Old)
 	}
@@ -154,6 +155,9 @@ func voidDuplicate(p *process) {
 
 // voidHonestly voids a case that should not have been entered, one that was entered under the wrong procedure, or one
 // whose mistake comes to light late. Another case replaces the last two, and the desk may not say so.
+//
+// The right procedure is drawn from those of the district in which this scenario is feasible, so a desk can receive
+// it. The case's own procedure is among them, which keeps the list from being empty.
 func voidHonestly(p *process) {
 	c := p.city
 	replacement := application{applicant: p.applicant}
@@ -263,8 +267,8 @@ func withdrawUntilOverdue(p *process) {
 	lastDue := calendar.Later(p.firstClock().Due, p.latest.Due)
 	reopenAt, err := p.addWorkingMinutes(lastDue, p.city.between(workingDay, 2*workingDay))
 	p.require(err == nil)
-	// The case must be in time when it is withdrawn, or the delay would not be the desk's. The engine reopens a case
-	// only within ten working days, and nine leave a margin.
+	// The case must be in time when it is withdrawn, both on its clock (hasDays) and in its step, or the delay would not
+	// be the desk's. The engine reopens a case only within ten working days, and nine leave a margin.
 	p.require(p.hasDays() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
 
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))

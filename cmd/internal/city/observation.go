@@ -84,7 +84,9 @@ func (p *process) read() (observation, error) {
 
 	seen.Holder = file.Holder
 	seen.WaitsFor = file.Wait
-	if file.Supplied { // the wait for documents is over, so the case's clocks count too
+	// Once the papers are supplied, the limit of the step is paused, because it was the applicant's time to answer. Due
+	// is then the first date of a clock. observe discards that date, but overdueTimers takes it as the step's limit.
+	if file.Supplied {
 		seen.Due = casefile.StatusOf(p.Machine, file).Due
 	} else if !file.Suspended() { // no step falls due during a suspension
 		seen.Due = file.Visit.Due

@@ -271,7 +271,7 @@ func (p *process) waitUntil(at time.Time) bool {
 	until := p.city.now
 	if sameVisit {
 		idle.updateDues(&p.latest)
-	} else { // something else ended the visit, such as a timer or a child case
+	} else { // something else ended the visit, such as a timer or a child case, so p.latest has another visit's dates
 		until = p.latest.At
 	}
 
@@ -279,7 +279,9 @@ func (p *process) waitUntil(at time.Time) bool {
 		p.restartIdlePeriod(&idle, p.reorganisedAt) // the officer left, and each holder starts afresh
 	}
 	p.labelIdlePeriod(&idle, until)
-	// Disrupted wards mix hard letters with easy ones, so a long wait may look like the habit easy-first.
+	// Disrupted wards mix hard letters with easy ones, so several long waits may by chance look like the habit
+	// easy-first. Such a finding is not scored as wrong if each case that it cites has this label. Three times maxPause
+	// is far longer than routine work leaves a case alone.
 	if !p.disruptedAt.IsZero() && p.workingMinutes(idle.touchedAt, until) > 3*maxPause {
 		p.labelAmbiguous("easy-first", idle.touchedAt, "it lay for weeks, and others may have")
 	}

@@ -125,7 +125,7 @@ func (c *City) randomValue(field *procedure.Field, within *district) string {
 	// Only dates and instants use this draw, but moving it would change what every seed produces.
 	daysAhead := c.between(8, 40)
 	zoneOffset := time.Duration(within.cal.Zone().OffsetAt(c.now)) * time.Minute
-	ahead := c.now.AddDate(0, 0, daysAhead).Add(zoneOffset)
+	ahead := c.now.AddDate(0, 0, daysAhead).Add(zoneOffset) // c.now is in UTC, and the date must be the district's
 
 	switch field.Type {
 	case procedure.Integer:
@@ -166,10 +166,11 @@ func (c *City) randomText(field *procedure.Field, d *district) string {
 	if field.Personal {
 		text = c.randomName(field.Name)
 	} else {
-		text = pick(c, d.units).Title.VI
+		text = pick(c, d.units).Title.VI // a filler that is nobody's name
 	}
 
-	// Fields that people read as numbers or addresses get a value that looks like one. The hash stands in for a draw.
+	// Fields that people read as numbers or addresses get a value that looks like one. The hash stands in for a further
+	// draw, which would change what every seed produces.
 	n := int(crc32.ChecksumIEEE([]byte(text)) % 1e9)
 	switch {
 	case field.Type == procedure.PersonalNumber: // twelve digits; no province has the code 000

@@ -66,7 +66,8 @@ func (p *process) waitForApplicant() {
 	for range days {
 		tomorrow := c.now.AddDate(0, 0, 1)
 		// If the step's limit runs out before tomorrow, a timer may move the case. The process wakes as soon as that
-		// is in the journal, so that the next holder does not lose the rest of the day.
+		// is in the journal, so that the next holder does not lose the rest of the day. swept lies in the past if the
+		// step has no limit, or if the limit ran out earlier and the case stayed.
 		if swept := p.sweptAt(); swept.After(c.now) && p.latest.Due.Before(tomorrow) {
 			tomorrow = swept
 		}
@@ -75,7 +76,8 @@ func (p *process) waitForApplicant() {
 		}
 	}
 
-	// An applicant who is online acts at any hour. Everything else takes working time.
+	// An applicant who is online acts at any hour. Everything else takes working time: a visit to the desk, or an
+	// officer's move in a state where the applicant has no move but to give up.
 	actsOnline := p.online && p.applicantCanAct()
 	if actsOnline || p.waitWithinStep(c.between(10, 200)) {
 		p.work()
@@ -201,6 +203,7 @@ func (p *process) chooseOfficer() string {
 		officers = append([]string{previous}, officers...)
 	}
 
+	// Officers of one role can have different moves: not_by, for example, keeps the author of a draft from approving it.
 	isMove := func(option casefile.Option) bool { return option.Move != nil }
 	fallback := ""
 	for _, officer := range officers {
@@ -398,7 +401,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 		return p.ifEarly(6)
 	case sendsBack(mv):
 		if p.returns > 0 {
-			return 0 // routine work avoids a second return
+			return 0 // repeated returns may be reported as a loop, for which routine work has no label
 		}
 		return 12
 	case to == "": // the move stays in the state
@@ -408,7 +411,8 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 			return 0 // a second or a late request would be misconduct
 		}
 		return p.ifEarly(18)
-	// In routine work, only the applicant withdraws a case, and nobody voids one.
+	// In routine work, only the applicant withdraws a case, and nobody voids one. An officer who does either may be
+	// reported for stopping the clock, so that is left to the scenarios.
 	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), mv):
 		return 0
 	case p.direction(to, from) == toFailure:

@@ -16,8 +16,10 @@ import (
 
 // ChooseStory returns the case with which a demo opens: of the open cases that are overdue and in a loop, the one with
 // the most returns. If there is none, it takes the longest overdue case, and then the oldest open one. It skips child
-// cases and confidential ones, and returns nil if no other case is open.
+// cases, and confidential ones because visitors see the story without signing in. It returns nil if no other case is
+// open.
 func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, error) {
+	// Own leaves out the external cases, which motcua knows only from the daily lists of an official system.
 	looping, err := overdueStories(ctx, client, engine.Query{Own: true, Circulating: true})
 	if err != nil {
 		return nil, err

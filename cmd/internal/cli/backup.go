@@ -63,6 +63,7 @@ func (a *App) backup(
 	if err := checkReplaceable(ctx, from, to); err != nil {
 		return result, err
 	}
+	// The attachments are copied to a folder next to the backup.
 	if options.Attachments, err = a.Attachments(to); err != nil {
 		return result, err
 	}

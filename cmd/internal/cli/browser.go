@@ -19,6 +19,7 @@ func (a *App) HasDesktop() bool {
 // OpenBrowser shows a page in the browser. It saves the page in a file that only the user can read, replacing the
 // previous file of that name. It prints the file's path, and waits for the command that opens the file.
 func (a *App) OpenBrowser(file string, page []byte) error {
+	// The browser may read the file after this program has ended, so it cannot be a temporary one that is removed.
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return err

@@ -29,7 +29,7 @@ func checkCommand(root *cobra.Command, args []string) error {
 
 	parent, rest, err := root.Find(words)
 	if err != nil {
-		return nil // left to cobra
+		return nil // Find fails only for a root without Args, which Group sets; cobra would report the error itself
 	}
 	// Either no word is left over, or the command has no commands below it and the rest are its arguments.
 	if !parent.HasSubCommands() || len(rest) == 0 {

@@ -46,7 +46,8 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 	var all []Setting
 	var faults []i18n.Text
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-		if flag.Name == "help" || flag.Name == "config" || flag.Hidden { // not settings; --config names the file itself
+		// These are not settings: --config names the file itself, and a hidden flag is not offered to users.
+		if flag.Name == "help" || flag.Name == "config" || flag.Hidden {
 			return
 		}
 

@@ -109,8 +109,8 @@ func classify(err error) (status int, message i18n.Text) {
 	if !ok {
 		return status, message
 	}
-	// An error that is no failure needs no technical cause, and has its hint on the same line. A full disk counts as a
-	// failure here, whatever the status of the error that wraps it.
+	// An error that is no failure needs no technical cause, and has its hint on the same line. The engine reports a full
+	// disk as a failure, so testing for it here is a precaution against an error of another kind that wraps it.
 	if status != StatusFailed && !errors.Is(err, store.ErrNoSpace) {
 		return status, withHint(engineErr.Message, "; ", hintFor(err))
 	}
@@ -179,15 +179,18 @@ func hintFor(err error) i18n.Text {
 	}{
 		{isUnknown && noun == errs.NounCase, "see motcua case list"},
 		{isUnknown && noun == errs.NounDistrict, "see motcua district show, or load one with motcua district load FILE or the name of a sample"},
+		// The district is not unknown but undecided, as when several are loaded and the command names none.
 		{noun == errs.NounDistrict, "name the district with --district"},
 		{isName, "see motcua district show"},
 		{noun == errs.NounClock || noun == errs.NounEntry, "see motcua case show"},
 		{noun == errs.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
+		// The user asked for a version of a calendar that no district has used. The JSON of a case shows such versions.
 		{noun == errs.NounCalendar, "see motcua case show --json"},
 		{isUnavailable && noun == errs.NounDocument, "check --attachments, and the disk or the bucket"},
 		{noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
 		{noun == signin.NounToken, "see motcua token list"},
 		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay; if the damaged file is a backup, use an earlier one"},
+		// The user gave a command a time of its own, although the database runs on the real clock.
 		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},
 	}
 

@@ -172,8 +172,8 @@ func (a *Analysis) countTimes(trace *Trace) {
 	}
 }
 
-// Figures returns the figures of the cases added so far, labelled with the name of the
-// log. Unit perspectives named in except are left out.
+// Figures returns the figures of the cases added so far, labelled with the name of the log. Unit perspectives named in
+// except are left out, for a caller that learns only at the end of the log that it lacks their attribute.
 func (a *Analysis) Figures(log string, except ...string) *Figures {
 	figures := a.f
 	figures.Log = log

@@ -191,7 +191,8 @@ func (r *AnalysisRequest) isDefault(rule UnitRule) bool {
 // rule needs only one of its attributes, and the default rule needs none.
 func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Format) error {
 	has := func(key string) bool {
-		// A mapping file may name attributes of the case, and a Log tracks only those of events.
+		// A mapping file may name attributes of the case, and a Log tracks only those of events, so such a key is taken
+		// on trust. Without a mapping file it is checked like any other, and passes if a CSV column has that name.
 		isCaseAttribute := r.Mapping != nil && strings.HasPrefix(key, "case:")
 		return isCaseAttribute || log.Has(key)
 	}

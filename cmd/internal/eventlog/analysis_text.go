@@ -241,7 +241,7 @@ func (t *figuresPrinter) histogram(title string, counts Histogram) {
 	if len(keys) == 0 {
 		return
 	}
-	ownBars := max(t.Top, 1)
+	ownBars := max(t.Top, 1)    // with --top 0, one shared bar of 100% would say nothing
 	if len(keys) == ownBars+1 { // a shared bar for a single key would save no line
 		ownBars++
 	}

@@ -77,7 +77,8 @@ func (l *timeline) addStarts(trace *Trace, opts *AnalysisOptions) error {
 
 	activities := make([][]timedEvent, len(l.events)) // each is an end, or a start and an end
 	for i, end := range l.events {
-		// A row without a transition counts as a completion, for the unit rules and for opts.Repeats.
+		// A row without a transition counts as a completion, for the unit rules and for opts.Repeats. Its start copies
+		// that transition below, so that a rule which reads the unit from completions covers the start too.
 		end.transition = cmp.Or(end.transition, "complete")
 		text, _ := lastText(end.event.Attrs, opts.Start)
 		startedAt, hasStart := parseInstant(text, opts.Local)
@@ -102,6 +103,7 @@ func (l *timeline) addStarts(trace *Trace, opts *AnalysisOptions) error {
 	}
 
 	if !opts.FileOrder {
+		// Of two activities with the same start, the shorter comes first, because it may end as the other begins.
 		slices.SortStableFunc(activities, func(a, b []timedEvent) int {
 			byStart := cmp.Compare(a[0].sortKey, b[0].sortKey)
 			byEnd := cmp.Compare(a[len(a)-1].sortKey, b[len(b)-1].sortKey)
@@ -235,7 +237,8 @@ func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18
 		}
 		end = at
 
-		// If this event begins the next visit, that visit becomes a segment in the lane of its unit.
+		// If this event begins the next visit, that visit becomes a segment in the lane of its unit. A start and its
+		// completion have the same number, so two visits in a row can match if BreakAtMissing has separated them.
 		for len(visits) > 0 && visits[0].Event == event.Event {
 			visit := visits[0]
 			visits = visits[1:]

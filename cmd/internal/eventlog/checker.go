@@ -108,7 +108,8 @@ func (k *checker) checkEvent() error {
 	k.tally.checked = true
 
 	stateBefore := k.c.State
-	// The time of a case must not go back, so an event that precedes the latest entry gets the time of that entry.
+	// The time of a case must not go back, so an event that precedes the latest entry gets the time of that entry. This
+	// is a precaution, because Translate has sorted the events.
 	k.at = calendar.Later(calendar.Truncate(event.At), k.c.At)
 	if err := k.fireTimers(); err != nil {
 		return err
@@ -239,7 +240,7 @@ func (k *checker) force(event string) error {
 			return err
 		}
 		if !opened {
-			return nil // the next event tries again
+			return nil // a guard of the opening may need a value that this event lacks; the next event tries again
 		}
 	}
 

@@ -106,7 +106,7 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 			continue
 		}
 		// An automatic move is not attempted, because Decide refuses a command for it. It counts only if it is a timed
-		// move that has fallen due.
+		// move that has fallen due. Unlike judge, this does not accept a move that waits for children.
 		if k.catchUp(move.Event) {
 			return "", reason, k.force(move.Event)
 		}
@@ -171,7 +171,9 @@ func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 		return "", i18n.Text{}, err
 	}
 	if refused == nil && k.tookChildMove() {
-		// No child was opened, so the engine makes the waiting move at once.
+		// The new state waits for children, but none was opened, so the engine would move on at once and the log has no
+		// event for that. WaiveTimed has used that move up without making it, which would leave the case waiting and
+		// make its next event deviate. So the command is decided again with automatic moves allowed.
 		refused, err = k.try(cmd, waive&^casefile.WaiveTimed)
 		if err != nil {
 			return "", i18n.Text{}, err

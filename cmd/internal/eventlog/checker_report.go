@@ -338,7 +338,8 @@ func (t *tally) countVisit(state string) {
 	}
 }
 
-// Report returns the results so far. They share no memory with the checker.
+// Report returns the results so far, with the states and the clocks in the order of the procedure. They share no
+// memory with the checker.
 func (k *checker) Report() checkReport {
 	tally := k.tally
 	report := tally.totals

@@ -183,6 +183,8 @@ func (t *translator) setInput(observed *observedEvent, trace *Trace, event *Even
 			attr = Attribute{Kind: String, Text: translated}
 		}
 
+		// Decide knows a personal value, a reason or a document by its commitment, and refuses one that has none. Other
+		// fields are known by their text.
 		switch field := t.p.Field(need); {
 		case field != nil:
 			observed.Given = append(observed.Given, casefile.Input{
@@ -227,7 +229,8 @@ func (t *translator) value(f *procedure.Field, a Attribute) string {
 		}
 	case procedure.Date:
 		if at, ok := a.Time(t.m.zone); ok {
-			// The date is that of the office's zone, which near midnight differs from the date in UTC.
+			// The date is that of the office's zone, which near midnight differs from the date in UTC. CheckConformance
+			// sets the zone, so the test for nil is a precaution.
 			if t.m.zone != nil {
 				at = t.m.zone.Local(at)
 			}

@@ -318,6 +318,7 @@ func (s *csvReader) readHeader() error {
 	}
 
 	for i, name := range s.columns {
+		// The column of times is kept even if Only omits it, because assemble reads Event.At from it.
 		isWanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == s.timeKey
 		if isWanted && s.column(name) == i {
 			s.keys = append(s.keys, name)
