@@ -348,12 +348,11 @@ func (p *process) shareOfStep(low, high int) int {
 type clockRun struct {
 	n              int
 	started, ended time.Time
-	due            time.Time
 	pauses         []calendar.Pause
 }
 
 // trackClocks updates p.runs from an observation. A pause or an end is dated by the latest entry at the time that it
-// is first seen. A run keeps its last known due instant while the clock has none.
+// is first seen.
 func (p *process) trackClocks(v *observation) {
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
@@ -368,9 +367,6 @@ func (p *process) trackClocks(v *observation) {
 			r.pauses = append(r.pauses, calendar.Pause{From: v.At})
 		case !k.Paused() && n > 0 && r.pauses[n-1].Open():
 			r.pauses[n-1].To = v.At
-		}
-		if !k.Due.IsZero() {
-			r.due = k.Due
 		}
 		if k.Active {
 			r.ended = time.Time{} // the case may have been reopened
