@@ -194,7 +194,7 @@ func newCaseBanner(c *view.CaseDetail, text string) *banner {
 func (req *request) explainRefusal(refusal *view.RefusalDetail, form *moveForm) string {
 	var missing []string
 	for _, name := range refusal.Names {
-		// The name of an input may have a prefix that ends with a dot.
+		// The refusal has the bare name, while that of the input may have a prefix such as "value." or "document.".
 		i := slices.IndexFunc(form.Fields, func(x formField) bool { return strings.HasSuffix("."+x.Name, "."+name) })
 		if i < 0 {
 			continue
@@ -229,6 +229,7 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 	}
 
 	text := req.say("Recorded “%s”", shortTitle(entry.Brief.Action))
+	// A move that passes the case to another unit records its new holder, so the test of Holder is a precaution.
 	if entry.Handover != nil && entry.Holder != nil {
 		text += req.say(", handed to %s", entry.Holder.UnitTitle)
 	}

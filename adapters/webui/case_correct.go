@@ -229,7 +229,8 @@ func (req *request) newCorrectionForm(
 		option.Fields = slices.DeleteFunc(slices.Clone(option.Fields), func(x view.FormField) bool {
 			return x.Name != form.Field && x.Kind != casefile.ReasonField
 		})
-		// The engine offers the fields as a choice, but this form is there to replace the chosen one.
+		// The chosen field is the first, because the engine puts the reason last. The engine makes it optional, as
+		// one of many that could be corrected, but this form is there to replace it.
 		option.Fields[0].Need = casefile.Required
 	}
 	option.Title = form.Title

@@ -96,6 +96,8 @@ func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (t
 		return view.Uncapitalise(req.say("Waiting period ended")), ""
 	}
 
+	// An ended case lists its stopped clocks, which have no time left. The test of Outcome is a precaution, because
+	// ending a case stops its clocks.
 	if limit.Due != nil && limit.Running && c.Outcome == nil {
 		text = view.TimeLeft(c.Calendar, *limit.Due, now).In(req.lang)
 	}
@@ -103,7 +105,8 @@ func (req *request) describeTimeLeft(c *view.CaseDetail, limit *view.CaseDue) (t
 		return text, ""
 	}
 
-	// Only a missed due date of the result makes the case overdue. Any other missed limit is a late step.
+	// Only a missed due date of the result makes the case overdue. Any other missed limit is a late step. The limit is
+	// matched by its date, which two clocks may share, so ResultOverdue confirms that the result's clock has expired.
 	isOfResult := !isOfStep && limit.Due.Equal(deref(c.ResultDue))
 	if isOfResult && c.ResultOverdue {
 		return view.Uncapitalise(c.Standing(c.Calendar, now).Headline.In(req.lang)), "danger"

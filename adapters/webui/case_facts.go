@@ -77,6 +77,8 @@ func (req *request) dutyFact(detail *view.CaseDetail) caseFact {
 		return fact
 	}
 
+	// The date replaces the note. Wait explains why a step has no due date, so it is empty here unless the date is that
+	// of a clock.
 	now := detail.AsOf.At
 	date := detail.LongDue(detail.Calendar, due, now)
 	if !due.Before(now) {

@@ -110,6 +110,7 @@ func (req *request) showCaseList() error {
 // figureOf returns the query, the name and the value of the figure that a URL's parameters select.
 func (req *request) figureOf(doc *report.City, params url.Values) (query engine.Query, name string, value int) {
 	total := doc.Total()
+	// An external case is in no loop, so Own changes neither list of loops. It saves reading the external cases.
 	if params.Has("circling") {
 		query = engine.Query{Circulating: true, Own: true, Order: view.ByUrgency}
 		return query, req.say("Cases in a loop"), total.Circulating

@@ -39,7 +39,9 @@ func (req *request) showReplay(present *view.CaseDetail, query url.Values) error
 	// The link to the full journal stays at the same point in the past.
 	page.JournalURL += "&" + url.Values{"entry": query["entry"], "at": query["at"]}.Encode()
 	page.Replay = req.newReplayNote(present, &past)
-	if query.Get("at") != "" { // if this is a date, it means its last tick; show that as the end of the day
+	// A date means its last tick. One tick later is midnight, which LongTime shows as the end of that day instead of
+	// "23:59". For a time of day, the extra microsecond is too small to show.
+	if query.Get("at") != "" {
 		page.Replay.When = view.LongTime(present.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)
 	}
 	if err := req.addAudit(page.Replay, present.ID); err != nil {

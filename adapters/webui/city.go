@@ -263,7 +263,8 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 	head.Dateline = b.say("%s · %s · as of %s", scope, head.Period, view.FormatTime(doc.Until, doc.Zone))
 
 	hasFindings := slices.ContainsFunc(doc.Families, func(f report.FamilyCount) bool { return f.Count() > 0 })
-	// Behind counts the entries that the figures do not include yet, so there may be cases although all figures are 0.
+	// Cases and Children count own cases, so external ones show through Settled, Overdue and Systems. Behind counts the
+	// entries that the figures do not include yet. A voided case may be in no figure, and still have a finding.
 	hasFigures := total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind+len(doc.Systems) != 0
 	head.IsEmpty = !hasFindings && !hasFigures
 	switch {

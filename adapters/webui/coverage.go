@@ -115,7 +115,8 @@ func (req *request) cancelAdoption() error {
 		return errNoPage
 	}
 	form := req.r.PostForm
-	version, _ := strconv.Atoi(form.Get("version")) // 0 stands for a procedure that is to be stopped
+	// The row of a procedure that is to be stopped has version 0, for which a cancellation covers every version.
+	version, _ := strconv.Atoi(form.Get("version"))
 
 	_, err := admin.For(req.client.Within("")).Adopt(req.ctx(), admin.Adoption{
 		Procedure: form.Get("procedure"),
@@ -123,7 +124,8 @@ func (req *request) cancelAdoption() error {
 		Districts: strings.Fields(form.Get("districts")),
 		Cancel:    true,
 	})
-	// These two errors are shown as a banner above the current schedule. The second means that the system clock has
+	// Two errors are shown as a banner above the current schedule. ErrNotFound usually means that the page was out of
+	// date: somebody has cancelled the adoption, or it has come into force. The other means that the system clock has
 	// jumped, and the engine refuses changes until the time is corrected or confirmed.
 	if errors.Is(err, engine.ErrNotFound) || web.IsClockUntrusted(err) {
 		return req.renderCoverage(req.rejection(err))
@@ -178,6 +180,7 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 		if len(proc.Lacking) > 0 {
 			row.Groups = append(row.Groups, c.group(c.say("Missing in"), proc.Lacking))
 		}
+		// With "rest", the page of the adoption ticks the wards that do not run this version yet.
 		differing = append(differing, c.offer(row, proc.Procedure, "&rest"))
 	}
 
@@ -407,7 +410,7 @@ const maxChanges = 2
 // runs the procedure, and also if either version cannot be read, because the row is complete without them.
 func (c *coverage) changes(procedure string, version int) []string {
 	at := slices.IndexFunc(c.doc.Procedures, func(p admin.ProcedureCoverage) bool { return p.Procedure == procedure })
-	if at < 0 {
+	if at < 0 { // the schedule is read apart from the catalogue, which may lack a procedure that a plan names
 		return nil
 	}
 	usual := slices.MaxFunc(c.doc.Procedures[at].Versions, func(a, b admin.VersionCoverage) int {

@@ -240,7 +240,7 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 	}
 
 	list := worklist{Name: w.Name().In(b.lang), Rows: collapse(rows, worklistRows)}
-	if w.Officer != "" { // otherwise Name is the unit's already, unless the cases are in doubt
+	if w.Officer != "" { // otherwise Name is the unit already, or a heading for cases with no named holder
 		list.Unit = w.Unit
 	}
 	return list
@@ -303,8 +303,8 @@ func (b *dailyReportBuilder) index() progressIndex {
 	}
 	addCost("open", score.LateOpen)
 	addCost("ended", score.LateEnded)
-	addCost("gone", score.LateGone)
-	addCost("second", score.Second)
+	addCost("gone", score.LateGone) // late when last seen in progress, and now off the lists or with the applicant
+	addCost("second", score.Second) // documents were requested more than once, which the index counts as late
 	return index
 }
 

@@ -57,7 +57,8 @@ func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 	row.Draft = b.draftLinks(listed)
 	b.addMove(&row, listed)
 	claim := findOption(listed.Next, engine.Claim)
-	// WhyHeld means that the case is the user's already: they claimed it, or it was assigned or has returned to them.
+	// A case that was claimed or assigned cannot be claimed again, but one that has returned to its officer can. It is
+	// listed as theirs already (WhyHeld), so they get no button to claim it.
 	if deref(claim).Possible && *listed.Why != view.WhyHeld {
 		row.Second = b.deskButton(listed, claim)
 	}
@@ -78,13 +79,13 @@ func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
 		row.Remark = b.say("Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:
 		row.Remark = b.say("%s is away", c.Holder.OfficerName)
-	case *c.Why == view.WhyWaiting && len(c.Lacks) > 0:
+	case *c.Why == view.WhyWaiting && len(c.Lacks) > 0: // a user who just owes an answer sees the question instead
 		row.Remark = b.say("Still to bring: %s", strings.Join(c.Lacks, "; "))
 	case len(c.Prompts) > 0:
 		row.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
 	case row.IsNew && c.Latest.Actor == casefile.Parent: // there is no officer to name
 		row.Remark = b.say("From an interlinked case")
-	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "":
+	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "": // even if not new: it may say what to put right
 		row.Remark = quoteReason(&c.Latest)
 	case row.IsNew:
 		row.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
@@ -127,7 +128,9 @@ func (b *deskBuilder) addMove(row *caseRow, c *view.ListedCase) {
 		if hasOnlyOptionalFields {
 			row.ExtrasURL = rowFormURL(row.Move.From, c.Number, option.Event)
 		}
-	case c.Asked: // the case page has the moves that end it, and the finding
+	// A finding awaits the user's answer in a case that is still their work, but has no usual move, as when its step
+	// can only end it without a result. The case page has both the finding and the other moves.
+	case c.Asked:
 		row.Move = &moveButton{Title: b.say("See the case"), FormURL: caseURL(c.Number)}
 	}
 }

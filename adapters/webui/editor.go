@@ -351,6 +351,8 @@ func placeholderFaults(file engine.File) (faults []source.Fault) {
 	skeleton := placeholders()
 	plain := source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition
 
+	// Besides the bases of the two skeletons, there is UnnamedDecision. The import of an annex writes it if the
+	// decision is not known, because a file without a legal basis does not compile.
 	isPlaceholderBasis := func(basis []string) bool {
 		return slices.Contains(basis, source.UnnamedDecision) ||
 			slices.Equal(basis, skeleton.Legal.Basis) ||

@@ -248,7 +248,9 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 		return nil, err
 	}
 	amended := lint.Files[0].Compiled
-	if amended == nil { // the draft has errors, so it cannot be compared
+	// The import has compiled the draft alone. Lint also checks it against the procedures that it refers to, and may
+	// find errors then. Such a draft cannot be compared.
+	if amended == nil {
 		return nil, nil
 	}
 

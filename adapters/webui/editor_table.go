@@ -184,7 +184,9 @@ func (req *request) applyCells(form url.Values) error {
 	table.Fields = cells.items("data")
 	table.Steps = cells.steps()
 
-	// A procedure that is still called placeholderName is named after its title, as soon as it has one of its own.
+	// A procedure that is still called placeholderName is named after its title, as soon as it has one of its own. It
+	// keeps the placeholder if the title yields no name, as when it has no word in Latin letters. The plain skeleton
+	// does not fit a table, so its placeholder needs no such rule.
 	if table.Name == placeholderName && !isPlaceholderTitle(table.Title) {
 		table.Name = cmp.Or(annex.NameOf(table.Title), table.Name)
 	}
