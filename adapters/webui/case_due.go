@@ -178,9 +178,6 @@ func newCalendarCell(day, start calendar.Date, steps []calendar.Step, lang i18n.
 	}
 
 	cell := calendarCell{Number: dayOfMonth}
-	if day < start {
-		return cell
-	}
 	for i := range steps {
 		step := &steps[i]
 		if day < step.From || day > step.To {
