@@ -64,8 +64,8 @@ func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []strin
 		case len(present) == 0: // the head is present but named, or away with no substitute who can act
 			fallback = []string{unit.Head}
 		case isNamed(unit.Head):
-			// A substitute acts in the head's name, and so is no impartial judge of a finding that names the head. If no
-			// head above can take it, the substitute is still a better choice than the named head.
+			// A substitute acts in the head's name, and so is no impartial judge of a finding that names the head. If
+			// no head above can take it, the substitute is still a better choice than the named head.
 			fallback = present
 		default:
 			return present

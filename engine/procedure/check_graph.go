@@ -88,7 +88,7 @@ func (c *compiler) checkSupplements(g *graph) {
 	for s, state := range g.states {
 		hasTrigger := slices.ContainsFunc(state.Moves, func(m *Move) bool { return m.triggeredBy(TriggerSupplied) })
 		// A state may also wait for the applicant without a request, as when a result is to be collected. And a request
-		// may lead to a state in which the office works on meanwhile. Neither is held to a single move onward.
+		// may lead to a state in which the office works on meanwhile. Neither is checked unless it has the trigger.
 		waitsForDocuments := requested[s] && state.WaitsFor == WaitsForApplicant
 		if !hasTrigger && !waitsForDocuments {
 			continue

@@ -138,7 +138,7 @@ func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
 
 // opinionStates returns the states of the template: one in which the office is asked, and one for each way to end.
 // Their national statuses are 4 (being handled), 8 (handling stopped) and 10 (result handed over).
-// The move recall is made for the parent case, when that ends or replaces the request with a new one.
+// The move recall is made for the parent case, as when that ends or replaces the request with a new one.
 //
 //i18n:keep stored
 func opinionStates(child *ChildDef, within AllowanceDef) []StateDef {

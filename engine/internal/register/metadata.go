@@ -157,7 +157,7 @@ func (s *State) runOf(procedure string, began time.Time) Run {
 	}
 
 	// The district no longer runs the procedure, so the list of its versions ends with 0, and the one before that is
-	// the last that it ran. The list is empty if the procedure was recorded with no version but 0, which a fold accepts.
+	// the last that it ran. The list is empty if the procedure was only ever recorded with version 0.
 	if versions := s.Timeline.Versions(procedure); len(versions) > 1 {
 		run.Last = versions[len(versions)-2]
 	}

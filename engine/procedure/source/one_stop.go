@@ -328,7 +328,7 @@ func (x *expansion) addRow(i int) {
 	state.Moves = append([]procedure.MoveDef{forward}, x.sendBack(i)...)
 
 	// Usually the examining steps propose a refusal, and the deciding step's owner signs it in a state of addRefusal.
-	// So the deciding step needs a move to refuse only if it examines, or if no step does.
+	// So the deciding step needs a move to refuse only if it is an outside body's, if it examines, or if no step does.
 	switch {
 	case row.isOutside() && i == x.deciding: // the outside body refuses, and the desk only records it
 		record := refusal("record_refusal", "Ghi nhận từ chối", "Record a refusal", collectRefusalState)

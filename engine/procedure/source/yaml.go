@@ -408,7 +408,7 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 	case *ast.AliasNode:
 		r.rejectScalar(value, path).Hint = hintAnchor
 		return value
-	default: // such as << used as a value, or a key with an anchor
+	default: // such as a key with an anchor
 		r.rejectScalar(value, path)
 		return value
 	}
