@@ -157,8 +157,8 @@ func erasedValue(m *procedure.Machine, value store.PrivateValue) casefile.Docume
 }
 
 // erasableValues returns, as candidates, what remains to be erased in a case: its applicant, personal fields, documents
-// and reasons. The reason of an erasure is stored as [record.ErasureName], which matches none of these, and so stays.
-// nameField is the field with the applicant's name.
+// and reasons. The reason of an erasure is stored as [record.ErasureName], which matches none of these, and so is not
+// listed. nameField is the field with the applicant's name.
 func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) match.Candidates {
 	var erasable match.Candidates
 	addOnce := func(id string, title i18n.Text) {

@@ -448,7 +448,7 @@ func (e *Engine) ownOptions(ctx context.Context, own ownDistrict, isNew bool) (d
 	hasStaff := len(own.parsed.People()) > 0
 	amend := func(file *source.DistrictFile) {
 		setVersions(file.File, follow)
-		// The register records the default revision too, because loadOwnDistrict needs it to finish an interrupted load.
+		// The default revision is recorded too, because loadOwnDistrict needs it to finish an interrupted load.
 		file.Revision = max(file.Revision, 1)
 		if !hasStaff {
 			// SetStaff may not have named any officer yet, so a role that nobody has must not fail the load.

@@ -71,8 +71,8 @@ func (x executor) checkIsRetry(
 	}
 
 	// Once a value is erased with its salt, the two commands can no longer be compared. The request then passes as a
-	// retry, because the id is in the caller's own namespace. An opening with a key gets no benefit of that doubt,
-	// because the first may have been another person's.
+	// retry, because only this caller or the operator can have used the id. An opening with a key gets no benefit of
+	// that doubt, because the first may have been another person's.
 	if hasKey {
 		return errKeyInUse(req.newCase.Key)
 	}

@@ -122,7 +122,7 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 	}
 
 	// forms tries a complete form as a command, but does not refuse an incomplete one. A draft, which has no id, may
-	// still lack the reason. A command without it is decided here, or else it would be refused after the case is opened.
+	// still lack the reason. A command without it is decided here, so that it is refused before the case is opened.
 	refusal := options[0].Refusal
 	isDraft := req.id == uuid.Nil
 	lacksReason := strings.TrimSpace(receipt.cmd.Values[Reason]) == ""

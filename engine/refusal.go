@@ -107,7 +107,7 @@ func (x executor) useDisplayNames(ctx context.Context, req *request, refusal *ca
 	district := req.key.District
 
 	// If a command names a unit that is not allowed, the reason may quote that unit's title. Another district's desk
-	// must not be able to look units up in this way. If it named none, it keeps the reason, such as that it must choose.
+	// must not be able to look units up in this way. If it named none, the reason stays, such as that it must choose.
 	namesUnit := req.cmd.Unit != "" || len(req.cmd.ChildUnits) > 0
 	if req.isFromOtherDesk() && refusal.Code == casefile.CodeNameTheUnit && namesUnit {
 		refusal.Reason = i18n.T("choose one of the units that the form offers")

@@ -220,8 +220,8 @@ func (x *act) check(ctx context.Context) error {
 // errNoTarget returns the error for a call that concerns no district.
 func (x *act) errNoTarget() error {
 	what := x.subjectText()
-	// A rollout of a list is amended if one of its districts has a later version already. If each one is, that is why
-	// the call has found nothing to adopt, cancel or withdraw, and the messages below would hide it.
+	// A rollout of a list is amended if one of its districts has a later version already. If each one is, that is
+	// reported first, because the other messages would hide it.
 	areAllAmended := !slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return !r.isAmended })
 
 	err := &errs.Error{Kind: errs.ErrNotFound}
@@ -552,8 +552,7 @@ func (x *act) subjectText() i18n.Text {
 }
 
 // recordWithdrawals records the bars that the act puts on versions, or lifts, in every district that has not left this
-// database, whether or not the act concerns it. A bar is kept in the registers because they are sealed, and in each of
-// them so that it is still found while some districts do not answer.
+// database, whether or not the act concerns it. A bar is thus still found while some districts do not answer.
 func (x *act) recordWithdrawals(ctx context.Context) error {
 	var changes []register.Withdrawal
 	for _, r := range x.rollouts {

@@ -136,8 +136,8 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 }
 
 // registerAlerts returns the alerts that follow from one register. A district that has moved away or was merged into
-// another opens no cases here, so it gets no alert about its calendar or about lost work. The register of a merged one
-// may still await approval. That is reported for its successor, because [Client.Approve] approves it from there.
+// another can only lack an approval. For a merged one, that is reported for its successor, because [Client.Approve]
+// approves it from there.
 func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
 	// An approval and a loss are due from the start, so their Left is at most AtOnce, and falls as they age.
 	if !meta.UnapprovedSince.IsZero() {

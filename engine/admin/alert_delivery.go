@@ -67,7 +67,7 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]vi
 	parked, parkedErr := host.Districts.Parked(ctx, "")
 	for _, p := range parked {
 		// A parked case waits for its delivery. It raises an alert only if a failure is the reason, and only if this
-		// engine has the subscription. Otherwise it is left to an engine that has it, and so can retry the delivery.
+		// engine has the subscription, without which it could not retry the delivery.
 		if p.HasFailed() && subscriptions[p.Subscription] != nil {
 			alerts.addParked(ctx, p)
 		}

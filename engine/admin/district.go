@@ -292,7 +292,6 @@ func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on ca
 		c.Assume(loaded.Previewed)
 	}
 	for i := range loaded.Adjusted {
-		// The district is asked for here, because after a dry run or a plan a new one has no register, and no cases.
 		district, err := c.District(ctx, loaded.District)
 		if err != nil {
 			return doc, err

@@ -62,7 +62,7 @@ func (l *lookBackCounter) add(found *presenter.Case) error {
 	}
 
 	// A case is judged by the limits of the whole case. Only if it has none do the limits of its steps count. Its own
-	// version decides that, because the runs come from its journal: a clock that only the draft has never ran.
+	// version decides that, because the runs come from its journal, which has none for a clock that the draft adds.
 	hasClocks := len(found.Machine.Clocks) > 0
 	countRuns(&l.doc.LookBackCount, runs, func(r *casefile.RecountedRun) bool {
 		isOfWholeCase := r.Timer != procedure.VisitClock

@@ -221,7 +221,7 @@ func (r *rollout) warnOfPlan(t *target, plan districts.Plan, wasSkipped bool) {
 	// recorded before the change takes effect, so its fate stays the same.
 	isSkipped := wasSkipped
 	if plan.Date() >= t.on {
-		// checkSchedule passes on no plan for the call's own versions, but joinsStart also replaces those of lower ones.
+		// checkSchedule leaves out the plans for the call's own versions, but joinsStart replaces lower ones too.
 		isReplaced := slices.ContainsFunc(t.replaced, func(other districts.Plan) bool { return other.ID == plan.ID })
 		isSkipped = planned.IsBehind("", t.To) || isReplaced
 	}
@@ -324,7 +324,7 @@ func (r *rollout) completeAdoption(ctx context.Context, tgt *target) (err error)
 	}
 	if r.req.Calendar != nil {
 		tgt.Calendar = new(r.req.Calendar.Data())
-		// A plan compares this with the edition on its date, to notice that the district has changed its calendar since.
+		// On its date, a plan compares this with the district's edition, to notice a change of calendar since.
 		tgt.FromEdition = tgt.state.LatestCalendar().Data().Edition
 	}
 
@@ -512,8 +512,7 @@ func (r *rollout) checkCalendar(tgt *target) (isSame bool, err error) {
 	if on := max(tgt.on, current.DateOf(r.now)); !r.now.IsZero() && !adopted.Covers(on) {
 		return false, errs.New(errs.ErrInvalid, "%v does not cover %s", r.subjectText(), tgt.state.Zone().FormatDate(on))
 	}
-	// Another time zone would move every due date of the district. The zones are compared by the instant at which the
-	// same date begins in both calendars, for which the later of their first days is taken.
+	// Compare the time zones by the instant at which the same date begins in both calendars.
 	if day := max(current.Data().From, adopted.Data().From); !current.Midnight(day).Equal(adopted.Midnight(day)) {
 		tgt.obstacles.Others = append(tgt.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
