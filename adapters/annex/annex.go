@@ -138,7 +138,7 @@ func Read(content []byte, opts Options) (*Report, error) {
 		return nil, i18n.NewError("the file has more than %d tables; split it into several", maxTables)
 	}
 
-	// "Quyết định số 15/QĐ-UBND" must begin with its number, as the result of findDecision does. Otherwise
+	// "Quyết định số 15/QĐ-UBND" is cut to begin with its number, as the result of findDecision does. Otherwise
 	// makeAmendment would take the two spellings for different decisions.
 	givenDecision := decisionLead().ReplaceAllString(officefile.Clean(opts.Decision), "")
 	opts.Decision = cmp.Or(givenDecision, findDecision(sheets))

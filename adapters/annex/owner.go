@@ -32,7 +32,7 @@ func (t *table) readActors() {
 
 		switch {
 		case applicant().MatchString(words(s.Role)):
-			// "Tổ chức, cá nhân" would otherwise pass for an outside body. The applicant files at the desk.
+			// "Tổ chức, cá nhân" would otherwise pass for the name of a body. The applicant files at the desk.
 			s.mention = mention{rank: desk}
 			t.note("line %d is the applicant's; the one-stop desk holds the case there", s.line)
 		case s.Role != "":

@@ -138,7 +138,7 @@ func (s *survey) addPraised(doc *DistrictReport, external []presenter.ExternalCa
 		}
 	}
 
-	// No result is from before the period by now, so the range of months needs no start.
+	// The results from before the period are left out already, so the range of months needs no start.
 	lastMonth := view.MonthOf(s.Calendar().DateOf(s.To))
 	units, sum := resultsByUnit(s.District, results, "", lastMonth)
 	doc.Praised = praised(faultlessUnits(units, blamed), sum)

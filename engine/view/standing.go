@@ -78,8 +78,7 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 	case c.Suspended:
 		standing.Headline = i18n.T("of_case::Suspended")
 	case c.Overdue && !deadline.IsZero():
-		// A missed limit normally keeps its date. The test of deadline is a precaution, because the headline would
-		// otherwise measure the excess from the zero time.
+		// Without a deadline, the headline would measure the excess from the zero time.
 		standing.Urgency = StepLate
 		standing.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
 	case deadline.IsZero() && c.WaitsFor != nil:

@@ -138,9 +138,8 @@ func withUpperBound(r store.TimeRange) store.TimeRange {
 // invalid, and does not check the other columns.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
 	// A case may lack these three times, so an invalid one would pass for "none", even in an audit, while the database
-	// still sorts and filters by it. A due date after never would pass too, and keeps the case out of the lists.
-	// An invalid time in another column becomes the zero time without an error. For opened_at and changed_at an audit
-	// notices that, because a case has both.
+	// still sorts and filters by it. So would a due date beyond the value never, which hides the case from lists.
+	// An invalid time in another column becomes the zero time without an error.
 	if r.DueAt.Invalid || r.DueAt.After(never) || r.LateAt.Invalid || r.SettledAt.Invalid {
 		why := InvalidColumn("summary")
 		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}

@@ -24,7 +24,7 @@ func checkAgainstModel(t testing.TB, s store.Store) {
 		run++ // each run has its own districts, because the store is not emptied
 		m := &model{s: s, districts: map[string]*modelDistrict{}}
 		for _, name := range []string{"a", "b"} {
-			// The hash makes the name differ from those of other runs. The digit before it is not needed for that.
+			// The hash makes the name differ from those of other runs.
 			name += string(rune('0'+run%10)) + fullHex(string(rune(run)))[:8]
 			ok(rapidTB{t, r}, s.Append(ctx, name, 0, []store.RegisterRecord{record(1, start)}))
 
