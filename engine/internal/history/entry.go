@@ -132,9 +132,9 @@ func (h *History) classify(entry *Entry) {
 		}
 		entry.HasFacts = entry.HasFacts || byApplicant
 	case casefile.Moved:
-		// Package finding looks for returns with no progress between them, so a return must not supply that progress
-		// itself. A move that can send the case back therefore gets no credit for its values, such as a note of what is
-		// wrong, or for reaching a new state, as when a third return goes to the head instead.
+		// Package finding looks for returns with no progress between them, so a return is not in itself progress. A move
+		// that can send the case back therefore gets no credit for its values, such as a note of what is wrong, or for
+		// reaching a new state, as when a third return goes to the head instead.
 		canReturn := false
 		if entry.Move != nil { // nil if the history's version does not define the move, which then counts as designed
 			entry.Route, canReturn = routeOf(h.Machine.State(h.Case.State), entry.Move, entry.Branch)

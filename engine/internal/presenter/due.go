@@ -90,8 +90,8 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 	// Only a step whose limit is a share of the case's total has a published time.
 	published, _ := casefile.PublishedTime(c.Machine, c.File)
 	if timer.Name == procedure.VisitClock && published.N > 0 {
-		// The comparison is with the limit without extensions. BaseLimit has it once the step has migrated or was
-		// extended together with a clock. Before that it is zero, and Limit serves.
+		// BaseLimit is the limit without extensions, and is set once the step has migrated or was extended together with
+		// a clock. Otherwise Limit stands in, although it includes any extension of the step itself.
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
 		doc.Published = new(publishedTime(within.Limits[0].Limit, published, allowed).In(c.Lang))
 	}

@@ -311,9 +311,8 @@ func (co *Courier) fetchMissedCorrections(ctx context.Context, msg *Message) (ac
 }
 
 // sendCorrections gives a relative the corrections of a case that concern it, up to the entry last. It reports whether
-// it sent any. It does nothing if one of the two was never opened. It dates none of them before notBefore, the instant
-// of the message that is being delivered: a correction that a case missed while it had ended, for example, takes
-// effect no earlier than its reopening.
+// it sent any. It does nothing if one of the two was never opened. It dates none of them before notBefore, so that a
+// correction which a case has missed takes effect no earlier than its reopening or its deferred opening.
 //
 // It always starts with the first. A case ignores a correction that is older than one which it has taken, so a
 // correction that was overtaken would be lost.

@@ -70,7 +70,7 @@ func (cs *Cases) Send(
 }
 
 // committedTo returns the values to which an entry commits, under the names that they
-// have in the entry. entry is nil for a sweep or a refused command.
+// have in the entry. entry may be nil, as for a sweep or a refused command.
 func committedTo(entry *casefile.Entry, values []store.PrivateValue) []store.PrivateValue {
 	if entry == nil {
 		return nil
