@@ -120,7 +120,7 @@ func matches(label *city.Label, found *caseFinding) bool {
 	}
 
 	// The period of the finding is extended to include At, the instant at which the finding arose, because the act that
-	// the label covers may lie outside that period. For an overdue limit, the period is just the due instant.
+	// the label covers may lie outside that period. For an overdue limit, the period ends at the due instant.
 	endsBeforeLabel := found.At.Before(label.From) && found.To.Before(label.From)
 	startsAfterLabel := label.To.Before(found.At) && label.To.Before(found.From)
 	if endsBeforeLabel || startsAfterLabel {
@@ -139,7 +139,7 @@ func matches(label *city.Label, found *caseFinding) bool {
 		blamesNobody = false
 	}
 	// An ambiguous label often names no unit, and must excuse the finding whomever that blames. Any other label without
-	// units is for something that no unit did, such as a closure that the operator entered, so blaming one is wrong.
+	// units is for something that no single unit did, such as a closure by the operator, so blaming one is wrong.
 	return label.Ambiguous != "" || (blamesNobody && len(label.Units) == 0)
 }
 

@@ -170,7 +170,7 @@ func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string
 	}
 	// A viewer written as district:officer may be at another district's desk, which cannot look up a case by the end
 	// of its number, and so needs the id. Any other viewer looks up what was typed again, with their own rights, because
-	// locate found the case as the operator. An officer of another ward is then told that there is no case «0001».
+	// locate found the case as the operator. An officer who may not see it is then told that there is no case «0001».
 	if strings.Contains(q.viewer, ":") {
 		return id, nil
 	}
