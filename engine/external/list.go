@@ -164,8 +164,8 @@ func (c *call) load(
 }
 
 // refuseFutureLists returns ErrInvalid if a list has a future date, which would make cases look late until then. The
-// check is for officers and services. The operator, as whom the command line loads lists by default, is trusted with
-// such a list, and [Client.DailyReport] is then as of that list's day.
+// check is for officers. The operator, as whom the command line loads lists by default, is trusted with such a list,
+// and [Client.DailyReport] is then as of that list's day.
 func (c *call) refuseFutureLists(ctx context.Context, d *presenter.District, lists []externallist.List) error {
 	now, err := c.Districts.Now(ctx)
 	if err != nil {

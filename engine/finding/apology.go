@@ -184,7 +184,7 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 	if len(absences) > 0 {
 		owing.Officer = ""
 	}
-	return owing, owing.Unit != "" // a case that no unit held, such as an ended one, has nobody to name
+	return owing, owing.Unit != ""
 }
 
 // timeToApologise returns the time that holders spent, on the day of a deadline, in steps that let them apologise.

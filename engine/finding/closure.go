@@ -40,7 +40,7 @@ func (s *Survey) closureFinding(district string, e *history.Entry) *OfficeFindin
 	}
 
 	framework := s.Register.Framework(e.Register)
-	if framework == nil { // the register had recorded no indicators by then
+	if framework == nil { // the register had no indicators by then, or is withoutIndicators
 		return nil
 	}
 	indicator := framework.dueMovedIndicator()

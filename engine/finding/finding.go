@@ -155,7 +155,7 @@ func isCalendarCorrection(e *casefile.Entry) bool {
 // run runs all case detectors that are in force, and returns their findings. onlyLatest is as in [FindLatest].
 func (s *search) run(register Register, onlyLatest bool) []Finding {
 	s.framework = frameworkOfCase(register, s.History)
-	if s.framework == nil { // the history is empty, or the register had recorded no indicators by then
+	if s.framework == nil { // the history is empty, or the register had no indicators by then or is withoutIndicators
 		return nil
 	}
 

@@ -86,8 +86,8 @@ func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by stri
 	}
 
 	// The first item under a key wins. The new plans come first, so a plan that is replaced is not also deleted. That
-	// order also limits the harm of an interruption: an old item that is left behind no longer matches its register
-	// and is ignored, but a new plan without its item is not applied.
+	// order also limits the harm of an interruption: an old item that is left behind is ignored if a register has
+	// recorded its removal, but a new plan without its item is not applied.
 	var districts []string
 	items := map[string][]store.Item{}
 	add := func(plan Plan, item store.Item) {

@@ -214,7 +214,7 @@ func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string
 	}
 
 	// Say why there is none. The caller may have the right in a district that did not answer. Otherwise the check of
-	// their own district names the right that they lack. That check passes if there simply is no district, as for a
+	// their own district names the right that they lack. That check can pass if there simply is no district, as for a
 	// date before theirs existed, and the result is then empty.
 	if err := c.UnlessMissing(); err != nil {
 		return nil, err

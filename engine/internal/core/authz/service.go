@@ -100,7 +100,7 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 	}
 
 	// A service never audits or administers, whoever its officer is, so those roles are left out. So is the keeper of
-	// the official lists, because a service has no access to external cases.
+	// the official lists, because a service may not load them.
 	full, err := c.Today.Districts.PostOf(ctx, home, who.Officer, district)
 	if err != nil {
 		return post{}, err
