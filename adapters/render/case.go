@@ -88,8 +88,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	}
 
 	// A case without a due date shows what it waits for instead, if anything. A late case also says which date it has
-	// missed, because a late step does not mean that the applicant's result is overdue. A case that is on time shows
-	// just its earliest due date, without the applicant's.
+	// missed, because a late step does not mean that the applicant's result is overdue.
 	due := cmp.Or(c.DueText, deref(c.Wait), p.Say("unlimited::no due date"))
 	row("Due", due+textIf(c.Overdue, p.dueSuffix(c, " — ")))
 	return rows

@@ -21,7 +21,7 @@ var severityTexts = map[finding.Severity]i18n.Text{
 // over. So a unit can explain itself before its superiors read the finding.
 func (p *reportPrinter) findings(district *report.DistrictReport) {
 	switch {
-	// A district has no indicators if its file was loaded while the engine's Config.Indicators returned nil. Nothing
+	// A district has no indicators if it was created while the engine's Config.Indicators returned nil. Nothing
 	// was looked for then, so "no findings" would mislead.
 	case district.Indicators == nil:
 		p.heading("This district has no indicators; load its file again.")

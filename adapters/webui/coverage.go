@@ -180,7 +180,7 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 		if len(proc.Lacking) > 0 {
 			row.Groups = append(row.Groups, c.group(c.say("Missing in"), proc.Lacking))
 		}
-		// With "rest", the page of the adoption ticks the wards that do not run this version yet.
+		// With "rest", the page of the adoption ticks the wards that run other procedures but not this version.
 		differing = append(differing, c.offer(row, proc.Procedure, "&rest"))
 	}
 

@@ -85,7 +85,7 @@ func (req *request) deskBanner() (*banner, error) {
 		return nil, nil
 	}
 	// The user may not have seen the case's page, so the banner warns if the case rests on something uncertain, such as
-	// an earlier receipt that no head has confirmed. Such a doubt blocks no move.
+	// an earlier receipt that no head has confirmed.
 	if c.Doubt != "" {
 		notice.Lines = []string{c.Doubt + "."}
 	}

@@ -79,7 +79,7 @@ func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
 		row.Remark = b.say("Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:
 		row.Remark = b.say("%s is away", c.Holder.OfficerName)
-	case *c.Why == view.WhyWaiting && len(c.Lacks) > 0: // a user who just owes an answer sees the question instead
+	case *c.Why == view.WhyWaiting && len(c.Lacks) > 0:
 		row.Remark = b.say("Still to bring: %s", strings.Join(c.Lacks, "; "))
 	case len(c.Prompts) > 0:
 		row.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)

@@ -248,9 +248,7 @@ func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, erro
 		return nil, err
 	}
 	amended := lint.Files[0].Compiled
-	// The import has compiled the draft alone. Lint also checks it against the procedures that it refers to, and may
-	// find errors then. Such a draft cannot be compared.
-	if amended == nil {
+	if amended == nil { // the draft has errors, so it cannot be compared
 		return nil, nil
 	}
 

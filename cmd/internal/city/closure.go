@@ -94,8 +94,7 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 		}
 
 		for _, clock := range seen.Clocks {
-			// A clock that has stopped counts only if it stopped after its due instant. Expired does not prove that,
-			// because a stop can take effect before a recorded expiry, as when a child's end is delivered late.
+			// A clock that has stopped counts only if it stopped after its due instant.
 			if clock.Expired && (clock.Active || clock.Stopped.After(clock.Due)) {
 				list = append(list, overdueTimer{p, clock.Name, clock.Due})
 			}
