@@ -182,7 +182,7 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 		}
 		slices.Sort(roles)
 
-		// A unit's fact includes its officers, so recording it again removes the real ones. The head was one of them.
+		// A unit's fact includes its officers, so recording it again removes the real ones. The head must change too.
 		unit.Officers = players(unit.ID, unit.Title, slices.Compact(roles))
 		unit.Head = unit.Officers[0].ID
 		file.Units = append(file.Units, unit)

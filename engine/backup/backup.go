@@ -119,8 +119,8 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 	if err := errors.Join(ownErr, backupErr); err != nil {
 		return false, err
 	}
-	// Another database has another secret for a district of the same name. So does an audit copy, which is not given
-	// the original's.
+	// An unrelated database has another secret for a district of the same name. So does an audit copy, which is not
+	// given the original's.
 	if !bytes.Equal(ownSecret, backupSecret) {
 		return false, nil
 	}

@@ -343,9 +343,9 @@ func (c *Calendar) workedOn(d Date) (WorkedDay, bool) {
 }
 
 // ChangedDays returns the dates, in order, that are a closure or a worked day in only one of two calendars, or whose
-// closures have different hours. It tells which finished work a corrected calendar may excuse: work that ended late is
+// closures have different hours. It tells which finished work a corrected calendar may excuse: a run that ended late is
 // recounted only if such a date lies within it. Titles, weekly hours and the day for which a date is worked make no
-// difference, so new office hours do not excuse past lateness.
+// difference, so new office hours alone do not excuse such a run.
 func ChangedDays(before, after *Calendar) []Date {
 	var dates []Date
 	for _, c := range [...]*Calendar{before, after} {

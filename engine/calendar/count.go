@@ -173,8 +173,8 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 	}
 
 	// Days are indexes in c.open here. Each close that a pause covers moves the target on by one. Closes before the
-	// first counted day do not matter, so a pause that begins on the start's own date is cut to that day, and one that
-	// also ends there adds nothing.
+	// first counted day do not matter, so a pause that begins earlier is cut to that day, and one that also ends
+	// earlier adds nothing.
 	first := c.rankOf(base + 1)
 	target := int64(first) + n - 1
 	for i := range pauses {

@@ -225,7 +225,7 @@ func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (ti
 		return ignoreRange(d.cal.BeforeDue(warning.Limit, due))
 	}
 
-	// A procedure may state an allowance in words alone. Its timer has no limit to take a percentage of.
+	// A timer without a limit has nothing to take a percentage of.
 	if timer.Limit.N == 0 {
 		return time.Time{}, nil
 	}

@@ -104,8 +104,8 @@ func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 				continue
 			}
 
-			// The desk enters the applicant's documents too: at reception, and during a wait for them, either with the move
-			// that ends the wait or with one that records what was brought and stays.
+			// The desk enters the applicant's documents too: at reception, and during a wait for them, either with the
+			// move that ends the wait or with one that records what was brought and stays.
 			isSupply := awaitsApplicant && (mv == m.SupplementMove(state) || mv.Branches[0].To == "")
 			isByApplicant := slices.Contains(mv.By, procedure.ByApplicant)
 			isReception := slices.Contains(mv.Issues, procedure.Receipt)
