@@ -97,8 +97,9 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]vi
 	}
 
 	// Districts that do not answer are left out, and are not an error.
-	_, err := directory.Missing(cmp.Or(parkedErr, lettersErr))
-	return alerts.all, errmap.Wrap(err)
+	_, parkedErr = directory.Missing(parkedErr)
+	_, lettersErr = directory.Missing(lettersErr)
+	return alerts.all, errmap.Wrap(cmp.Or(parkedErr, lettersErr))
 }
 
 // deliveryAlertSet keeps the most urgent alert of each kind for each lineage.

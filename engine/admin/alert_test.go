@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -167,4 +168,37 @@ func TestBackgroundWorkThatHangsIsReported(t *testing.T) {
 		city.OpenNow()
 		wantAfter(35)
 	})
+}
+
+// unreadableDeliveries fails the reading of parked cases as if one district were down, and that of dead letters as
+// damage.
+type unreadableDeliveries struct {
+	store.Store
+	isBroken atomic.Bool
+}
+
+func (s *unreadableDeliveries) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
+	if s.isBroken.Load() {
+		switch kind {
+		case "parked":
+			return nil, directory.Unreachable("police")
+		case "dead-letter":
+			return nil, store.ErrCorrupt
+		}
+	}
+	return s.Store.Items(ctx, kind, district)
+}
+
+func TestADistrictThatIsDownHidesNoFailureToReadDeadLetters(t *testing.T) {
+	s := &unreadableDeliveries{Store: memory.New(memory.Config{Virtual: true})}
+	city := AnotherNode(t, s, nil)
+	Must(t, city.Advance(t.Context(), Monday))
+	city.Load(Ward)
+	city.Subscribe("mail", nil)
+
+	s.isBroken.Store(true)
+	defer s.isBroken.Store(false)
+	if _, err := admin.Alerts(t.Context(), city.Engine); !errors.Is(err, store.ErrCorrupt) {
+		t.Errorf("got %v, want the failure to read the dead letters", err)
+	}
 }
