@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -972,4 +973,19 @@ func TestAFailingStoreLetsNoVersionInWithoutItsPart(t *testing.T) {
 			return
 		}
 	}
+}
+
+func TestAdoptNamesTheFilesThatDeclareOneVersion(t *testing.T) {
+	p := virtualProvince(t)
+	twice := &source.DuplicateError{Procedure: "letter", Version: 4, Files: [2]string{"one.yaml", "two.yaml"}}
+	node := OpenCity(t, engine.Config{
+		Store:      p.Store,
+		Procedures: func(string) ([]byte, error) { return nil, twice },
+		Calendars:  procedures.Calendar,
+	})
+	_, err := admin.For(node.Within("")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4})
+	if !errors.Is(err, engine.ErrInvalid) {
+		t.Fatal(err)
+	}
+	wantText(t, err.Error(), "one.yaml and two.yaml both declare letter")
 }

@@ -87,10 +87,8 @@ func (r *rollout) defaultVersion(ctx context.Context) (int, error) {
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	version := cmp.Or(r.Version, districts.DeclaredVersion(r.Procedure, r.Config.Procedures))
 	file, err := r.Districts.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
-	// The error says that several shipped files declare the procedure. None is chosen, and the caller is only told
-	// that the version is missing.
 	if err != nil {
-		return missing
+		return errmap.WrapFileError(err)
 	}
 	if file.Text == nil {
 		return missing
