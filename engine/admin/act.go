@@ -338,9 +338,7 @@ func (x *act) write(ctx context.Context) error {
 
 	if x.publish != nil {
 		if err := x.publish(ctx); err != nil {
-			for _, l := range x.concerned {
-				l.err = err // so that the response shows it as not written
-			}
+			x.leaveAll(err)
 			return errmap.WrapFileError(err)
 		}
 	}
@@ -348,12 +346,20 @@ func (x *act) write(ctx context.Context) error {
 	// The bars come before the districts. If a cancellation failed between the two in the other order, repeating it
 	// would find no plan left to cancel, and so would not lift the bar.
 	if err := x.recordWithdrawals(ctx); err != nil {
+		x.leaveAll(err)
 		return err
 	}
 	if err := x.writeLineages(ctx); err != nil {
 		return x.errUnfinished(err)
 	}
 	return nil
+}
+
+// leaveAll makes the response show every concerned district as left, after a failure that came before any was written.
+func (x *act) leaveAll(cause error) {
+	for _, l := range x.concerned {
+		l.err = cause
+	}
 }
 
 // writeLineages writes the districts in parallel. A district that fails keeps its error, and does not stop the others.

@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 func TestItemsNeitherPlantNorHideAWithdrawal(t *testing.T) {
@@ -25,4 +27,22 @@ func TestItemsNeitherPlantNorHideAWithdrawal(t *testing.T) {
 	p.adopt(admin.Adoption{})
 	p.expect("a2 b2 c2")
 	p.CheckAudit()
+}
+
+func TestAWithdrawalThatCannotBeRecordedLeavesItsDistricts(t *testing.T) {
+	faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	p := newProvince(t, faulty)
+	p.adopt(admin.Adoption{Version: 3})
+
+	faulty.Inject(storetest.Fault{Op: "Append", Call: 1})
+	doc, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 3, Withdraw: true})
+	if err == nil || len(doc.Districts) != 3 {
+		t.Fatalf("%+v, %v", doc.Districts, err)
+	}
+	p.expect("a3 b3 c3")
+	for _, district := range doc.Districts {
+		if district.Status != admin.RolloutLeft {
+			t.Errorf("not shown as left: %+v", district)
+		}
+	}
 }
