@@ -143,7 +143,8 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 		// The source has compared the reading with the store's clock, which may be another machine's.
 		if c.source.wall != nil {
 			isElsewhere, err := c.source.wall.IsElsewhere(ctx)
-			// A yes counts even if the call failed after reading it. The error then fails only this reading.
+			// A yes can only have come from the store, so it counts even if the call failed after reading it. The error
+			// then fails only this reading.
 			if isElsewhere {
 				trust.state = witnessed
 				return err
