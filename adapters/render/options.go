@@ -14,11 +14,11 @@ import (
 // optionsText lists the possible commands with their forms, then the others with the reasons.
 func optionsText(options view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	// An ended case may still have options, such as corrections, so the list goes on after this line. An empty list
-	// gets the line as well, so that the output is not blank. That is misleading for an applicant, whose list is also
-	// empty while an open case offers them no move.
-	if options.IsEnded || len(options.Options) == 0 {
+	// An ended case may still have options, such as corrections, so the list goes on after this line.
+	if options.IsEnded {
 		p.Line("%s", p.Say("The case has ended."))
+	} else if len(options.Options) == 0 { // an applicant is shown only their own moves, and may have none
+		p.WriteString(p.Say("There is nothing to do.\n"))
 	}
 	p.writeDoubt("", options.Doubt)
 
