@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/admin"
@@ -39,17 +40,17 @@ func (p *Printer) writeCoverageTable(coverage admin.Coverage) {
 		p.Say("cases"), p.Say("overdue or step late"), p.Say("on time"),
 	}}
 	for _, proc := range coverage.Procedures {
-		var versions []string
+		var versions []int
 		var sum admin.CaseCounts
 		for _, district := range proc.Districts {
-			versions = append(versions, fmt.Sprint(district.Version))
+			versions = append(versions, district.Version)
 			sum = sum.Plus(district.CaseCounts)
 		}
 		slices.Sort(versions)
 
 		rows.Row(
 			truncate(proc.Title, 48),
-			strings.Join(slices.Compact(versions), ", "),
+			strings.Join(mapSlice(slices.Compact(versions), strconv.Itoa), ", "),
 			titleOf(coverage.Titles, deref(proc.Best)), // the most punctual district; blank if none has settled enough
 			fmt.Sprintf("%d/%d", len(proc.Districts), len(coverage.Districts)),
 			FormatCount(int(sum.Cases)),
