@@ -170,10 +170,10 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 		if err := w.readSharedTexts(record); err != nil {
 			return err
 		}
-	case recString:
-		// This is the text result of the preceding formula. Unlike the text of a cell, it is not checked for
-		// truncation: a truncated one is kept as far as it goes.
-		return w.book.Put(w.line, w.column, record.text())
+	case recString: // the text result of the preceding formula
+		if err := w.book.Put(w.line, w.column, record.text()); err != nil {
+			return err
+		}
 	case recMerged:
 		w.readMerged(record)
 	case recShared, recLabel, recRich, recNumber, recRK, recRKs, recFormula:
