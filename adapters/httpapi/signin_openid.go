@@ -179,8 +179,9 @@ func (s *server) verifyCallback(r *http.Request) (next string, who engine.Identi
 	}
 	code := r.URL.Query().Get("code")
 	tokens, err := config.Exchange(withHTTPClient(r.Context()), code, oauth2.VerifierOption(flow.verifier))
-	// A RetrieveError means that the provider has answered without accepting the code. A new sign-in gets a new one.
-	if _, isRefused := errors.AsType[*oauth2.RetrieveError](err); isRefused {
+	// If the provider has refused the code, a new sign-in gets a new one. A server error says nothing about the code.
+	refusal, hasAnswered := errors.AsType[*oauth2.RetrieveError](err)
+	if hasAnswered && refusal.Response.StatusCode < http.StatusInternalServerError {
 		return flow.next, who, notVerified(err)
 	}
 	if err != nil {

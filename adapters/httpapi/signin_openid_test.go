@@ -51,6 +51,10 @@ func newProvider(t *testing.T) *provider {
 		reply(w, map[string]any{"keys": []any{map[string]string{"kty": "EC", "crv": "P-256", "alg": "ES256", "use": "sig", "x": encoded(point[1:33]), "y": encoded(point[33:])}}})
 	})
 	mux.HandleFunc("/token", func(w http.ResponseWriter, r *http.Request) {
+		if r.FormValue("code") == "outage" {
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		}
 		proof := sha256.Sum256([]byte(r.FormValue("code_verifier")))
 		id, secret, _ := r.BasicAuth()
 		if r.FormValue("code") != "once" || encoded(proof[:]) != p.granted.Get("code_challenge") || id != "motcua" || secret != "s" || r.FormValue("redirect_uri") != p.granted.Get("redirect_uri") {
@@ -132,6 +136,7 @@ func TestAnIdentityProviderSignsPeopleIn(t *testing.T) {
 	}
 	fails("another state", 401, func(back string) string { return back + "x" })
 	fails("another code", 401, func(back string) string { return replaced(back, "once", "twice") })
+	fails("the provider is down", 503, func(back string) string { return replaced(back, "once", "outage") })
 	fails("another nonce", 401, as("nonce", "x"))
 	delete(p.claims, "nonce")
 	fails("for another client", 401, as("aud", "x"))
