@@ -86,6 +86,8 @@ func TestProcedureIsTriedBeforeItRuns(t *testing.T) {
 	asked := walk(page, url.Values{"do": {"ask"}}, `name="lacks" value="drawing"`)
 	asked = walk(asked, url.Values{"sure": {"ask"}, "lacks": {"drawing"}, "value.reason": {"Thiếu mặt cắt"}}, "chờ người nộp", "thiếu: Bản vẽ")
 	walk(asked, url.Values{"do": {"bring"}}, `name="document.drawing" value="1" checked`)
+	// Choosing another actor sends an open form without a button, which makes no move even if it has no fields.
+	walk(page, url.Values{"open": {"submit"}}, `name="sure" value="submit"`)
 	page = walk(page, url.Values{"do": {"submit"}}, "<b>Lãnh đạo</b>", "<b>Ký</b>", `<option value="chi" selected>`)
 	walk(page, url.Values{"back": {"1"}}, "<b>Kiểm tra, trình ký</b>")
 

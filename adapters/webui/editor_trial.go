@@ -151,7 +151,7 @@ func (t *trialRun) replay(steps []string) (*banner, error) {
 	return nil, nil
 }
 
-// submit applies the new step of a form, if there is one. If the move has fields that the user has not confirmed, it
+// submit applies the new step of a form, if there is one. If the user has yet to confirm the move, it
 // returns the form to open instead. If the step is refused, it returns the reason, with the form of its move, if any.
 func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err error) {
 	// The button of a move sends "do", and the one that lets time pass sends "wait". Otherwise the step can only come
@@ -177,8 +177,9 @@ func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err 
 		if open, err = t.buildForm(event, step); err != nil {
 			return nil, nil, err
 		}
-		// "sure" is the button that confirms an open form. A move without fields needs no confirmation.
-		if !form.Has("sure") && len(open.Fields) > 0 {
+		// The button of a move without fields needs no confirmation. Choosing another actor confirms nothing.
+		isConfirmed := form.Has("sure") || (form.Has("do") && len(open.Fields) == 0)
+		if !isConfirmed {
 			return open, nil, nil
 		}
 	}
