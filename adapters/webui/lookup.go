@@ -119,11 +119,9 @@ func (p *lookupPage) fill(req *request, progress *view.Progress) {
 
 	// Fold drops spaces and punctuation, including a plus sign, so Viet Nam's country code first becomes the prefix 0.
 	p.Dial = i18n.Fold(strings.Replace(progress.Desk.Phone, "+84", "0", 1))
-	if open := cal.NextOpen(progress.Now); !open.IsZero() {
-		day := cal.DateOf(open)
-		weekday := i18n.Weekday(day.Weekday()).In(req.lang)
-		p.Hours = req.say("Open on %s %s: %s", weekday, view.ShortDate(day).In(req.lang), formatHours(cal.Hours(day)))
-	}
+	day := cal.DateOf(cal.NextOpen(progress.Now))
+	weekday := i18n.Weekday(day.Weekday()).In(req.lang)
+	p.Hours = req.say("Open on %s %s: %s", weekday, view.ShortDate(day).In(req.lang), formatHours(cal.Hours(day)))
 	p.CounterHours = req.counterHours(cal, cal.DateOf(progress.Now))
 
 	p.SupplyURL = lookupURL("", progress.Number, p.Letters) + "&base=" + progress.Base
