@@ -188,7 +188,7 @@ func (c *Cluster) init(lines []string, program string, args []string) (err error
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(conf, baseSettings+strings.Join(lines, "\n")+"\n", c.port, c.dir)
+	_, err = fmt.Fprintf(conf, baseSettings+"%s\n", c.port, c.dir, strings.Join(lines, "\n"))
 	return errors.Join(err, conf.Close())
 }
 
