@@ -496,7 +496,8 @@ func (m *mention) placeAgency(plain string) {
 	case m.isOfCommune && (m.agency.isZero() || isCommittee):
 		m.agency = communeCommittee
 	case isCommittee && has(plain, "huyen"):
-		// From here on, a committee is named by its level alone. Without a level, its table supplies one.
+		// From here on, a committee is named by its level alone. Without a level, its table supplies one. The lowest
+		// level in the words wins, because a place is written with those above it: "UBND huyện A, tỉnh B".
 		m.agency = body{kind: kind, name: "huyen"}
 	case isCommittee && m.isOfProvince:
 		m.agency = body{kind: kind, name: "tinh"}
