@@ -307,3 +307,11 @@ func TestACaseSaysThatItsVersionIsInDoubt(t *testing.T) {
 	wantDoubt(c, mustOpen(c, again), "has yet to confirm")
 	c.CheckAudit()
 }
+
+func TestABlankTimeOfReceiptOpensNoCase(t *testing.T) {
+	c := licenceCity(t)
+	_, err := c.OpenCase(t.Context(), receivedOn("  ", march(3, 9)))
+	if opened := len(c.Rows("ward")); RefusalCode(err) != "needs" || opened != 0 {
+		t.Errorf("%d cases were opened: %v", opened, err)
+	}
+}

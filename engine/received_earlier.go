@@ -122,11 +122,12 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 	}
 
 	// forms tries a complete form as a command, but does not refuse an incomplete one. A draft, which has no id, may
-	// still lack the reason. A command without it is decided here, so that it is refused before the case is opened.
+	// still lack the reason or the time. A command that does is decided here, to be refused before the case is opened.
 	refusal := options[0].Refusal
 	isDraft := req.id == uuid.Nil
 	lacksReason := strings.TrimSpace(receipt.cmd.Values[Reason]) == ""
-	if refusal == nil && !isDraft && lacksReason {
+	lacksTime := strings.TrimSpace(receipt.cmd.Values[Stated]) == ""
+	if refusal == nil && !isDraft && (lacksReason || lacksTime) {
 		_, err := decide(receipt, described.File)
 		refusal, _ = errors.AsType[*casefile.Refusal](err)
 	}
