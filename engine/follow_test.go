@@ -181,3 +181,19 @@ func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 	wantBlame(c, id)
 	check(false)
 }
+
+func TestARetryGetsItsAnswerAfterTheFollowedCaseOfAnotherApplicantIsVoided(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	earlier := filer{name: "Hà Văn Tư"}.file(c, march(2, 9)).ID
+	o := filer{name: "Lê Thị Mai"}.opening()
+	o.ID, o.Follows = "second", earlier
+	first := mustOpen(c, o)
+
+	expect(c, "", earlier, because(engine.Void, "an", march(2, 11)))
+	if c.Row("ward", earlier).Pending != nil {
+		c.MustDo(earlier, engine.Confirm, "chi", march(2, 11))
+	}
+	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed || again.Case != first {
+		t.Errorf("the retry gives %q, replayed %v: %v", again.Case, again.Replayed, err)
+	}
+}

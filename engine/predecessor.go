@@ -92,8 +92,9 @@ func (x executor) follow(ctx context.Context, req *request, earlier txn.StoredCa
 	ours := x.applicants().applicantOfOpening(ctx, req)
 	areBothKnown := !ours.isUnknown() && !theirs.isUnknown()
 	if areBothKnown && !ours.is(theirs) {
-		return errs.New(ErrInvalid, "the voided case %s names another applicant", earlier.Number).
+		refusal := errs.New(ErrInvalid, "the voided case %s names another applicant", earlier.Number).
 			WithHint("open a new case; if it is the same person, state when the case was received")
+		return x.unlessRetry(ctx, req, refusal) // the first attempt may have come before the case was voided
 	}
 	return nil
 }
