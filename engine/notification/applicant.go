@@ -430,6 +430,9 @@ func (nf *notifier) resends(ctx context.Context, district string) (int, error) {
 // willBeTold reports whether [notifier.resends] counts the applicant of a case.
 func (nf *notifier) willBeTold(ctx context.Context, key store.Key) (bool, error) {
 	loaded, err := nf.LoadCase(ctx, key)
+	if errors.Is(err, errs.ErrCorrupt) { // a damaged case gets no message, and must not prevent the approval
+		return false, nil
+	}
 	if err != nil {
 		return false, err
 	}
@@ -441,7 +444,7 @@ func (nf *notifier) willBeTold(ctx context.Context, key store.Key) (bool, error)
 	if errors.Is(err, errs.ErrUnavailable) {
 		return false, err
 	}
-	if err != nil { // a case whose history cannot be read gets no message, and must not prevent the approval
+	if err != nil { // nor must a case whose history cannot be read
 		return false, nil
 	}
 	a, err := nf.applicantOf(ctx, d)

@@ -460,3 +460,33 @@ func TestARequestIsNotCalledOffBecauseItsDistrictIsDown(t *testing.T) {
 		expect(view.TopicStatus)
 	})
 }
+
+// damagedRow is a store in which the row of one case cannot be decoded.
+type damagedRow struct {
+	store.Store
+	id string
+}
+
+func (s damagedRow) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	rows, err := s.Store.Rows(ctx, keys)
+	for i := range rows {
+		if keys[i].Case.String() == s.id {
+			rows[i].Doc = []byte{0xff}
+		}
+	}
+	return rows, err
+}
+
+func TestADamagedCaseDoesNotPreventTheApproval(t *testing.T) {
+	c := cityOfApplicants(t, endsAtSigning)
+	damaged, sound := c.OpenWithContact(citizen), c.OpenWithContact(citizen)
+	c.expect(10*time.Minute, "") // until the subscription has run, no entry counts as unread
+	for _, id := range []string{damaged, sound} {
+		c.Act(id, "pass", "an")
+		c.Act(id, "grant", "chi")
+	}
+	copied := damagedRow{Store: c.MustBackUp(backup.Options{}).Store, id: damaged}
+	if preview, err := admin.For(withoutSender(t, copied).Operator()).Approval(t.Context()); err != nil || preview.Messages != 1 {
+		t.Errorf("the approval announces %+v, %v", preview, err)
+	}
+}
