@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"testing"
@@ -263,21 +264,22 @@ func wantGapless(t testing.TB, s store.Store, district string, n int64) {
 	}
 }
 
-// checkPoison puts each kind of malformed change at the start of a batch of valid ones. It must fail alone: the
-// others win, and leave no gap in the log. Other positions in the batch are not tried.
+// checkPoison puts each kind of malformed change into a batch of valid ones: first, in the middle or last, in turn. It
+// must fail alone: the others win, and leave no gap in the log.
 func checkPoison(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 
 	cases := 0
 	entries := int64(0)
-	for name, spoil := range malformations {
+	positions := []int{0, 31, 63}
+	for turn, name := range slices.Sorted(maps.Keys(malformations)) {
 		var batch []store.Change
 		for range 64 {
 			cases++
 			batch = append(batch, change("d1", id(cases), 0, 2, cmd(cases)))
 		}
-		poisoned := cases % 64 // cases is a multiple of 64 here, so this is the first change of the batch
-		spoil(&batch[poisoned])
+		poisoned := positions[turn%len(positions)]
+		malformations[name](&batch[poisoned])
 
 		outcomes := commit(t, s, batch...)
 		for i, outcome := range outcomes {
