@@ -8,8 +8,8 @@ import (
 )
 
 // CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store quickly. original holds
-// the row and the whole journal. Each entry gets a command id, and a store accepts one per change, so only the clone of
-// a case with a single entry can be committed. A row or an entry that cannot be decoded gives a *store.CorruptError.
+// the row and the whole journal of a case that was only opened: a clone is one change, and a store accepts only one
+// entry with a command id in a change. A row or an entry that cannot be decoded gives a *store.CorruptError.
 func CloneCase(original *store.Change) (store.Change, error) {
 	var clone store.Change
 	id, err := uuid.NewV7()
