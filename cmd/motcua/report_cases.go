@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/report"
 )
 
@@ -21,6 +22,9 @@ func reportCasesCmd(app *app) *cobra.Command {
   motcua report cases --between trung-tam,ho-tich --format csv > di-lai.csv`,
 		Args: cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {
+			if app.JSON && format == "csv" {
+				return cli.BadInput("--json cannot be used with --format %s", format)
+			}
 			app.JSON = app.JSON || format == "json"
 			query.Between[0], query.Between[1], _ = strings.Cut(between, ",")
 			if err := s.within(ctx, &district); err != nil {
@@ -32,8 +36,8 @@ func reportCasesCmd(app *app) *cobra.Command {
 			case err != nil:
 				return err
 			case format == "csv":
-				// The heading of printAsOf would spoil the CSV, which is written even with --json. The warning of
-				// unsettled work would not, but it is part of printAsOf and so is lost too.
+				// The heading of printAsOf would spoil the CSV. Its warning does not, because it goes to standard error.
+				defer s.warnUnsettled(doc.AsOf.Unsettled)
 				return render.InspectionCSV(app.Out, doc, app.Lang)
 			}
 			return s.printAsOf(doc, doc.AsOf)
