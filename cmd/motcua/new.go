@@ -45,7 +45,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 	skeleton := func(name string) ([]byte, string, error) {
 		next := fmt.Sprintf("calendar show %d --calendar ", firstYear)
 		// Naming the zone of Viet Nam is the same as naming none, so that the user still gets its holidays.
-		if zone != "" && zone != "Asia/Ho_Chi_Minh" {
+		if zone != "" && zone != "Asia/Ho_Chi_Minh" && zone != "Asia/Saigon" {
 			text, err := procedures.ZonedCalendarSkeleton(name, app.Lang, firstYear, zone)
 			if err != nil {
 				return nil, "", cli.BadInput("there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, firstYear)
