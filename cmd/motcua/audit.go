@@ -72,7 +72,7 @@ func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 	if r.ref == "" {
 		return r.replayAll(cmd.Context())
 	}
-	if r.sealFolder != "" || r.until != "" {
+	if r.sealFolder != "" || r.until != "" || len(r.accepted) > 0 {
 		return cli.BadInput("--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --seals FOLDER")
 	}
 
