@@ -312,12 +312,13 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 		return typed, nil
 	}
 
-	// With isActorUnknown, printRefusal omits (except with --json) the refusal that the actor may not do this, because
-	// the message below gives the real reason. "parent" and "program" are not officers, so they get that message too.
-	// But the engine knows them, and its refusal, such as "nobody can act as the parent case", must be shown.
-	isActor := isOfficer && (typed == f.Actor || typed == f.For)
-	isBuiltinActor := typed == casefile.Parent || typed == casefile.Program
-	if isActor && !isBuiltinActor {
+	if isOfficer && (typed == f.Actor || typed == f.For) {
+		// These two are not officers, but the engine knows them, and its answer says whether they may act.
+		if typed == casefile.Parent || typed == casefile.Program {
+			return typed, nil
+		}
+		// printRefusal then omits (except with --json) the refusal that the actor may not do this, because the message
+		// below gives the real reason.
 		sess.isActorUnknown = true
 	}
 	fmt.Fprintln(sess.app.Err, unknown.Text().In(sess.app.Lang))
