@@ -21,7 +21,7 @@ const (
 	DeviationNotYours        DeviationKind = "not_yours"    // made in the wrong role
 	DeviationSeparation      DeviationKind = "separation_of_duties"
 	DeviationAtMost          DeviationKind = "at_most"     // made too often
-	DeviationNeeds           DeviationKind = "needs"       // lacks a required input
+	DeviationNeeds           DeviationKind = "needs"       // an input is missing, or a date or time limit is refused
 	DeviationGuard           DeviationKind = "guard"       // a condition was false
 	DeviationLoopPolicy      DeviationKind = "loop_policy" // one return too many between two units
 	DeviationClosed          DeviationKind = "closed"      // after the end of the case
@@ -41,7 +41,7 @@ var deviationKinds = []DeviationKind{
 	DeviationTimedMoveMissed,
 }
 
-// deviationKindOf returns the kind of deviation for a refusal.
+// deviationKindOf groups the engine's many codes of refusal into the few kinds that a report counts.
 func deviationKindOf(r *casefile.Refusal) DeviationKind {
 	switch r.Code {
 	case casefile.CodeClosed:
@@ -64,8 +64,8 @@ func deviationKindOf(r *casefile.Refusal) DeviationKind {
 	return DeviationNoSuchMove
 }
 
-// checkReport is what a Checker has found so far. Deviations are in a fixed order of kinds, and the
-// other lists are sorted by name.
+// checkReport is what a Checker has found so far. Deviations are in a fixed order of kinds, States and
+// OverLimit are in the order of the procedure, and the other lists are sorted by name.
 type checkReport struct {
 	Cases           int // all cases
 	Events          int // all events, including those that could not be checked

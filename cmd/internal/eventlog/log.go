@@ -107,7 +107,7 @@ func checkMagic(head []byte) *Error {
 
 // Options configure a reader. The zero value reads any XES file whose times have an offset.
 type Options struct {
-	Zone   *calendar.Zone // for times without an offset; if nil, they are an error
+	Zone   *calendar.Zone // for times without an offset; if nil, they are an error, or in CSV are dropped
 	Limits Limits         // zero fields take the default
 	// Only names the event attributes to keep; nil keeps all. The others are skipped, which
 	// is faster, but Keys still lists them.

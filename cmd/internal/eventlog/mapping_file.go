@@ -96,8 +96,8 @@ func parseYAML(b []byte) (file *ast.File, err error) {
 }
 
 // isTooDeep reports whether brackets nest deeper than any mapping needs. It counts those
-// inside quotes too: no name has that many. A line end counts as a closing bracket, so nesting that opens one
-// bracket on each line is not detected.
+// inside quotes too: no name has that many. A line end counts as a closing bracket, so that unmatched ones in
+// names and comments do not add up over a long file. The price is that one more bracket on each line is not detected.
 func isTooDeep(b []byte) bool {
 	depth := 0
 	for _, c := range b {
