@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -158,9 +159,10 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		if err == nil {
 			return published, nil
 		}
-		// A shipped procedure can be compared before it is published, and readProcedure finds it below. The fallback is
-		// meant for "not found", but the kind of error is not examined, so a failed read takes it too.
-		if !slices.Contains(procedures.Names(), name) {
+		// A shipped procedure can be compared before it is published, and readProcedure finds it below. Its name is then
+		// unknown, or ambiguous as part of other names. After a failed read, another version may well be published.
+		isUnpublished := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid)
+		if !isUnpublished || !slices.Contains(procedures.Names(), name) {
 			return view.Procedure{}, err
 		}
 	}

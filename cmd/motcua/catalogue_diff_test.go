@@ -1,0 +1,24 @@
+package main
+
+import (
+	"io"
+	"path/filepath"
+	"testing"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+)
+
+// A shipped procedure stands in for one that is not published, but not for one that cannot be read.
+func TestFindVersionReportsFailedRead(t *testing.T) {
+	dir := t.TempDir()
+	a := &app{&cli.App{Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}
+	s, err := a.tryOpen(t.Context(), filepath.Join(dir, "motcua.db"), cli.Create)
+	must(t, err)
+	_, err = s.findVersion(t.Context(), "birth-registration")
+	must(t, err)
+
+	s.close()
+	if _, err := s.findVersion(t.Context(), "birth-registration"); err == nil {
+		t.Error("the shipped version was taken although the database could not be read")
+	}
+}
