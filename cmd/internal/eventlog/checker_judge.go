@@ -17,14 +17,7 @@ func (k *checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 		return k.judgeState()
 	}
 
-	// The log may make an automatic move itself: a timed one that has fallen due or, while children are open, an
-	// untimed one. For a move that waits for children, the event is the log's only evidence that they have ended.
-	if k.catchUp(event) {
-		return "", i18n.Text{}, k.force(event)
-	}
-	move := k.move(k.c.State, event)
-	isUntimedAutomatic := move != nil && move.Automatic() && !k.isTimed(event)
-	if isUntimedAutomatic && k.hasOpenChildren() {
+	if k.acceptAutomatic(event) {
 		return "", i18n.Text{}, k.force(event)
 	}
 
@@ -76,6 +69,18 @@ func (k *checker) resolveEvent() string {
 	return ""
 }
 
+// acceptAutomatic reports whether the log may make an automatic move itself: a timed one that has fallen due or, while
+// children are open, an untimed one. For a move that waits for children, the event is the log's only evidence that they
+// have ended.
+func (k *checker) acceptAutomatic(event string) bool {
+	if k.catchUp(event) {
+		return true
+	}
+	move := k.move(k.c.State, event)
+	isUntimedAutomatic := move != nil && move.Automatic() && !k.isTimed(event)
+	return isUntimedAutomatic && k.hasOpenChildren()
+}
+
 func (k *checker) hasOpenChildren() bool {
 	return slices.ContainsFunc(k.c.Children, func(c casefile.Child) bool { return c.Open() })
 }
@@ -105,9 +110,8 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		if !canLeadThere {
 			continue
 		}
-		// An automatic move is not attempted, because Decide refuses a command for it. It counts only if it is a timed
-		// move that has fallen due. Unlike judge, this does not accept a move that waits for children.
-		if k.catchUp(move.Event) {
+		// An automatic move is not attempted, because Decide refuses a command for it.
+		if k.acceptAutomatic(move.Event) {
 			return "", reason, k.force(move.Event)
 		}
 		if move.Automatic() {

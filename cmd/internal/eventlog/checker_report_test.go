@@ -158,6 +158,7 @@ func TestChildren(t *testing.T) {
 	}{
 		{"a child that ended", []observedEvent{given("true", did("open", on(2, 9))), did("answered", on(3, 9)), did("finish", on(4, 9))}, nil},
 		{"its end is not in the log", []observedEvent{given("true", did("open", on(2, 9))), did("finish", on(4, 9))}, []DeviationKind{DeviationNoSuchMove}},
+		{"its end is logged as a state", []observedEvent{given("true", did("open", on(2, 9))), {At: on(3, 9), Activity: "work", State: "work"}, did("finish", on(4, 9))}, nil},
 		{"no child", []observedEvent{given("false", did("open", on(2, 9))), did("finish", on(4, 9))}, nil},
 	} {
 		k := mustChecker(t, m, nil)
