@@ -26,7 +26,7 @@ Without --db, a temporary SQLite file and a temporary PostgreSQL server are used
 installed. With --db postgres://…, that database is measured, and must be empty.
 
 With --city, only motcua serve is measured, with 4 callers, unless you also give --districts
-or --callers. The same goes for --wards.`),
+or --callers. With --wards, it is measured with single requests.`),
 		Example: "  motcua-lab bench\n" +
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
