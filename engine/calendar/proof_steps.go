@@ -234,6 +234,9 @@ func (w *walk) addDurations(start int64) {
 		// Elapsed time ignores opening hours, so it is one step, from which the pauses are left out.
 		step := Step{From: Date(dayOf(start)), To: Date(dayOf(end)), Kind: StepCounted}
 		w.addUnpaused(&step, w.position(w.run.start), w.position(stopped))
+		if step.Microseconds == 0 { // the clock of a case may start paused
+			step.Kind = StepPaused
+		}
 		w.steps = append(w.steps, step)
 		return
 	}

@@ -211,3 +211,15 @@ func TestProofOfALongCount(t *testing.T) {
 		}
 	}
 }
+
+func TestProofOfHoursThatArePausedFromTheStart(t *testing.T) {
+	q := row{limit: "2 hours", start: "2026-03-02T09:00", pauses: "2026-03-02T09:00.."}.question(t)
+	q.Running = true
+	p, err := shipped(t, "weekdays").Proof(q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := p.Text(i18n.EN); !strings.Contains(text, "Mon 02 Mar 2026  paused, not counted") {
+		t.Errorf("the proof shows no pause:\n%s", text)
+	}
+}
