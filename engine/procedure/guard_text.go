@@ -310,7 +310,8 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	if isCount(e) {
 		return i18n.T("the number of %s", d.counted(e, i18n.T(" and ")))
 	}
-	if field, ok := selectedField(e, "data"); ok {
+	// CEL parses has(data.x) as a selection too, but it does not read the value.
+	if field, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {
 		return lowerFirst(d.titles["data."+field])
 	}
 	return d.fail()

@@ -23,3 +23,19 @@ func TestACountIsNotWordedAsAFieldOfItsName(t *testing.T) {
 		}
 	}
 }
+
+// has() asks whether a field is given, and not what its value is.
+func TestAComparedPresenceIsNotWordedAsTheValue(t *testing.T) {
+	def := permit()
+	c := &compiler{def: def, children: func(string) *Definition { return consultation() }}
+	c.guards = newGuardEnv(def, c.children)
+
+	const source = "has(data.area_note) == true"
+	guard := c.buildGuard("at", source)
+	if len(c.faults) > 0 {
+		t.Fatal(c.faults)
+	}
+	if got := guard.Text().EN; got != source {
+		t.Errorf("%q, want the source", got)
+	}
+}
