@@ -198,7 +198,7 @@ func indentTo(indents []int, column int) []int {
 }
 
 // buildDocument returns the tree of a file's document, or nil if the file is empty or has a directive. It reports each
-// further document that begins with "---", but still returns the first, so that its faults are found too.
+// further document, but still returns the first, so that its faults are found too.
 func (r *reader) buildDocument(f *ast.File) *node {
 	var body ast.Node
 	for _, doc := range f.Docs {
@@ -208,9 +208,9 @@ func (r *reader) buildDocument(f *ast.File) *node {
 			r.faultAt(position(doc.Body.GetToken()), "C38 directive", "").Hint = hintDirective
 			return nil
 		case body != nil && doc.Start != nil:
-			// A further document is reported at its "---". One that follows "..." without that mark has no Start: the
-			// next case takes it in place of the first, without a fault.
 			r.faultAt(position(doc.Start), "C38 document", "").Hint = hintDocument
+		case body != nil && doc.Body != nil: // after "...", a document needs no "---"
+			r.faultAt(position(doc.Body.GetToken()), "C38 document", "").Hint = hintDocument
 		case doc.Body != nil:
 			body = doc.Body
 		}
