@@ -328,7 +328,7 @@ func (a *Amendment) reportDropped(dropped pair, old, steps *node) {
 	}
 	// The steps that bar whoever did this one lose that rule too, in dropReferences.
 	for _, other := range steps.pairs {
-		if slices.Contains(other.value.get("not_by").texts(), eventOfStep(dropped)) {
+		if slices.ContainsFunc(other.value.get("not_by").texts(), dropped.isEndedBy) {
 			rules = append(rules, other.key.text+".not_by")
 		}
 	}
@@ -340,6 +340,12 @@ func (a *Amendment) reportDropped(dropped pair, old, steps *node) {
 
 // eventOfStep returns the key event of a step, or else the step's name.
 func eventOfStep(step pair) string { return cmp.Or(step.value.get("event").String(), step.key.text) }
+
+// isEndedBy reports whether event is that of the step p. The event of a step whose name is reserved ends in _done: see
+// [shortForm.forward].
+func (p pair) isEndedBy(event string) bool {
+	return event == eventOfStep(p) || event == p.key.text+"_done"
+}
 
 // amendDecision keeps the deciding step of a file, which somebody may have corrected. It takes the table's instead if
 // the file is left without one, or if that row is new. continued is the result of [alignRows].

@@ -303,11 +303,8 @@ func findRole(roles []procedure.Named, who, present string) string {
 
 // dropReferences removes the returns to steps that are no longer earlier, and the removed steps from not_by.
 func dropReferences(steps *node, removed []pair) {
-	// The event of a step whose name is reserved ends in _done: see [shortForm.forward].
 	isOfRemovedStep := func(event string) bool {
-		return slices.ContainsFunc(removed, func(step pair) bool {
-			return event == eventOfStep(step) || event == step.key.text+"_done"
-		})
+		return slices.ContainsFunc(removed, func(step pair) bool { return step.isEndedBy(event) })
 	}
 
 	for i, step := range steps.pairs {
