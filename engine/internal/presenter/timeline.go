@@ -201,8 +201,14 @@ func (b *timelineBuilder) addGap(entry *history.Entry) {
 	if !entry.StatedSupply().IsZero() {
 		segment.Title = b.c.say("Received, but not yet entered")
 	}
-	if entry.Gap.Wait != "" { // the holder only waited in that time, and is not drawn as working
+	// A wait has the kind that status gives it outside a gap.
+	switch procedure.WaitsFor(entry.Gap.Wait) {
+	case "":
+		segment.Kind = view.SegmentHeld
+	case casefile.WaitSuspended, procedure.WaitsForApplicant, procedure.WaitsForDate:
 		segment.Kind = view.SegmentPaused
+	default:
+		segment.Kind = view.SegmentWaiting
 	}
 	b.cutPath(segment.From)
 	b.Segments = append(b.Segments, segment)
