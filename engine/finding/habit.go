@@ -156,11 +156,13 @@ func (d *crowdedSeries) observe(scan *officeScan) {
 	}
 	switch clock.Limit.Unit {
 	case calendar.SameDay, calendar.WorkingMinute, calendar.Minute:
-		return // such work always ends near its limit
+		return
 	}
 
 	d.settled++
-	if clock.Expired { // a late case breaks the series
+	// The filters come first, because the series is evidence only about results that an officer could time. Lateness in
+	// other work does not refute that these were timed, so only a late one of these breaks it.
+	if clock.Expired {
 		d.series = nil
 		return
 	}

@@ -81,8 +81,8 @@ func (s *shortForm) joinOutsideRows() {
 		}
 
 		row.waitFor(s.agencyOf(row))
-		// A body that does not decide is only consulted: the desk records its answer, and the case goes on. Its back_to
-		// is dropped without a fault, as in joinRow.
+		// A body that does not decide is only consulted: the desk records its answer, and the case goes on. It has no
+		// say in sending the case back, so its back_to is dropped, as in joinRow.
 		if !row.decides {
 			row.backTo = ""
 		}
