@@ -29,9 +29,9 @@ type Timer struct {
 	// Pauses belong to the latest run. They are sorted and disjoint, and the last may be open.
 	Pauses []calendar.Pause
 
-	// FirstDue is the due date of run 1, or of the latest visit, without pauses. Due is the one in force, Target the
-	// district's tighter one, and Promised the date given in an apology. Each is zero if it does not apply, if an open
-	// pause defers it, or if it falls beyond the end of the calendar.
+	// FirstDue is the due date of run 1 without pauses, Due the one in force, Target the district's
+	// tighter one, and Promised the date given in an apology. Each is zero if it does not apply, if
+	// an open pause defers it, or if it falls beyond the end of the calendar.
 	FirstDue, Due, Target, Promised time.Time
 
 	// Expired and TargetMissed are set once an entry records that Due or Target has passed.
@@ -389,8 +389,8 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.FirstLimit = change.FirstLimit
 		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue) // only a migration for an earlier receipt changes it
 	case TimerRecompute:
-		// FirstDue belongs to run 1, so a later run leaves it alone. A later visit needs no exception, because lateness
-		// is judged by the first due date of a clock, and never by that of a visit.
+		// FirstDue belongs to run 1, so a later run leaves it alone. A later visit is a later run too, and so keeps the
+		// first due date that it had under the former calendar.
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
 		}
