@@ -111,7 +111,9 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 			continue
 		}
 		// An automatic move is not attempted, because Decide refuses a command for it.
-		if k.acceptAutomatic(move.Event) {
+		// A state does not say that documents have arrived, so it is no evidence for a move that waits for them.
+		awaitsDocuments := move.Automatic() && move.After.Kind == procedure.TriggerSupplied
+		if !awaitsDocuments && k.acceptAutomatic(move.Event) {
 			return "", reason, k.force(move.Event)
 		}
 		if move.Automatic() {
