@@ -143,7 +143,7 @@ func (s *session) earlierVersion(ctx context.Context, of view.VersionRef, isDraf
 // ones.
 func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, error) {
 	name, number, _ := strings.Cut(arg, "@")
-	if isPath(number) { // the "@" is part of a path, as in a@b/x.yaml
+	if isFile(arg) || strings.ContainsAny(number, `/\`) { // the "@" is part of a path, as in a@b/x.yaml
 		name, number = arg, ""
 	}
 	version := 0 // the latest
