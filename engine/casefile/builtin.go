@@ -228,7 +228,7 @@ func (d *decider) checkBuiltin(b *builtin, now time.Time) error {
 // decideBuiltin decides a built-in command that the case admits.
 func (d *decider) decideBuiltin(now time.Time) error {
 	row := d.builtin()
-	// The decider may still have the plan of an earlier move, whose branch a forward would take for its own.
+	// The decider may still have the plan of an earlier move, whose move and heldBy a forward could take for its own.
 	d.plan = plan{}
 
 	whom, err := row.authorise(d, now)

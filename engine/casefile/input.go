@@ -409,7 +409,8 @@ func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 			return value, false
 		}
 		value.Int = n
-		// The one accepted spelling is that which Datum.Input gives back, so "+1" and "01" are refused.
+		// "+1" and "01" are refused only for strictness. Their value is clear, and a replay does not need the check:
+		// as for a decimal or an instant, it parses the normalised text that Datum.Input gives.
 		isCanonical := strconv.FormatInt(n, 10) == text
 		// Other amounts may be negative, but FeePaid is the standard field for what was paid at the handover.
 		// A procedure that declares the name with another type means something else by it.

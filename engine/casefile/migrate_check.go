@@ -9,7 +9,8 @@ import (
 
 // obstacle returns the code and the text of why the case must stay on its version, whatever its timers, or "".
 func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
-	// The first readers of a confidential case depend on the roles that may open it, so those roles must not change.
+	// The roles that may open a confidential case decide who counts as its receiver, and so may exclude its readers;
+	// see mayExclude. Those roles must not change.
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
 	isAwaited := func(child Child) bool { return child.Open() && !child.IsDropped }
 	// A suspension, an awaited child and a pending correction were each begun under the old version's rules, and would

@@ -206,7 +206,7 @@ const (
 
 // applyTimerChanges applies the entry's timer changes. It returns why one does not fit, or "".
 func (c *Case) applyTimerChanges(e *Entry) string {
-	isReception := c.isReception(e) // read first, because a change may start the next visit
+	isReception := c.isReception(e)
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
 		if reason := c.checkTimerChange(change); reason != "" {
