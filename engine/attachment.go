@@ -496,6 +496,6 @@ func (c call) openAttachmentFile(
 	file := &AttachmentFile{Attachment: Attachment{Size: stored.Size}, ReadSeekCloser: stored}
 	file.Type, file.Inline = head.contentType()
 	file.Attachment = file.Named(name)
-	file.ID = "" // the file has been submitted, so no command can use it again
+	file.ID = "" // Named has made one of the name alone, which no command could use
 	return file, nil
 }

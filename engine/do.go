@@ -333,7 +333,7 @@ func (x executor) execute(ctx context.Context, req *request) (Result, error) {
 		refused := x.refusalError(ctx, req, tx.Loaded.Machine, outcome.Refusal)
 		return Result{}, x.withUnseen(ctx, req, cmd.Expect, refused)
 	default:
-		// This marks the entry's uploads as used, so that they are not removed after a day.
+		// This marks the entry's uploads as used, so that checkAttachments rejects a later command that names them.
 		x.Node.Cases.KeepAttachments(ctx, outcome.Entry)
 		return x.acceptedResult(ctx, req, cmd, tx), nil
 	}

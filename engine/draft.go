@@ -150,7 +150,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 		return nil, err
 	}
 
-	// Most forms have no draft. For an id in the client's own lineage, findCaseToChange avoids reading the case.
+	// Most forms have no draft. For an id, findCaseToChange avoids reading the case if the lineage has only one log.
 	key, err := call.commands().findCaseToChange(ctx, ref)
 	if err != nil {
 		return nil, err

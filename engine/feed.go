@@ -25,7 +25,7 @@ import (
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
-	// An entry that is due but not stored has no position yet, so this query projects none.
+	// An entry that is due but not stored has no position yet. This mode projects none, unless the client is rewound.
 	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
 		return nil, err
