@@ -217,7 +217,7 @@ func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (A
 		return n, err
 	})
 
-	// The file need not be bound to an uploader, because its id never leaves the engine.
+	// The file need not be bound to an uploader, because nobody is given its id before it is handed in.
 	stored, err := e.receiveWithinQuota(ctx, sender, MaxSupplySize, content, anyUploader)
 	return stored.Named(name), err
 }

@@ -155,7 +155,7 @@ func (e *Engine) runTask(
 			return err
 		}
 
-		// The id derives from what the worker saw, so that a repeated run cannot make the move twice.
+		// The id derives from what the worker saw, so another run that saw the same entry counts as a retry.
 		cmd.ID = fmt.Sprint("task ", current.ID, " ", current.Seq)
 		cmd.Base = current.Base
 		cmd.Actor = Program

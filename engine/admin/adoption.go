@@ -81,7 +81,7 @@ type Adoption struct {
 // If districts are not ready or cannot be written, the error names them, and the response is returned too, with the
 // details.
 func (c Client) Adopt(ctx context.Context, req Adoption) (Rollout, error) {
-	// checkCtx has a cache of registers. The later steps use ctx, because a write must see every new record.
+	// checkCtx has a cache of registers, which may miss another engine's new record. The later steps use ctx.
 	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return Rollout{}, err

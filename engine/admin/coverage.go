@@ -59,7 +59,7 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 		return Coverage{}, err
 	}
 
-	// Districts that do not answer are tolerated here: coverageOf also finds withdrawals in each covered district.
+	// Districts that do not answer are tolerated here, because a bar is recorded in every register that is in use.
 	withdrawals, err := call.Today.Districts.Withdrawals(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return Coverage{}, errmap.Wrap(err)

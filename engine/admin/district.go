@@ -159,7 +159,7 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 
 // loadDistrict is [Client.LoadDistrict] with the further options that [Client.SetStaff] needs.
 func (c Client) loadDistrict(ctx context.Context, file engine.File, opts districts.LoadOptions) (LoadResult, error) {
-	// Only the checks use the cache of registers, because a write must see every new record.
+	// Only the checks use the cache of registers, because it may miss another engine's new record.
 	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return LoadResult{}, err

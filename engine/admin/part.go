@@ -15,8 +15,8 @@ import (
 )
 
 // checkParts refuses a version with which a procedure in a district could not open one of its parts, which are its
-// child cases; see misfits for what counts. Such a part is cancelled, and the applicant is refused for it. A withdrawal
-// is only warned of that, because it may be urgent.
+// child cases; see misfits for what counts. Such a part would be cancelled. A withdrawal is only warned of that,
+// because it may be urgent.
 func (x *act) checkParts(ctx context.Context) error {
 	// Only a procedure whose definition has "opens" can be a parent.
 	rulesHashes, err := x.Node.Machines.Mentioning(ctx, "opens")

@@ -114,7 +114,7 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 		}
 	}
 
-	// The file was found by its name, and may declare another procedure or version.
+	// This is a safeguard: FindProcedureFile passes over a file that declares another procedure or version.
 	r.subject = compiled[0]
 	if r.subject.Name != r.Procedure || r.subject.Version != version {
 		return missing

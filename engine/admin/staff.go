@@ -40,8 +40,8 @@ type Staff struct {
 // The caller needs [auth.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
 // value by its path in a district file, such as units.desk.officers.alice.
 func (c Client) SetStaff(ctx context.Context, staff Staff) (doc LoadResult, err error) {
-	// The calls below begin again for themselves. This one refuses a view of another time, or an unknown caller, before
-	// anything is read.
+	// The calls below begin again for themselves. This one refuses a view of another time before the district's file
+	// is read.
 	if _, _, err := c.begin(ctx, core.Change); err != nil {
 		return doc, err
 	}

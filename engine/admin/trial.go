@@ -37,8 +37,6 @@ import (
 // The caller needs [auth.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
 // carries as a [*source.Error].
 func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.File) (*engine.Engine, error) {
-	// checkCtx caches registers, so it serves only the check of the right. The trial changes registers, and must see
-	// its own records.
 	checkCtx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return nil, err

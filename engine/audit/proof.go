@@ -255,8 +255,7 @@ func addInclusions(doc *view.CaseProof, trees *logtree.Trees, entries []casefile
 	// Going backwards, the first record that an entry can refer to is the one that was in force for it.
 	for _, rec := range slices.Backward(trees.Records) {
 		decoded, err := register.Decode(rec.Bytes)
-		// The loop reads the whole sealed register, so a damaged record would otherwise prevent the proof of every
-		// case, including those that do not refer to it.
+		// The loop reads the whole sealed register, so a damaged record may not concern this case. An audit reports it.
 		if err != nil {
 			continue
 		}
