@@ -135,7 +135,7 @@ func (svc *Service) describeRecords(
 	ctx context.Context, file *checkedFile, trial fileTrial, names *presenter.Names,
 ) ([]i18n.Text, error) {
 	stored, err := svc.Node.Registers.Records(ctx, file.District, 0)
-	if err != nil && !errors.Is(err, directory.ErrNoDistrict) { // a new district has no records yet
+	if err != nil && !errors.Is(err, directory.ErrNoDistrict) { // a safeguard: a new district gives no error here
 		return nil, errmap.Wrap(err)
 	}
 	stored = stored[:min(int64(len(stored)), trial.before.Position)] // the register may have grown since the trial

@@ -113,7 +113,7 @@ func (o *organisations) inForce(
 // withdrawn. It returns the warnings about those choices. isAlone is as in [LoadOptions].
 func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lookup, isAlone bool) source.Faults {
 	running, adoptions := o.inForce(file.File)
-	// The copy keeps all adoptions for the file's records and for adoptedCalendar, because the loop below deletes some.
+	// The file's records and adoptedCalendar read Inherited. It is a copy, because the loop below deletes adoptions.
 	file.Inherited = maps.Clone(adoptions)
 	chooser := &versionChooser{orgs: o, file: file, local: local, isAlone: isAlone, running: running}
 
