@@ -45,8 +45,8 @@ func (a *audit) auditLists() error {
 		}
 		lastOfDay[systemAndDay] = list
 
-		// A list that is loaded under a new system's name overrides the true one for its cases, but is the first of its
-		// system and day, so the check above misses it.
+		// A list that is loaded under a new system's name can override the true one for its cases, but is the first of
+		// its system and day, so the check above misses it.
 		var takenOver tally
 		for _, listed := range cases {
 			if system, ok := systemOfCase[listed.Code]; ok && system != list.System {

@@ -149,7 +149,7 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 		return err
 	}
 	if isVirtual && now.Before(ca.c.At) {
-		return nil // auditClock reports a clock that was set back
+		return nil // auditClock reports a clock that was set back, but only in an audit of the whole store
 	}
 
 	// No node renews a summary of a later edition than its own, so the RefreshAt of such a summary excuses nothing.
