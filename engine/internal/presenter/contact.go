@@ -39,7 +39,7 @@ func ParseContact(typed string) view.Recipient {
 
 	for _, written := range phoneNumber.FindAllString(typed, -1) {
 		number := phoneMarks.Replace(written)
-		// The minimum keeps out short figures, such as a house number. No international number has more than 15 digits.
+		// The pattern counts separators too, and so finds "1.2.2026". No international number exceeds 15 digits.
 		hasValidLength := len(number) >= 8 && len(strings.TrimPrefix(number, "+")) <= 15
 		if to.Phone == "" && hasValidLength {
 			to.Phone = number

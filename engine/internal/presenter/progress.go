@@ -116,7 +116,6 @@ func (c *Case) addWait(doc *view.Progress) {
 		return
 	}
 
-	// The reason comes from the latest entry that has Lacks, as a request for documents does.
 	for _, e := range slices.Backward(c.History.Entries) {
 		if len(e.Lacks) > 0 {
 			doc.Why = c.withoutNames(c.reasons()[e.Seq])

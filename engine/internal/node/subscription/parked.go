@@ -274,7 +274,7 @@ func (s *session) selectDue(now time.Time) {
 		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), record.CompareIDs(a.Case, b.Case))
 	})
 	if len(due) > maxHandlers {
-		s.retryBy(now) // the session may end before it has come to all
+		s.retryBy(now) // only a safeguard, because [session.run] ends by scheduling the cases that are still parked
 	}
 
 	for _, row := range due {

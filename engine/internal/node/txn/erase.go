@@ -23,7 +23,6 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry
 		return err
 	}
 
-	// Attachments go first: once the private values are gone, nothing shows that work is left.
 	if err := cs.RemoveAttachments(ctx, cs.attachments, key.Case, entry); err != nil {
 		return err
 	}

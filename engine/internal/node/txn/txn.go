@@ -414,7 +414,6 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 		Fence:    tx.request.Fence,
 	}
 
-	// Each entry is chained to the hash of the one before it.
 	head := loaded.head
 	for i := range entries {
 		rec, err := record.EncodeEntry(head, &entries[i])
