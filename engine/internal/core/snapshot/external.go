@@ -62,8 +62,8 @@ func (s *Snapshot) ExternalCasesAt(
 	cal := described.Calendar()
 	bySystem := map[string][]externallist.List{}
 	for _, list := range stored {
-		// A list is assumed to be made at a fixed hour. In a query about the present, a stored list counts even before
-		// that hour, or whoever has just loaded it would not see its cases.
+		// A query about the present is never as of a time before the latest list was made. A list that is dated after
+		// today, which the operator may store, would otherwise be ignored by ReadLists.
 		if made := externallist.ListTime(cal, list.Day); isNow && made.After(at) {
 			at = made
 		}

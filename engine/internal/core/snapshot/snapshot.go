@@ -88,7 +88,7 @@ func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key sto
 	}
 
 	then, err := present.Cases.Fold(ctx, key, seq)
-	if errors.Is(err, store.ErrNotFound) || seq < 1 { // entries count from 1, and Fold does not check that
+	if errors.Is(err, store.ErrNotFound) || seq < 1 { // a safeguard: Fold finds no entry below 1 either
 		number := strconv.FormatInt(seq, 10)
 		return errs.New(errs.ErrNotFound, "the case has no entry %s", number).About(errs.NounEntry)
 	}
