@@ -115,7 +115,7 @@ func newRunner(ctx context.Context, dir string, script []byte, config Config) (*
 		return nil, err
 	}
 
-	// Load the district early in 2020, so that it is in force for the lines of a scenario, which are dated later.
+	// Start the virtual clock before the dates of a scenario's lines, because it cannot go back.
 	if err := r.store.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
 		return nil, err
 	}

@@ -75,8 +75,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		return doc, err
 	}
 
-	// Asked about all districts, Logs may give those that it could read together with an error. The list may be in one
-	// of them, so the error is returned only if it is not.
+	// For one district, Logs gives either logs or an error, so after an error the loop has nothing to search.
 	logs, logsErr := call.Districts.Logs(ctx, district)
 	for _, log := range logs {
 		items, err := kv.List.Items(ctx, call.Store, log)

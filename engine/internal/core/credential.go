@@ -35,7 +35,6 @@ func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 
 	district := cred.For.District
 
-	// readCtx caches registers, so it must not be used for the change below.
 	readCtx, call, err := Begin(ctx, request, Present)
 	if err != nil {
 		return err
