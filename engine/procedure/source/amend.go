@@ -313,7 +313,8 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 func (a *Amendment) reportDropped(dropped pair, old, steps *node) {
 	duty := bothLanguages(dropped.value.get("duty"))
 
-	// Imported steps have the key written, so one without it among them was added by hand.
+	// An imported step has the key written, unless the table does not say who acts. So a step without it among
+	// imported ones is taken to have been added by hand.
 	fileWasImported := slices.ContainsFunc(old.pairs, func(p pair) bool { return p.value.hasKey("written") })
 	if fileWasImported && !dropped.value.hasKey("written") {
 		a.Lost = append(a.Lost, i18n.T("the step «%v», which was added by hand", duty))

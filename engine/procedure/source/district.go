@@ -29,7 +29,7 @@ func District(file string, b []byte) DistrictFile {
 	district := &organisation.File{}
 	fileReader, parsed := decodeFile(file, b, districtKeys(district))
 	result := DistrictFile{File: district, reader: fileReader}
-	if !parsed { // the checks below would find everything missing
+	if !parsed { // nothing was read, so there is nothing to check
 		return result
 	}
 

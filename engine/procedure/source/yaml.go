@@ -307,7 +307,7 @@ func (r *reader) build(parsed ast.Node, path string) *node {
 			r.buildPair(n, entry, path)
 		}
 		return n
-	case *ast.MappingValueNode: // a single pair without a map around it
+	case *ast.MappingValueNode: // a safeguard: the parser wraps even a single pair in a MappingNode
 		n := &node{kind: mapNode, pos: position(parsed.GetToken())}
 		r.buildPair(n, parsed, path)
 		return n
