@@ -47,7 +47,7 @@ func (c *call) readBody(isJSON bool) error {
 	if err != nil {
 		return c.readProblem(err) // keep the deadline: net/http drains the rest of the body
 	}
-	_ = control.SetReadDeadline(time.Time{}) // otherwise it would cancel the request
+	_ = control.SetReadDeadline(time.Time{}) // not every connection supports deadlines
 	c.r.Body = io.NopCloser(bytes.NewReader(body))
 
 	// The body is a file, such as YAML. A message may quote any part of it, so all of it is recorded for redaction.
@@ -173,7 +173,6 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}
 	name, _ := token.(string)
-	// The fault is placed at the object, because a place that included such a name could not be shown.
 	if !isLegible(name) {
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}

@@ -103,7 +103,7 @@ func (c *call) adopt(
 		}
 	}
 
-	// An adoption may cover many districts, so the client is widened from the caller's own to all that they may see.
+	// If the body names no districts, a client that was not widened would adopt in the caller's own only.
 	// If districts are not ready, Adopt returns their details beside the error. For a dry run, those are the answer.
 	doc, err = admin.For(c.client.Within("")).Adopt(c.ctx(), adoption)
 	hasUnreadyDistricts := errors.Is(err, engine.ErrInvalid) && doc.Districts != nil

@@ -138,7 +138,7 @@ func (c *call) safePlace(place string) string {
 // safeBodyPlace is safePlace for a path within the body, such as "lists[2].day". It follows the path for as long as
 // the schema of the body has each name.
 func (c *call) safeBodyPlace(path string) string {
-	// A body that is a file, such as YAML, has no schema, so its place is just "body".
+	// A body that is a file, such as YAML, has no schema for JSON, so its place is just "body".
 	var schema *huma.Schema
 	if content := c.operation.RequestBody.Content["application/json"]; content != nil {
 		schema = content.Schema

@@ -116,8 +116,8 @@ type layout struct {
 // two more known ones, or nil for any other row. A header may span two rows, so empty cells take their heading from the
 // row above.
 func findLayout(above, cells []string, corrections Corrections) *layout {
-	// Without a known heading of its own, an empty row under a header would count as a header too. This test also
-	// spares most rows the work below.
+	// A row without a known heading, such as a subheading, could otherwise take those of a header above it and count
+	// as a header too. This test also spares most rows the work below.
 	if !slices.ContainsFunc(cells, func(c string) bool { return corrections.lookup(c).meaning != "" }) {
 		return nil
 	}

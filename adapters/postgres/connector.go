@@ -121,8 +121,8 @@ func completeURL(rawURL string) (string, error) {
 	setDefault("connect_timeout", "5")
 	setDefault("application_name", "motcua")
 
-	// The URL cannot override these two. Without binary_parameters, a statement takes two round trips, between which
-	// a pooler may switch the connection. The check of the server's settings refuses any time zone but UTC.
+	// The URL cannot override these two. Without binary_parameters, a statement with arguments takes two round trips,
+	// between which a pooler may switch the connection. The check of the settings refuses any time zone but UTC.
 	params.Set("binary_parameters", "yes")
 	params.Set("timezone", "UTC")
 

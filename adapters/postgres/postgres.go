@@ -210,7 +210,7 @@ func (s *Store) write(ctx context.Context, district any, do func(context.Context
 	}
 
 	run := func() error {
-		// The server's timeouts and the read deadline bound the call. A cancellable context would
+		// The server's timeouts and the read deadline bound the call. A timeout on the context would
 		// cost a timer and two goroutines each time.
 		detached := context.WithoutCancel(ctx)
 		attempt := func() error { return s.attemptWrite(detached, do) }
