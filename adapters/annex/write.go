@@ -381,7 +381,7 @@ func (f *procedureFile) legal(problems []i18n.Text, opts *Options) {
 		f.line("  unverified:")
 	}
 	for _, problem := range problems {
-		text := problem.EN // the built-in wording, because it enters the procedure's rules hash
+		text := problem.EN // the built-in wording, because it enters the procedure's texts hash
 		if opts.Lang.Known() == i18n.VI {
 			text = problem.VI
 		}

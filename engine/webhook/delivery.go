@@ -86,9 +86,9 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, delivery subscri
 
 	message := envelope{Type: "case." + string(event.Entry.Kind), Timestamp: event.Entry.At, Data: event}
 	isWanted := hook.gets(event.Procedure, event.IsConfidential)
-	// An epoch belongs to no procedure. The webhook gets every epoch that began after it was added. Its subscription
-	// may also deliver an earlier one, if no entry was written in between, but the receiver has nothing to drop for
-	// that.
+	// An epoch belongs to no procedure. The webhook gets every epoch that may have lost work and began after it was
+	// added. Its subscription may also deliver an earlier one, if no entry was written in between, but the receiver has
+	// nothing to drop for that.
 	if epoch := event.NewEpoch; epoch != nil {
 		message = envelope{Type: "district.epoch", Timestamp: epoch.At, Data: epoch}
 		isWanted = epoch.At.After(hook.Added)

@@ -294,8 +294,8 @@ func (c *caller) commit() error {
 		c.observe(opInput{key: changedKey(ch), change: ch}, called, opOutput{outcome: outcome}, returned)
 	}
 
-	// A caller whose row stayed stale would keep losing, so it reads the row again. One read for a batch is enough to
-	// keep the workload moving; the other stale rows cause further conflicts to check.
+	// observe has already taken the case's seq from the conflict, so this read is only one more call for the model to
+	// check.
 	if outcomes[0].Kind == store.Conflict {
 		return c.readRow(changedKey(&batch[0]))
 	}
