@@ -485,7 +485,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 		}
 	}
 
-	// If nothing was handled, no engine has sent notifications here, and past entries cause none.
+	// If nothing was handled, it is assumed that no engine sends here. A subscription that begins later skips the log.
 	if handled > 0 {
 		for rec, err := range nf.Store.Log(ctx, district, handled) {
 			if err != nil {

@@ -50,7 +50,7 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 		Wake:       func(district string) { nf.rounds.Delete(district) },
 	})
 
-	// Both ignore timers, because a notification says only what is true when it is sent.
+	// A virtual clock need not stop at each timer for these: a notification says only what is true when it is sent.
 	applicants := &subscription.Subscription{
 		Name:          applicantSubscription,
 		WantsEpochs:   true,

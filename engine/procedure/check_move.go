@@ -245,7 +245,7 @@ func (c *compiler) checkMoveInState(def *StateDef, state *State, move *Move) {
 // refusal, a supplement request and an apology need grounds. A supplement request also needs
 // the list of missing documents, and an apology exactly one new date.
 func (c *compiler) checkGrounds(move *Move) {
-	// The engine, and not a person, makes a move that is by the parent case.
+	// The engine makes a move for the parent case, even if a person may make the same move too.
 	isMadeByEngine := move.Automatic() || slices.Contains(move.By, ByParent)
 
 	for i := range move.Branches {

@@ -71,7 +71,7 @@ func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) 
 }
 
 // deriveOpinion returns the procedure of an opinion that d asks for, by filling in the template. The dates of the
-// parent's rules are left out, because a case that has outlived them must still be able to ask.
+// parent's rules are left out, because they concern when an application is received, not when an opinion is asked for.
 //
 //i18n:keep stored
 func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
