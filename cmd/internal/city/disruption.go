@@ -108,8 +108,7 @@ func (w *workload) unite() {
 		text = copyOfficers(text, second.text, role)
 	}
 
-	// Like the old wards, it gets no random arrivals or scenarios (quiet), and waitUntil labels its cases as those of a
-	// disrupted ward (disruptedAt).
+	// With disruptedAt, waitUntil labels its cases as those of a disrupted ward, like those of the old wards.
 	newWard := &district{
 		city:        w.City,
 		name:        name,

@@ -411,8 +411,8 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 			return 0 // a second or a late request would be misconduct
 		}
 		return p.ifEarly(18)
-	// In routine work, only the applicant withdraws a case, and nobody voids one. An officer who does either may be
-	// reported for stopping the clock, so that is left to the scenarios.
+	// In routine work, only the applicant withdraws a case, and nobody voids one. An officer who records a withdrawal
+	// may be reported for stopping the clock, so that is left to the scenarios.
 	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), mv):
 		return 0
 	case p.direction(to, from) == toFailure:

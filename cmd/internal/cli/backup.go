@@ -146,7 +146,6 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (Backu
 		}
 	}
 
-	// Without districts there is nothing to compare with the engine, and IsOwn stays false.
 	if found.HasData && eng != nil {
 		found.IsOwn, err = backup.IsOwn(ctx, eng, st)
 	}

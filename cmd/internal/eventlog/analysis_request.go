@@ -115,8 +115,8 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	}
 
 	opts := r.options()
-	// These options would have no effect on the format, and the user should not believe that they had. XES groups
-	// its events into cases itself, and only the CSV reader reads a column of starts.
+	// XES groups its events into cases itself, so a case column would have no effect. Only the CSV reader checks that
+	// a column of starts exists.
 	if format == XES && r.CaseColumn != "" {
 		return AnalysisPage{}, i18n.NewError("--case-column is for CSV and OCEL")
 	}

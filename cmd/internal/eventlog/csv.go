@@ -122,13 +122,13 @@ func (s *csvReader) read() error {
 // start sets up s.csv with the separator and the line ending that the beginning of the file shows.
 func (s *csvReader) start() error {
 	in := bufio.NewReaderSize(s.in, 64<<10)
-	magic, _ := in.Peek(4) // an error recurs on the next read
+	magic, _ := in.Peek(4) // see Open about the error
 	if problem := checkMagic(magic); problem != nil {
 		return problem.at(1, 1)
 	}
 	skipByteOrderMark(in)
 
-	head, _ := in.Peek(in.Size()) // an error recurs on the next read
+	head, _ := in.Peek(in.Size()) // see Open about the error
 	separator, declarationLength := declaredSeparator(head)
 	if declarationLength > 0 {
 		_, _ = in.Discard(declarationLength) // cannot fail after Peek

@@ -50,7 +50,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	br := bufio.NewReaderSize(in, 64<<10)
 	f, ok := formatByExtension[path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))]
 	if !ok {
-		// An error recurs on the next read.
+		// Peek clears an error. gzip and the size limit repeat theirs on the next read, and r is trusted to do so too.
 		head, _ := br.Peek(512)
 		f = sniff(head)
 	}
@@ -70,7 +70,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 const byteOrderMark = "\xef\xbb\xbf"
 
 func skipByteOrderMark(br *bufio.Reader) {
-	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // an error recurs on the next read
+	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // see Open about the error
 		_, _ = br.Discard(len(byteOrderMark)) // cannot fail after Peek
 	}
 }
