@@ -81,7 +81,7 @@ func (d *calendarDue) run(cmd *cobra.Command, _ []string) error {
 	if d.Start == nil {
 		return cli.MissingFlag("--start")
 	}
-	if cmd.Flags().Changed("n") { // N stays nil without --n, so that same_day gets its default
+	if cmd.Flags().Changed("n") {
 		d.N = &d.n
 	}
 	return d.PrintResult(d.Answer(cal))

@@ -164,8 +164,8 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 		o.Version, err = parseVersion(version)
 		return err
 	}
-	// Without a version, --cancel and --withdraw apply to every version of the procedure. An adoption has no default,
-	// so that nobody puts a version in force without naming it.
+	// Without a version, --cancel and --withdraw apply to every version of the procedure. An adoption gets no default
+	// here, so that nobody puts a version in force without naming it.
 	if !o.Cancel && !o.Withdraw {
 		return cli.BadInput("name the version, as in %s@2; see motcua catalogue list", name)
 	}

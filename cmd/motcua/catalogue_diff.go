@@ -160,7 +160,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 			return published, nil
 		}
 		// A shipped procedure can be compared before it is published, and readProcedure finds it below. Its name is then
-		// unknown, or ambiguous as part of other names. After a failed read, another version may well be published.
+		// unknown, or ambiguous if it fits several titles. After a failed read, another version may well be published.
 		isUnpublished := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid)
 		if !isUnpublished || !slices.Contains(procedures.Names(), name) {
 			return view.Procedure{}, err

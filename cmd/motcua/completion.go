@@ -58,7 +58,6 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 
 	// The usage line names the arguments after the command, as in "show [DISTRICT]".
 	placeholders := strings.Fields(cmd.Use)[1:]
-	// There is nothing to add if the command takes no arguments, or completes them itself.
 	if len(placeholders) == 0 || cmd.ValidArgsFunction != nil {
 		return
 	}

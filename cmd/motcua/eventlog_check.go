@@ -94,7 +94,6 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 	if err := l.Print(report); err != nil {
 		return err
 	}
-	// failOn is -1 without --fail-on, and deviations then do not change the exit status.
 	if l.failOn >= 0 && report.Total() > l.failOn {
 		return cli.ErrRejected
 	}

@@ -160,7 +160,7 @@ func (a *app) storeZone(ctx context.Context) calendar.Zone {
 	}
 	defer s.close()
 
-	if isEmpty, _ := admin.IsEmpty(ctx, s.engine); isEmpty { // if IsEmpty fails, so does Zone
+	if isEmpty, _ := admin.IsEmpty(ctx, s.engine); isEmpty { // an unreadable database is left to Zone
 		return calendar.Vietnam.Zone()
 	}
 	zone, err := s.engine.Zone(ctx, "")

@@ -187,7 +187,6 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		return err
 	}
 
-	// binh sends the timed requests, which include reports on the whole ward, and so gets an auditor's right to read.
 	addAuditor := strings.NewReplacer("[checker]}", "[checker, auditor]}", "roles: {", "roles: {auditor: [office], ")
 	if err := loadDistrict(ctx, eng, "ward", addAuditor.Replace(districtFile)); err != nil {
 		return err
