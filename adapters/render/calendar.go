@@ -39,7 +39,8 @@ func NewWorkingTime(cal *calendar.Calendar, from, to string) (result WorkingTime
 		return result, i18n.NewError("TO must not be before FROM")
 	}
 
-	// Between takes the time outside the calendar's validity as closed, and would silently return too little.
+	// Between takes the time outside the calendar's validity as closed. OpenDays refuses that time, but does not look
+	// at the first date.
 	first := cal.DateOf(result.From)
 	last := cal.DateOf(result.To)
 	if !cal.Covers(first) || !cal.Covers(last) {

@@ -35,7 +35,7 @@ func (s *Store) CommitWith(
 	defer release()
 
 	// database/sql rolls a transaction back when its context ends. As in write, ctx must not do that to one that has
-	// begun. From here on, ctx goes only to the function first.
+	// begun. From here on, ctx can abort it only through runOrAbort, before the change is decided.
 	var outcome store.Outcome
 	err = s.transact(context.WithoutCancel(ctx), func(t *tx, sqlTx *sql.Tx) (err error) {
 		if err := runOrAbort(ctx, sqlTx, first, release); err != nil {

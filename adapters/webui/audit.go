@@ -72,7 +72,7 @@ func (req *request) showAudit() error {
 	}
 	job, err := audit.For(req.client.Within(district)).Latest(req.ctx())
 	if errors.Is(err, engine.ErrNotFound) {
-		// Either there has been no audit yet, which is fine, or there is no such district.
+		// There has been no audit yet, which is fine. The call of Can repeats a check that Latest has passed.
 		err = req.client.Within(district).Can(req.ctx(), auth.OpAudit, "")
 	}
 	if err != nil {

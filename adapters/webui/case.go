@@ -363,7 +363,8 @@ func (req *request) relatives(c *view.CaseDetail) []relatedCase {
 		add(cmp.Or(child.Title, req.say("Child case")), child.Number, req.describeChildState(child), child.IsVisible)
 	}
 
-	// Predecessors and followers are in the case's own lineage of districts, so they always get a link.
+	// The engine leaves out the followers that are hidden from the user. A hidden predecessor has no number, and so
+	// gets no link.
 	if c.Follows != nil {
 		add(req.say("Follows"), c.Numbers[*c.Follows], "", true)
 	}

@@ -119,7 +119,7 @@ func newCluster(bin string, lines []string, program string, args ...string) (*Cl
 // findBinaries returns the folder of the newest version that is installed in Debian's layout, or else the folder of
 // the initdb on the PATH.
 func findBinaries() (string, error) {
-	// Debian's folders come first, because Debian does not put the server's programs on the PATH.
+	// Debian does not put the server's programs on the PATH.
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if err != nil {
 		return "", err

@@ -118,7 +118,8 @@ func create(t testing.TB, address, options string) string {
 		t.Fatal(err)
 	}
 
-	// Connect to the maintenance database, because a database that has a connection cannot be copied or dropped.
+	// Connect to the maintenance database, because a template cannot be copied while another session is connected to
+	// it, as that of a second copy would be.
 	parsed.Path = "/postgres"
 	server := parsed.String()
 
@@ -196,7 +197,6 @@ func Bouncer(t testing.TB, address, user string) string {
 	pooled := parsed.String()
 	deadline := time.Now().Add(20 * time.Second)
 	for {
-		// With binary_parameters a statement takes one round trip, so the pooler cannot switch connections within it.
 		err := Exec(pooled+"&binary_parameters=yes", "select 1")
 		if err == nil {
 			return pooled
