@@ -286,7 +286,8 @@ func (req *request) resendIfStale(
 // isStaleID reports whether the id of a command was already used for different content,
 // or for a move that has been taken back. It passes any other error of the command on.
 func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error) {
-	// A conflict with the state of the case comes as a refusal, and a conflict of ids does not.
+	// A conflict with the state of the case comes as a refusal, and a conflict of ids does not. Neither does that of
+	// too many writers at once, which is therefore taken for a stale id too.
 	_, isRefused := errors.AsType[*engine.RefusedError](cmdErr)
 	if errors.Is(cmdErr, engine.ErrConflict) && !isRefused {
 		return true, nil

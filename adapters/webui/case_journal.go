@@ -100,7 +100,7 @@ func (req *request) newJournalRow(c *view.CaseDetail, entry *view.Entry) journal
 		number := c.Children[i].Number
 		row.Title = strings.Replace(row.Title, number, externallist.Number(number), 1)
 	}
-	if strings.HasPrefix(view.Capitalise(row.To), row.Title) { // it would read "Returned, returned to the desk"
+	if strings.HasPrefix(view.Capitalise(row.To), row.Title) { // in Vietnamese, "back to" may repeat the action
 		row.Title = view.Capitalise(row.To)
 		row.To = ""
 	}

@@ -286,7 +286,7 @@ func (t *trialRun) execute(event string, step url.Values) error {
 
 // uploadStandIns uploads a dummy file for each document that a step has ticked, and returns their ids by document.
 func (t *trialRun) uploadStandIns(step url.Values) (map[string]string, error) {
-	// Each upload consumes randomness that later ids depend on, so every replay must use the same order.
+	// Each upload draws its salt from the trial's seeded stream, so a fixed order gives it the same id in every replay.
 	documents := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(step)) {
 		document, isDocument := strings.CutPrefix(name, documentPrefix)

@@ -58,7 +58,7 @@ func (s *setup) externalOnly() error {
 		return err
 	}
 
-	// The ward exists now, so a failure is only logged. The next page asks for the list again, and explains.
+	// The ward exists now, so a failure is only logged. The user can load the list again from the overview.
 	client := s.engine.As(engine.Identity{District: s.file.District, Officer: user.Login})
 	if _, err := external.For(client).Load(context.WithoutCancel(s.ctx()), "", uploaded.Lists); err != nil {
 		s.Log.WarnContext(s.ctx(), "the list given during set-up was not stored", "error", err)
