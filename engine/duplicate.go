@@ -34,8 +34,8 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 		return nil, err
 	}
 
-	// Without an id the request is a draft, as in Options. It never counts as a retry, so a refusal to follow a case
-	// stands even if the command has opened a case already.
+	// Without an id the request is a draft, as in Options. unlessRetry then finds no earlier command, so a refusal to
+	// follow a case stands even if the command has opened a case already.
 	self := req.id
 	req.id = uuid.Nil
 	described, err := exec.caseToOpen(ctx, req, &o)

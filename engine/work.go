@@ -155,7 +155,7 @@ func (e *Engine) runTask(
 			return err
 		}
 
-		// The id derives from what the worker saw, so another run that saw the same entry counts as a retry.
+		// The id derives from what the worker saw, so the same command from a run that saw the same entry is a retry.
 		cmd.ID = fmt.Sprint("task ", current.ID, " ", current.Seq)
 		cmd.Base = current.Base
 		cmd.Actor = Program
