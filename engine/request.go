@@ -512,7 +512,8 @@ func (r *request) document(name string) (document casefile.Document, err error) 
 		return document, err
 	}
 
-	// The list needs no new salt. That of its first file is secret already, and is erased with the list.
+	// conceal would draw a new salt, which only a document on paper needs, because it has no file. The salt of the first
+	// file is secret already, and is erased with the list.
 	salt := files[0].Salt
 	document.Commitment = record.Commitment(salt, value)
 	r.private = append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value})

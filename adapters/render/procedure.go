@@ -130,7 +130,6 @@ func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
 // writeState describes a state: its outcome if it is final, and otherwise who must do what by when, and the moves.
 func (w *procedurePrinter) writeState(state view.State) {
 	w.Line("")
-	// A final state has no holder, duty or moves.
 	if state.Outcome != "" {
 		w.line(1, "%s  %s [%s: %s]", state.Name, state.Title.In(w.Lang), w.Say("final"), w.keyword(state.Outcome))
 		w.writeNationalStatus(state)

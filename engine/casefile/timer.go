@@ -215,7 +215,8 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 		timer := c.ensureTimer(change.Timer)
 
 		// The automatic moves that an expiry has used up are tied to its due date. If the timer stays expired they must
-		// follow the new date, or they would fire again. A recount concerns only a limit that has ended.
+		// follow the new date, or they would fire again. A recount concerns only a limit that has ended. A promise and a
+		// stop need no exception: the first keeps the due date, and no move fires for a timer that has stopped.
 		staysExpired := timer.Expired && change.Kind != TimerStart && change.Kind != TimerRecount && !change.DueAhead
 		if staysExpired {
 			c.fold.moveUsedDue(timer, change.Due)

@@ -24,7 +24,7 @@ import (
 func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedure, typed string) (string, error) {
 	isID, err := f.isID(ctx, noun, district, typed)
 	if err != nil {
-		return typed, err
+		return "", err
 	}
 	if isID {
 		return typed, nil

@@ -187,7 +187,7 @@ func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done b
 //
 //   - stale: the decision may rest on an outdated case or register. The caller must reload the case and decide again.
 //   - A retry: the command's id was accepted before. Nothing is stored, and Result has only First.
-//   - A refusal: Result.Refusal is set, and the decision's other entries, if any, are stored.
+//   - A refusal: Result.Refusal is set, and the decision's entries, if any, are stored.
 //   - A success: the entries are stored, or the decision has none, as when a sweep finds nothing due.
 //   - An error, which overrides stale. After an error of the write itself, the entries may be stored all the same.
 func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
@@ -198,8 +198,8 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	}
 
 	// A write would detect outdated input, and a command id that was accepted before. But an empty decision writes
-	// nothing, and a rejected command does not write its own entry. So verify makes sure that the case was read from
-	// the store. For a rejection only, it then looks for an earlier acceptance and for a newer register.
+	// nothing, and most rejected commands write no entry under their id. So verify makes sure that the case was read
+	// from the store. For a rejection only, it then looks for an earlier acceptance and for a newer register.
 	hasEntries := len(tx.decision.Entries) > 0
 	if tx.rejected != nil || !hasEntries {
 		stale, err := tx.verify(ctx)
@@ -217,8 +217,9 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	}
 
 	// A refusal means that the rules forbid the command. It is a result and not an error, and can still have entries
-	// to store, such as those of the timers that fired before the command. Any other error of Decide means that it
-	// could not decide, for example because the register lacks the case's calendar, so nothing is stored.
+	// to store: those of the timers that fired before the command, and the record of a refusal by the loop policy. Any
+	// other error of Decide means that it could not decide, for example because the register lacks the case's
+	// calendar, so nothing is stored.
 	if tx.rejected != nil {
 		refusal, isRefusal := errors.AsType[*casefile.Refusal](tx.rejected)
 		if !isRefusal {
@@ -432,7 +433,7 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 	row.Number = tx.number()
 	change.Row = row
 
-	// The private values belong to the command's own entry. A refused command has none, and stores none.
+	// The private values belong to the command's own entry. A refusal that leaves no such entry stores none.
 	if own := tx.Result.Entry; own != nil {
 		for i := range private {
 			private[i].Seq = own.Seq
