@@ -119,7 +119,10 @@ func newRunner(ctx context.Context, dir string, script []byte, config Config) (*
 	if err := r.store.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
 		return nil, err
 	}
-	return r, r.loadDistrict(ctx, "district.yaml", file)
+	if err := r.loadDistrict(ctx, "district.yaml", file); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
 // defaultDistrictFile generates a district for the procedures in dir and the shipped ones that the script opens.
@@ -310,7 +313,7 @@ func parseInstant(day, clock string, zone calendar.Zone) (time.Time, bool) {
 
 	t, err := time.Parse(dayLayout+" "+timeLayout, day+" "+clock)
 	if err != nil {
-		return t, false
+		return time.Time{}, false
 	}
 	return calendar.ParseInstant(t.Format("2006-01-02T"+timeLayout), zone)
 }

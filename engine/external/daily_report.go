@@ -43,7 +43,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	// reported, and as of when.
 	if call.IsRewound() {
 		isLater := func(list districts.List) bool { return list.Day > district.Calendar().DateOf(call.At) }
-		stored = slices.DeleteFunc(slices.Clone(stored), isLater)
+		stored = slices.DeleteFunc(slices.Clone(stored), isLater) // the result of Lists is shared
 	}
 	lists, notes := currentLists(stored)
 

@@ -75,8 +75,11 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		return doc, err
 	}
 
-	// For one district, Logs gives either logs or an error, so after an error the loop has nothing to search.
-	logs, logsErr := call.Districts.Logs(ctx, district)
+	logs, err := call.Districts.Logs(ctx, district)
+	if err != nil {
+		return doc, err
+	}
+
 	for _, log := range logs {
 		items, err := kv.List.Items(ctx, call.Store, log)
 		if err != nil {
@@ -95,9 +98,6 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		return StoredList{District: log, System: list.System, Digest: items[i].Name, List: list.List}, nil
 	}
 
-	if logsErr != nil {
-		return doc, logsErr
-	}
 	return doc, errs.New(errs.ErrNotFound, "no list has that digest").
 		WithHint("take the digest from the district's history")
 }
@@ -153,13 +153,16 @@ func (c *call) load(
 	}
 
 	all, err := c.ExternalCasesAt(ctx, name, time.Time{})
+	if err != nil {
+		return doc, err
+	}
 	return ExternalLists{
 		District:  name,
 		Title:     district.Title(),
 		Systems:   presenter.CountSystems(all, ""),
 		Lists:     checked,
 		Unmatched: unmatchedNames(all),
-	}, err
+	}, nil
 }
 
 // refuseFutureLists returns ErrInvalid if a list has a future date, which would make cases look late until then. The

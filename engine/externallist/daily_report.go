@@ -430,7 +430,10 @@ func (m *DailyReport) Inherited(owed Owed) (Inherited, bool) {
 			inherited.WasLate = true
 		}
 	}
-	return inherited, !isWithPresentHolder(inherited.From)
+	if isWithPresentHolder(inherited.From) {
+		return Inherited{}, false
+	}
+	return inherited, true
 }
 
 // classifyChange compares a case on today's list with the earlier lists. For a doubted case it records only whether

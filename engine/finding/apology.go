@@ -209,7 +209,7 @@ func couldApologise(e *history.Entry) bool {
 // that due is in time. It is zero if no apology is owed.
 func apologyDeadline(cal *calendar.Calendar, clock *casefile.Timer, due time.Time) time.Time {
 	if due.IsZero() {
-		return due
+		return time.Time{}
 	}
 
 	oneDay := calendar.Limit{N: 1, Unit: calendar.WorkingDay}

@@ -50,17 +50,16 @@ func NewFramework(data FrameworkData) (*Framework, []Fault) {
 			framework.readings = append(framework.readings, configured[statistic]{ind, built})
 		}
 	}
+	check.checkManifestations()
+	if len(check.faults) > 0 {
+		return nil, check.faults
+	}
 
 	sortByRank(framework.cases)
 	sortByRank(framework.offices)
 	slices.SortStableFunc(framework.readings, func(a, b configured[statistic]) int {
 		return kindIndex(readingKinds, a.indicator.Reading) - kindIndex(readingKinds, b.indicator.Reading)
 	})
-
-	check.checkManifestations()
-	if len(check.faults) > 0 {
-		return nil, check.faults
-	}
 
 	framework.identify()
 	return framework, nil

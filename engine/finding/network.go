@@ -59,18 +59,13 @@ func (n *Network) Reciprocated() (both, all int) {
 // components are sorted by their first unit.
 func (n *Network) Components(minCount int) [][]UnitIndex {
 	t := tarjan{next: map[UnitIndex][]UnitIndex{}, nodes: map[UnitIndex]*tarjanNode{}}
-	var starts []UnitIndex
 	for _, edge := range n.Edges() {
-		if edge.Count < minCount {
-			continue
+		if edge.Count >= minCount {
+			t.next[edge.From] = append(t.next[edge.From], edge.To)
 		}
-		if t.next[edge.From] == nil {
-			starts = append(starts, edge.From)
-		}
-		t.next[edge.From] = append(t.next[edge.From], edge.To)
 	}
 
-	for _, unit := range starts {
+	for unit := range t.next { // any order gives the same components
 		if t.nodes[unit] == nil {
 			t.search(unit)
 		}

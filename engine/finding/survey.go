@@ -254,8 +254,11 @@ func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, erro
 	// A history needs the version of a migration before the entry is appended.
 	if h := s.open[id]; h != nil && e.Migration != nil {
 		machine, err := s.Machine(e.Migration.RulesHash)
+		if err != nil {
+			return nil, err
+		}
 		h.Versions = append(h.Versions, machine)
-		return h, err
+		return h, nil
 	}
 
 	if e.Opening == nil {

@@ -131,8 +131,7 @@ func (r *poReader) readKeyword(keyword string) error {
 		r.value = &e.id
 	case keyword == "msgid_plural" && r.keyword == "msgid":
 		r.value = &e.plural
-	// expected names the one msgstr that may come next. The test of the prefix is only a safeguard.
-	case strings.HasPrefix(keyword, "msgstr") && keyword == r.expected():
+	case keyword == r.expected(): // the one msgstr that may come next; an expected msgid was taken above
 		e.forms = append(e.forms, "")
 		r.value = &e.forms[len(e.forms)-1]
 	default:

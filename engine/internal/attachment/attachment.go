@@ -138,7 +138,8 @@ func (m *Marked) check(ctx context.Context) error {
 	return m.find(ctx, marks)
 }
 
-// readMarks returns the names of the marks that the store records, and remembers them.
+// readMarks returns the names of the marks that the store records, and remembers them. With an error it returns those
+// that it read before the failure, which check looks for if it knows no others.
 func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
 	items, err := kv.AttachmentMark.Items(ctx, m.Items, kv.WholeStore)
 	for _, item := range items {
@@ -203,11 +204,13 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 		return name, err
 	})
 	if err != nil {
-		return name, Wrap(err)
+		return "", Wrap(err)
 	}
 
-	err = m.Attach(ctx, name)
-	return name, Wrap(err)
+	if err := m.Attach(ctx, name); err != nil {
+		return "", Wrap(err)
+	}
+	return name, nil
 }
 
 // unusable turns the error for a missing mark into an ErrUnavailable, because the server is at fault, and not the

@@ -72,7 +72,7 @@ func changeKeys(c *store.Change) []batchKey {
 func (c *Committer) Commit(ctx context.Context, change store.Change) (store.Outcome, error) {
 	outcome, err := c.do(ctx, change.Row.District, change)
 	if err != nil {
-		return outcome, err
+		return store.Outcome{}, err
 	}
 	return outcome, outcome.Err
 }

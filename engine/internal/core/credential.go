@@ -35,6 +35,7 @@ func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 
 	district := cred.For.District
 
+	// readCtx caches the registers, so the change below uses ctx, with which it sees every new record.
 	readCtx, call, err := Begin(ctx, request, Present)
 	if err != nil {
 		return err

@@ -66,7 +66,8 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 // AddHooks adds the hooks of a plugin. It may be called only from the plugin's Attach method.
 func (e *Engine) AddHooks(hooks plugin.Hooks) { e.Hooks = append(e.Hooks, hooks) }
 
-// openCases implements [districts.Above].OpenCases.
+// openCases implements [districts.Above].OpenCases. With an error it returns the cases found until then, which some
+// callers still count.
 func (e *Engine) openCases(
 	ctx context.Context, district, procedure string, at, openedBefore time.Time,
 ) ([]*casefile.Case, error) {

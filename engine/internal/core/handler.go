@@ -159,7 +159,10 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 		event.ParentKey, err = call.ParentKey(ctx, h.Case)
 		return err
 	})
-	return event, errmap.Wrap(err)
+	if err != nil {
+		return view.Event{}, errmap.Wrap(err)
+	}
+	return event, nil
 }
 
 // deliveredEvent builds the event for the last entry of a case, which must have its history and its procedure.
