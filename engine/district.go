@@ -120,19 +120,19 @@ func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, erro
 }
 
 // districtResponse returns the response for one district, and says which of its procedures the caller may open.
-func (c call) districtResponse(ctx context.Context, name string) (doc view.District, err error) {
+func (c call) districtResponse(ctx context.Context, name string) (view.District, error) {
 	district, err := c.District(ctx, name)
 	if err != nil {
-		return doc, err
+		return view.District{}, err
 	}
 	machines, err := c.Districts.Procedures(ctx, district.Organisation())
 	if err != nil {
-		return doc, err
+		return view.District{}, err
 	}
 
 	openingReach, err := c.Rights.Reach(ctx, auth.OpCaseOpen, name)
 	if err != nil {
-		return doc, err
+		return view.District{}, err
 	}
 	mayOpen := func(m *procedure.Machine) bool {
 		if c.IsOperator { // it has no role of its own, and names the officer in each command
@@ -143,7 +143,7 @@ func (c call) districtResponse(ctx context.Context, name string) (doc view.Distr
 	}
 
 	// All callers share the cached response, so its procedures are copied before they are changed.
-	doc = c.CachedResponse(district, machines)
+	doc := c.CachedResponse(district, machines)
 	doc.Procedures = slices.Clone(doc.Procedures)
 	for _, indicator := range district.CaseIndicators() {
 		doc.Findings = append(doc.Findings, view.Choice{Value: indicator.ID, Title: indicator.Title.In(district.Lang)})
@@ -162,10 +162,13 @@ func (c call) districtResponse(ctx context.Context, name string) (doc view.Distr
 	mergedDistricts := append(slices.Clone(doc.Continues), doc.ContinuedBy)
 	doc.Elsewhere, err = c.TitlesElsewhere(ctx, mergedDistricts, boundUnits)
 	if err != nil {
-		return doc, err
+		return view.District{}, err
 	}
 	doc.Planned, err = c.Districts.PlannedDates(ctx, name)
-	return doc, err
+	if err != nil {
+		return view.District{}, err
+	}
+	return doc, nil
 }
 
 // Procedures returns every published version with its latest texts, sorted by procedure and

@@ -140,7 +140,7 @@ func (x executor) doExternal(ctx context.Context, ref string, req *request, refu
 	return x.remindExternal(ctx, ref, req)
 }
 
-// doOwn executes a command on a case that this engine runs.
+// doOwn executes a command on a case that this engine runs. An error after the commit comes with the result.
 func (x executor) doOwn(ctx context.Context, req *request) (Result, error) {
 	// A command with a time of its own moves a virtual clock forward. No background work runs
 	// in between, so the timers of the case's descendants must fire now.
@@ -165,7 +165,7 @@ func (x executor) doOwn(ctx context.Context, req *request) (Result, error) {
 
 	result, err := x.execute(ctx, req)
 	if err != nil {
-		return result, err
+		return Result{}, err
 	}
 
 	// The entry is durable now. Two kinds of entry need a further step here, outside their own journal.
@@ -202,11 +202,14 @@ func (x executor) findCaseToChange(ctx context.Context, ref string) (store.Key, 
 func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.Key, actor string, err error) {
 	key, err = x.Find.OwnCase(ctx, ref, auth.OpCaseShow)
 	if err != nil {
-		return key, "", err
+		return store.Key{}, "", err
 	}
 
 	actor, err = x.Rights.AuthorIn(ctx, key.District)
-	return key, actor, err
+	if err != nil {
+		return store.Key{}, "", err
+	}
+	return key, actor, nil
 }
 
 // prepareBuiltin adds to a request what the decision of its event needs from the store, besides the case.
@@ -489,7 +492,7 @@ func (r *request) lastSeen(ctx context.Context, tx *txn.Txn) (int64, error) {
 
 	hasEntry, err := tx.HasEntry(ctx, r.base)
 	if err != nil {
-		return math.MaxInt64, err
+		return 0, err
 	}
 	if !hasEntry {
 		// A restore may have lost that entry. A number beyond every entry makes the decision refuse the command.

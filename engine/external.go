@@ -17,7 +17,7 @@ import (
 func (c call) externalOptions(ctx context.Context, external *presenter.ExternalCase) ([]view.Option, error) {
 	reach, err := c.Rights.Reach(ctx, auth.OpCaseDo, external.Register.District)
 	if err != nil {
-		return []view.Option{}, err
+		return nil, err
 	}
 
 	// If the caller has no right in the case's district, their id means nobody there, or somebody else.
@@ -104,7 +104,7 @@ func (x executor) remindExternal(ctx context.Context, ref string, req *request) 
 		return []register.Record{register.Evidence(register.ListReminderKind, code, reminder)}, nil
 	}
 	err = x.Districts.AppendEvidence(ctx, external.Register.District, author, newRecords)
-	return result, err
+	return result, err // even after an error, Config.Observe takes the district and the case from the result
 }
 
 // externalResult returns the result of a command on the external case with a code. The code serves as both id and

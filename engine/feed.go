@@ -21,7 +21,8 @@ import (
 // for the beginning), in order. Positions count from 1 in commit order, so a caller that continues
 // from the last one misses nothing. Events have no personal values. A limit below 1 is an
 // ErrInvalid. The entries of confidential cases that are hidden from the caller are omitted, so
-// positions may have gaps. A position that a restore or a failover has lost is an ErrGone.
+// positions may have gaps. A position that a restore or a failover has lost is an ErrGone. If
+// reading fails midway, Feed returns the earlier events together with the error.
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
@@ -134,7 +135,10 @@ func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID
 	if after == nil {
 		return view.FeedID{Epoch: epoch, Position: logEnd}, nil
 	}
-	return view.FeedID{Epoch: epoch, Position: after.Position}, checkFeedID(state, logEnd, *after)
+	if err := checkFeedID(state, logEnd, *after); err != nil {
+		return view.FeedID{}, err
+	}
+	return view.FeedID{Epoch: epoch, Position: after.Position}, nil
 }
 
 // LostError is the cause of an ErrGone: a follower of a log has read entries that no longer exist.

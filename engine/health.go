@@ -44,7 +44,8 @@ type Health struct {
 }
 
 // Health returns the state of the store. It fails if the whole store is unavailable or [Engine.Now] fails. On a real
-// clock, it does not fail merely because some districts do not answer.
+// clock, it does not fail merely because some districts do not answer. An error comes with what was known before
+// it, so that a monitor still gets the counters, such as Commits, while the store is down.
 func (e *Engine) Health(ctx context.Context) (health Health, err error) {
 	status := e.core.Node.Health.Status()
 	health = Health{IsVirtual: e.core.Districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}
@@ -102,10 +103,13 @@ func (e *Engine) undelivered(ctx context.Context) (failed, rejected []view.Parke
 
 	letters, err := e.core.Districts.DeadLetters(ctx, "")
 	_, err = directory.Missing(err) // a district that does not answer is no error
+	if err != nil {
+		return nil, nil, errmap.Wrap(err)
+	}
 	for _, letter := range letters {
 		if subscriptions[letter.Subscription] != nil { // other programs that share the store have letters too
 			rejected = append(rejected, districts.DescribeDeadLetter(letter, e.core.Config.Language))
 		}
 	}
-	return failed, rejected, errmap.Wrap(err)
+	return failed, rejected, nil
 }

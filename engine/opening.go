@@ -106,7 +106,7 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 	}
 	result, err := execute(ctx, req)
 	if err != nil {
-		return result, err
+		return Result{}, err
 	}
 	result.opening = req // for Describe, which looks for likely duplicates
 	return result, nil
@@ -144,7 +144,10 @@ func (x executor) beginOpening(ctx context.Context, req *request, opening *Openi
 	if err != nil {
 		return "", x.requestError(ctx, req, err)
 	}
-	return district, x.checkOtherDesk(ctx, req, empty.Machine, empty.Case)
+	if err := x.checkOtherDesk(ctx, req, empty.Machine, empty.Case); err != nil {
+		return "", err
+	}
+	return district, nil
 }
 
 // openingID returns the id of the case that an opening with a command id opens. An officer who uses one command id

@@ -65,7 +65,7 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 // only what the actor may see, and the response without its cases.
 func (c *Client) beginReassignment(
 	ctx context.Context, asked *Reassignment,
-) (leader *Client, doc view.Reassignment, err error) {
+) (leader *Client, _ view.Reassignment, err error) {
 	// A dry run writes nothing, so it need not be rejected, as a change is, while the clock is not trusted.
 	mode := core.Change
 	if asked.DryRun {
@@ -73,20 +73,20 @@ func (c *Client) beginReassignment(
 	}
 	ctx, call, err := c.begin(ctx, mode)
 	if err != nil {
-		return nil, doc, err
+		return nil, view.Reassignment{}, err
 	}
 
 	district, err := call.Rights.DistrictFor(ctx, auth.OpCaseDo)
 	if err != nil {
-		return nil, doc, err
+		return nil, view.Reassignment{}, err
 	}
 	if !call.IsOperator && asked.Actor != "" && asked.Actor != call.Who.Officer {
-		return nil, doc, errmap.ImpersonationError()
+		return nil, view.Reassignment{}, errmap.ImpersonationError()
 	}
 
 	names, err := call.Districts.DisplayNames(ctx, district)
 	if err != nil {
-		return nil, doc, err
+		return nil, view.Reassignment{}, err
 	}
 	findOfficer := func(typed string) (view.Person, error) {
 		if typed == "" {
@@ -104,7 +104,7 @@ func (c *Client) beginReassignment(
 	if call.IsOperator {
 		actor, err := findOfficer(asked.Actor)
 		if err != nil {
-			return nil, doc, err
+			return nil, view.Reassignment{}, err
 		}
 		request := leader.request()
 		request.Who.Identity = Identity{District: district, Officer: actor.ID, Channel: call.Who.Channel}
@@ -114,14 +114,14 @@ func (c *Client) beginReassignment(
 
 	from, err := findOfficer(asked.From)
 	if err != nil {
-		return nil, doc, err
+		return nil, view.Reassignment{}, err
 	}
 	to, err := findOfficer(asked.To)
 	if err != nil {
-		return nil, doc, err
+		return nil, view.Reassignment{}, err
 	}
 	if from == to {
-		return nil, doc, errs.New(ErrInvalid, "the cases must go to somebody other than their holder")
+		return nil, view.Reassignment{}, errs.New(ErrInvalid, "the cases must go to somebody other than their holder")
 	}
 
 	return leader, view.Reassignment{

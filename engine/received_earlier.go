@@ -78,14 +78,14 @@ type triedReceipt struct {
 func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedReceipt, err error) {
 	empty, err := x.Node.Cases.Peek(ctx, req.target())
 	if err != nil {
-		return tried, x.requestError(ctx, req, err)
+		return triedReceipt{}, x.requestError(ctx, req, err)
 	}
 	machine := empty.Machine
 	tried.request = req.splitOffReceipt(machine)
 
 	described, err := x.Read.DescribeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: machine})
 	if err != nil {
-		return tried, err
+		return triedReceipt{}, err
 	}
 	state := described.Register
 	now := directory.AfterLastRecord(state, req.now)
@@ -113,12 +113,12 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 	receipt := *tried.request
 	if cmd, err := new(receipt).prepare(empty.Case, machine, empty.Calendar); err == nil {
 		if err := checkReceipt(cmd, machine, empty.Calendar); err != nil {
-			return tried, err
+			return triedReceipt{}, err
 		}
 	}
 	options, err := receipt.forms(described)
 	if err != nil {
-		return tried, errmap.Wrap(err)
+		return triedReceipt{}, errmap.Wrap(err)
 	}
 
 	// forms tries a complete form as a command, but does not refuse an incomplete one. A draft, which has no id, may
@@ -133,7 +133,10 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 	}
 	if refusal != nil {
 		// The receipt may have been accepted before its event was switched off.
-		return tried, x.unlessRetry(ctx, tried.request, x.refusalError(ctx, req, machine, refusal))
+		if err := x.unlessRetry(ctx, tried.request, x.refusalError(ctx, req, machine, refusal)); err != nil {
+			return triedReceipt{}, err
+		}
+		return tried, nil
 	}
 
 	tried.preview = described.Options(options)[0].Preview

@@ -16,10 +16,10 @@ import (
 // Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
 // The Warning of an opening names likely duplicates, unless the caller is an applicant.
-func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, err error) {
+func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, error) {
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
 	if err != nil {
-		return doc, err
+		return view.Answer{}, err
 	}
 	if result.isExternal {
 		return call.describeExternal(ctx, &result)
@@ -29,7 +29,7 @@ func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, 
 	call.Rights.ActAs(result.Entry.Actor)
 	after, err := call.caseAfter(ctx, &result)
 	if err != nil {
-		return doc, err
+		return view.Answer{}, err
 	}
 
 	// The command is durable, and must not seem to have failed because a display name cannot be read.
@@ -37,10 +37,10 @@ func (c *Client) Describe(ctx context.Context, result Result) (doc view.Answer, 
 	call.At = after.At // so that a replay, however late, judges what is overdue as the first answer did
 	described, err := call.Read.DescribeFully(ctx, after)
 	if err != nil {
-		return doc, err
+		return view.Answer{}, err
 	}
 
-	doc = view.Answer{Case: described.Summary(), Command: result.Command, Replayed: result.Replayed}
+	doc := view.Answer{Case: described.Summary(), Command: result.Command, Replayed: result.Replayed}
 	// An applicant must learn no officer's name and nothing of other cases, which the notices below may tell.
 	if call.Who.IsApplicant() {
 		doc.Entry = described.ApplicantEntry(&result.Entry)

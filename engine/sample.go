@@ -114,7 +114,10 @@ func (c call) draw(ctx context.Context, district string, query *Query) ([]listin
 	})
 	doc := &view.Sample{Seed: query.Sample.Seed, UpTo: bounds, Among: len(lots)}
 	page, err := c.loadDrawn(ctx, query, lots[:min(len(lots), query.Sample.Size)])
-	return page, doc, err
+	if err != nil {
+		return nil, nil, err
+	}
+	return page, doc, nil
 }
 
 // listedLots returns the lots of a sample without a seal. It finds the cases as any list does.
@@ -154,7 +157,7 @@ func (c call) sealedLots(ctx context.Context, query Query, bounds map[string]int
 		for key := range lengths {
 			ids = append(ids, key.Case.String())
 		}
-		slices.Sort(ids)
+		slices.Sort(ids) // only so that the same query makes the same reads; draw sorts the lots itself
 
 		// A list covers a whole lineage, whose other logs have their own turn.
 		addLot := func(item listing.Item) bool {
