@@ -98,7 +98,7 @@ func (e *Engine) receiveWithinQuota(
 	stored, err := receive(ctx, charged, config.Attachments, config.Random, uploader)
 	if err != nil {
 		own.release(func(other *upload) bool { return other == arriving })
-		return stored, err
+		return Attachment{}, err
 	}
 
 	// With a name, the upload can expire or be found to have been handed in.

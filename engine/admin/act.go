@@ -152,10 +152,12 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 		return errmap.WrapFileError(err)
 	}
 
+	if publishes {
+		x.publish = publish
+	}
 	for _, version := range compiled {
 		x.add(version)
 		if publishes {
-			x.publish = publish
 			x.warnings = append(x.warnings, faultTexts(version.Warnings, x.Lang)...)
 		}
 	}
@@ -418,7 +420,7 @@ func (x *act) errUnfinished(cause error) error {
 }
 
 // describe returns the response. If the act succeeded, the response counts the open cases that remain on the replaced
-// versions.
+// versions. If a count cannot be read, the rest of the response is returned with the error.
 func (x *act) describe(ctx context.Context, succeeded bool) (Rollout, error) {
 	doc := Rollout{
 		IsWithdrawal: x.req.Withdraw,

@@ -103,6 +103,7 @@ var stallAlerts = map[health.Work]view.Alert{
 }
 
 // storedAlerts returns the alerts about the clock, the registers and failed deliveries, and those of the plugins.
+// An error comes with the alerts that could be read, which Alerts still lists.
 func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []view.Alert, err error) {
 	untrusted, err := host.Districts.UntrustedClock(ctx)
 	if err != nil {

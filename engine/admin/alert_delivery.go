@@ -56,7 +56,7 @@ const (
 
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
 // about rejected notifications. There is at most one of each kind for a lineage, the most urgent. An engine without
-// subscriptions delivers nothing, and has no such alerts.
+// subscriptions delivers nothing, and has no such alerts. An error comes with the alerts that could be read.
 func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]view.Alert, error) {
 	subscriptions := host.Node.Subscriptions.All()
 	if len(subscriptions) == 0 {

@@ -66,7 +66,8 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 //
 // It covers the same districts as [Client.Approval], and does nothing if none awaits approval. base is the Base of
 // that response, or "" to approve whatever waits now. The error is [engine.ErrConflict] if something else waits by
-// now. After any other error some districts may be approved; call Approve again for the rest.
+// now. After any other error some districts may be approved; call Approve again for the rest. The error that names
+// districts which did not answer comes with the response for the others.
 func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
@@ -74,11 +75,11 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	}
 	doc, waiting, err := call.approval(checkCtx)
 	if err != nil {
-		return doc, err
+		return Approval{}, err
 	}
 	// If nothing waits, there is nothing to approve by accident, so a repeated call succeeds with its old base.
 	if len(waiting) > 0 && base != "" && base != doc.Base {
-		return doc, errApprovalIsStale()
+		return Approval{}, errApprovalIsStale()
 	}
 
 	// A failure ends the call after its batch. What was approved stays so, and the next call finds the rest waiting.
@@ -96,7 +97,7 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 
 		appends.Wait()
 		if err := errors.Join(failures...); err != nil {
-			return doc, err
+			return Approval{}, err
 		}
 	}
 
@@ -124,7 +125,8 @@ func (c *call) unlessOperatorMisses() error {
 // approvalsAtOnce is how many registers are written at a time. On a server each write waits for the other nodes.
 const approvalsAtOnce = 8
 
-// approval returns the response of [Client.Approval], and the registers of the districts that wait.
+// approval returns the response of [Client.Approval], and the registers of the districts that wait. An error comes
+// with the epochs that were found before it, which already show that the database awaits approval.
 func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.State, err error) {
 	doc.Epochs = []view.Epoch{}
 	districts, err := c.Rights.DistrictsFor(ctx, auth.OpEpochApprove)

@@ -74,8 +74,10 @@ func (c Client) ConfirmClock(
 		}
 	}
 
-	doc := ClockConfirmed{From: untrusted.Trusted, To: untrusted.Seen, Zone: untrusted.Zone}
-	return doc, call.recordConfirmation(ctx, untrusted)
+	if err := call.recordConfirmation(ctx, untrusted); err != nil {
+		return ClockConfirmed{}, err
+	}
+	return ClockConfirmed{From: untrusted.Trusted, To: untrusted.Seen, Zone: untrusted.Zone}, nil
 }
 
 // checkStated checks that the clock is untrusted, that the stated time agrees with the system clock, and that no entry

@@ -189,7 +189,7 @@ func (c *call) coverageOf(
 		district := &covered[i]
 		run := district.Run(name)
 		if err := c.addOpenCases(ctx, open, district, versions); err != nil {
-			return doc, err
+			return ProcedureCoverage{}, err
 		}
 		for _, version := range run.ReportedWithdrawn(latest.Version) {
 			withdrawn[version] = true
@@ -207,7 +207,7 @@ func (c *call) coverageOf(
 		if run.Tightened != nil { // only then, because compiling a province's catalogue takes seconds
 			machine, err := c.Node.Machines.Get(ctx, row.RulesHash)
 			if err != nil {
-				return doc, errmap.Wrap(err)
+				return ProcedureCoverage{}, errmap.Wrap(err)
 			}
 			row.Allowances = presenter.Allowances(machine, run.Tightened, c.Lang)
 		}

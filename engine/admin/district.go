@@ -123,38 +123,41 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 // value that it replaced. Unless the client asks about another time, the response also lists the district's plans.
 //
 // The caller needs [auth.OpDistrictHistory].
-func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, err error) {
+func (c Client) DistrictHistory(ctx context.Context) (view.RegisterHistory, error) {
 	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
-		return doc, err
+		return view.RegisterHistory{}, err
 	}
 	name, err := call.Rights.DistrictFor(ctx, auth.OpDistrictHistory)
 	if err != nil {
-		return doc, err
+		return view.RegisterHistory{}, err
 	}
 
 	district, err := call.District(ctx, name)
 	if err != nil {
-		return doc, err
+		return view.RegisterHistory{}, err
 	}
 	procedures, err := call.Districts.Procedures(ctx, district.Organisation())
 	if err != nil {
-		return doc, err
+		return view.RegisterHistory{}, err
 	}
 	changes, err := call.Districts.RegisterChanges(ctx, name)
 	if err != nil {
-		return doc, err
+		return view.RegisterHistory{}, err
 	}
 
-	doc, err = call.History(ctx, district, changes, procedures)
+	doc, err := call.History(ctx, district, changes, procedures)
 	if err != nil {
-		return doc, err
+		return view.RegisterHistory{}, err
 	}
 	if call.IsRewound() { // plans leave no history
 		return doc, nil
 	}
 	doc.Plans, err = call.describePlans(ctx, district)
-	return doc, err
+	if err != nil {
+		return view.RegisterHistory{}, err
+	}
+	return doc, nil
 }
 
 // loadDistrict is [Client.LoadDistrict] with the further options that [Client.SetStaff] needs.
@@ -190,9 +193,12 @@ func (c Client) loadDistrict(ctx context.Context, file engine.File, opts distric
 	}
 
 	doc, err := call.describeLoad(ctx, &loaded, opts.On)
+	if err != nil {
+		return LoadResult{}, err
+	}
 	doc.DryRun = opts.DryRun
 	doc.ConfidentialNoLongerLate = confidential
-	return LoadResult{Districts: []LoadedDistrict{doc}}, err
+	return LoadResult{Districts: []LoadedDistrict{doc}}, nil
 }
 
 // countConfidentialLifts returns the number of confidential cases that meet a time limit which they had missed.
@@ -291,17 +297,21 @@ func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on ca
 		loaded.Previewed.Lang = lang
 		c.Assume(loaded.Previewed)
 	}
+	// The district is read inside the loop, so that a file which affects no case does not need it.
 	for i := range loaded.Adjusted {
 		district, err := c.District(ctx, loaded.District)
 		if err != nil {
-			return doc, err
+			return LoadedDistrict{}, err
 		}
 		doc.addAdjustment(district, &loaded.Adjusted[i])
 	}
 
 	planned, err := c.Districts.PlannedDates(ctx, loaded.District)
+	if err != nil {
+		return LoadedDistrict{}, err
+	}
 	doc.Planned = planned
-	return doc, err
+	return doc, nil
 }
 
 // addAdjustment lists a case under each effect that the file has on it.

@@ -18,14 +18,15 @@ import (
 // child cases; see misfits for what counts. Such a part would be cancelled. A withdrawal is only warned of that,
 // because it may be urgent.
 func (x *act) checkParts(ctx context.Context) error {
+	// Adopting a calendar changes no version.
+	if x.req.Calendar != nil {
+		return nil
+	}
+
 	// Only a procedure whose definition has "opens" can be a parent.
 	rulesHashes, err := x.Node.Machines.Mentioning(ctx, "opens")
 	if err != nil {
 		return errmap.Wrap(err)
-	}
-	// Adopting a calendar changes no version.
-	if x.req.Calendar != nil {
-		return nil
 	}
 
 	check := partCheck{act: x, fits: map[[2]string]bool{}}

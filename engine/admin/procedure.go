@@ -24,7 +24,8 @@ import (
 //
 // The caller needs [auth.OpProcedurePublish] in every district. The error is [engine.ErrInvalid] if the files have
 // errors, all of which it carries as a [*source.Error]. It is also ErrInvalid if two files have the same version, or if
-// the store has the version with another rules hash (C40).
+// the store has the version with another rules hash (C40). If the procedures are published but the catalogue cannot be
+// read, the error comes with their Warnings.
 func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
 	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {

@@ -43,7 +43,7 @@ func (c Client) SetStaff(ctx context.Context, staff Staff) (doc LoadResult, err 
 	// The calls below begin again for themselves. This one refuses a view of another time before the district's file
 	// is read.
 	if _, _, err := c.begin(ctx, core.Change); err != nil {
-		return doc, err
+		return LoadResult{}, err
 	}
 
 	// The file is generated, so loading it must not bring in this engine's edition of the calendar or the indicators.

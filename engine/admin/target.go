@@ -189,7 +189,7 @@ func (r *rollout) rewriteForWithdrawal(ctx context.Context, t *target, plan dist
 		// The plan must not return to the version that is being withdrawn.
 		earlier, err := r.versionBefore(ctx, t)
 		if err != nil {
-			return plan, err
+			return districts.Plan{}, err
 		}
 		adoption.To = earlier
 		r.warnOfReturn(t, earlier)

@@ -22,9 +22,9 @@ import (
 
 // Trial returns an engine in which the client's district runs the draft of a procedure, so that the draft can be tried
 // with invented cases before it is published. The engine works in scratch, which must be empty and have a virtual
-// clock. That clock starts at the district's last change. Nothing is written to the client's store, and the trial
-// sends, logs and reports nothing: it is a copy that is never approved, so it calls no handler or worker either. The
-// same commands at the same times give the same ids and numbers.
+// clock. That clock starts at the last change of the district, or of another whose units it binds, whichever is later.
+// Nothing is written to the client's store. The trial sends, logs and reports nothing, and calls no handler or worker.
+// The same commands at the same times give the same ids and numbers.
 //
 // The trial has the district's officers, posts and calendar, with these exceptions:
 //
@@ -75,7 +75,10 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 	if err != nil {
 		return nil, err
 	}
-	return sandbox, trial.putInForce(ctx, district, version.Machine)
+	if err := trial.putInForce(ctx, district, version.Machine); err != nil {
+		return nil, err
+	}
+	return sandbox, nil
 }
 
 // openSandbox opens an engine for invented cases in a scratch store. It decides as the call's engine does, but has no

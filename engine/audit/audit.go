@@ -41,7 +41,7 @@ type CaseAudit struct {
 func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
-		return doc, err
+		return CaseAudit{}, err
 	}
 	if ref != "" {
 		return call.auditCase(ctx, ref)
@@ -49,41 +49,44 @@ func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error
 
 	scope, err := call.scope(ctx)
 	if err != nil {
-		return doc, err
+		return CaseAudit{}, err
 	}
 	source, err := scope.source(ctx, call.Source)
 	if err != nil {
-		return doc, err
+		return CaseAudit{}, err
 	}
 
 	doc.Audit, err = replay.Audit(source, nil)
-	return doc, errmap.Wrap(err)
+	if err != nil {
+		return CaseAudit{}, errmap.Wrap(err)
+	}
+	return doc, nil
 }
 
 // auditCase audits one case, and adds the hashes of its entries to the response.
 func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err error) {
 	key, err := c.Find.OwnCase(ctx, ref, auth.OpAudit)
 	if err != nil {
-		return doc, err
+		return CaseAudit{}, err
 	}
 	source, err := newSource(ctx, c.Source, []string{key.District})
 	if err != nil {
-		return doc, err
+		return CaseAudit{}, err
 	}
 	source.machines = c.Node.Machines // spares compiling the store's procedures again for a single case
 
 	row, err := c.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
-		return doc, errmap.NotFound(err, errmap.NoCase(ref))
+		return CaseAudit{}, errmap.NotFound(err, errmap.NoCase(ref))
 	}
 	// The source was made for the case's district alone, so live[0] is where that district's log and register end.
 	if doc.Audit, err = replay.AuditCase(source, source.live[0], &row); err != nil {
-		return doc, errmap.Wrap(err)
+		return CaseAudit{}, errmap.Wrap(err)
 	}
 
 	for rec, err := range c.Store.Journal(ctx, key.District, key.Case, 0) {
 		if err != nil {
-			return doc, errmap.Wrap(err)
+			return CaseAudit{}, errmap.Wrap(err)
 		}
 		doc.Hashes = append(doc.Hashes, hex.EncodeToString(rec.Hash[:]))
 	}
@@ -140,7 +143,7 @@ func Sealed(
 	}
 	result, err := replay.Audit(source, seals)
 	if err != nil {
-		return result, errmap.Wrap(err)
+		return view.Audit{}, errmap.Wrap(err)
 	}
 	// A second audit is only for a discrepancy that a concurrent write could explain. Damage, and sealed history that
 	// a restore has lost (IsLost), are final.
@@ -151,7 +154,7 @@ func Sealed(
 	// A concurrent write may have caused the discrepancy. If there was one, audit again as a store that is in use.
 	after, err := readProgress(ctx, db)
 	if err != nil {
-		return result, errmap.Wrap(err)
+		return view.Audit{}, errmap.Wrap(err)
 	}
 	if reflect.DeepEqual(before, after) {
 		return result, nil
@@ -159,7 +162,7 @@ func Sealed(
 
 	source.live = after.logs
 	if result, err = replay.Audit(source, seals); err != nil {
-		return result, errmap.Wrap(err)
+		return view.Audit{}, errmap.Wrap(err)
 	}
 	// The verdict was worded before InUse was set, and would claim more than this audit has checked.
 	result.InUse = true

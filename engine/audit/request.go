@@ -78,8 +78,10 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	}
 
 	job := storedJob{Scope: scope, Epochs: epochs, AuditJob: AuditJob{State: AuditQueued, RequestedAt: now}}
-	err = kv.AuditQueue.Put(ctx, call.Store, kv.WholeStore, scope.name(), job)
-	return job.AuditJob, errmap.Wrap(err)
+	if err := kv.AuditQueue.Put(ctx, call.Store, kv.WholeStore, scope.name(), job); err != nil {
+		return AuditJob{}, errmap.Wrap(err)
+	}
+	return job.AuditJob, nil
 }
 
 // Latest returns the progress or the result of the audit that was last requested for the client's district. The audits

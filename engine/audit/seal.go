@@ -72,26 +72,29 @@ func (s *Sealer) Logs(ctx context.Context) (SealedLogs, error) {
 //
 // Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, its cost does not grow with
 // the log. It returns [engine.ErrNotFound] if the district is unknown.
-func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (doc Seal, err error) {
+func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (Seal, error) {
 	// Wait for the slot, which keeps anonymous callers from occupying every processor. Unlike a mutex, it lets a caller
 	// who has given up stop waiting.
 	select {
 	case s.slot <- struct{}{}:
 		defer func() { <-s.slot }()
 	case <-ctx.Done():
-		return doc, errmap.Wrap(ctx.Err())
+		return Seal{}, errmap.Wrap(ctx.Err())
 	}
 
 	trees, isAuditCopy, err := s.host.Districts.Trees(ctx, district)
 	if err != nil {
-		return doc, err
+		return Seal{}, err
 	}
 	made, err := trees.Seal(ctx, isAuditCopy)
 	if err != nil {
-		return doc, errmap.Wrap(err)
+		return Seal{}, errmap.Wrap(err)
 	}
 
 	proof, err := trees.ProveSince(since.Entries, since.Records)
+	if err != nil {
+		return Seal{}, errmap.Wrap(err)
+	}
 	return Seal{
 		District:      made.District,
 		SealSizes:     SealSizes{Entries: made.Log.N, Records: made.Register.N},
@@ -101,5 +104,5 @@ func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (do
 		Signed:        made.Text,
 		Proof:         proof.Log,
 		RegisterProof: proof.Register,
-	}, errmap.Wrap(err)
+	}, nil
 }

@@ -72,7 +72,7 @@ func Restore(
 	result, begun, err := storecopy.Restore(ctx, host.Node, from.Node, logs, opts)
 	// copyError knows this error too, but cannot compare the two stores to tell the operator what to do next.
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
-		return result, nil, explainOccupied(ctx, host, backup, occupied)
+		return Result{}, nil, explainOccupied(ctx, host, backup, occupied)
 	}
 
 	// Epochs can come with an error, if a step after the commit has failed.
@@ -130,7 +130,8 @@ func checkClockKind(ctx context.Context, host, from *core.Engine, logs []string)
 // Naming a district that has left for another database reopens it. That cancels the transfer, and the work that was
 // done in the other database is lost.
 //
-// The error is [engine.ErrNotFound] if the district is unknown.
+// The error is [engine.ErrNotFound] if the district is unknown. Any error comes with the epochs that were begun before
+// it, because those stand.
 func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs, error) {
 	host := core.Unwrap(e)
 	begun := Epochs{Epochs: []view.Epoch{}}

@@ -20,7 +20,7 @@ func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time,
 
 	end, err := c.count(l, max(l.N, 1), start, pauses, true) // the N of SameDay may be 0, which means 1
 	if err != nil {
-		return time.Time{}, end.provisional, err
+		return time.Time{}, false, err
 	}
 	return c.toInstant(end)
 }
@@ -120,8 +120,11 @@ func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Paus
 	default: // WorkingDay or SameDay
 		end, err = c.countOpenDays(base, units, pauses)
 	}
+	if err != nil {
+		return result{}, err
+	}
 	end.provisional = end.provisional || isBaseProvisional
-	return end, err
+	return end, nil
 }
 
 // baseDate returns the date after which counting begins. That is normally the start's

@@ -182,18 +182,18 @@ func ParseMicros(s string, z Zone) (micros int64, ok bool) {
 // and "z" may be in lower case, and a space may separate the date from the time.
 func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 	if len(s) < len("2026-03-02T08:30") || !strings.ContainsRune("Tt ", rune(s[10])) {
-		return 0, z, false
+		return 0, Zone{}, false
 	}
 
 	date, isDate := ParseDate(s[:10])
 	minutes, isTime := parseClock(s[11:16])
 	// parseClock accepts 24:00, which ends a session but is not the time of an instant.
 	if !isDate || !isTime || minutes == minutesPerDay {
-		return 0, z, false
+		return 0, Zone{}, false
 	}
 	micros, suffix, ok := parseSeconds(s[16:])
 	if !ok {
-		return 0, z, false
+		return 0, Zone{}, false
 	}
 	local = int64(date)*day + int64(minutes)*minute + micros
 
@@ -205,7 +205,7 @@ func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 	}
 	offset, ok := ParseOffset(suffix)
 	if !ok {
-		return 0, z, false
+		return 0, Zone{}, false
 	}
 	return local, offset.Zone(), true
 }

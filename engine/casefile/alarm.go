@@ -71,7 +71,7 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	}
 
 	if err := offerTimer(&d.c.Visit, state.WarnAt); err != nil {
-		return first, err
+		return alarm{}, err
 	}
 	for i := range d.c.Clocks {
 		clock := &d.c.Clocks[i]
@@ -79,7 +79,7 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 			continue
 		}
 		if err := offerTimer(clock, d.m.Clock(clock.Name).WarnAt); err != nil {
-			return first, err
+			return alarm{}, err
 		}
 	}
 
@@ -98,8 +98,10 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 		d.offer(&first, alarm{at: d.c.fold.notBefore, rank: rankSupplied})
 	}
 
-	err := d.offerMoveAlarms(&first, state)
-	return first, err
+	if err := d.offerMoveAlarms(&first, state); err != nil {
+		return alarm{}, err
+	}
+	return first, nil
 }
 
 // offer replaces first by a if a is earlier. No alarm takes effect before
