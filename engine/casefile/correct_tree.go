@@ -98,6 +98,12 @@ func (d *decider) takePassed(now time.Time) error {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventCorrect)
 	}
 
+	isRepeated := passed.Seq <= lastArrived
+	// An ended case is not updated, because only its own head can correct what it issued.
+	if d.c.Ended() || isRepeated {
+		return nil
+	}
+
 	// Keep what replaces something that the case has. A relative may also add what it had omitted, if the
 	// procedure declares it, but a child only after its answer has arrived.
 	mayAdd := child == nil || child.EndState != ""
@@ -109,10 +115,7 @@ func (d *decider) takePassed(now time.Time) error {
 		adds := mayAdd && d.m.Document(doc.Name) != nil
 		return !adds && findDocument(d.c.Documents, doc.Name) == nil
 	})
-
-	isRepeated := passed.Seq <= lastArrived
-	// An ended case is not updated, because only its own head can correct what it issued.
-	if d.c.Ended() || isRepeated || len(data)+len(documents) == 0 {
+	if len(data)+len(documents) == 0 {
 		return nil
 	}
 

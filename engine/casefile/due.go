@@ -26,7 +26,7 @@ type dueDates struct {
 func (d *decider) recount(t *Timer, state string) (dates dueDates, err error) {
 	dates.due, err = d.timerDue(t)
 	if err != nil {
-		return dates, err
+		return dueDates{}, err
 	}
 
 	dates.first = t.FirstDue
@@ -38,12 +38,15 @@ func (d *decider) recount(t *Timer, state string) (dates dueDates, err error) {
 	if firstLimit != (procedure.Limit{}) {
 		dates.first, err = d.limitDue(firstLimit, t.FirstStarted, nil)
 		if err != nil {
-			return dates, err
+			return dueDates{}, err
 		}
 	}
 
 	dates.target, err = d.limitDue(d.tightenedLimit(t, state), t.Started, t.countedPauses())
-	return dates, err
+	if err != nil {
+		return dueDates{}, err
+	}
+	return dates, nil
 }
 
 // timerDue is the part of recount that needs no procedure, and so also serves past limits.

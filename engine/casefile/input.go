@@ -398,7 +398,7 @@ func parseInput(f *procedure.Field, in *Input) (Datum, bool) {
 func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 	value := procedure.Value{Type: field.Type}
 	if text == "" || len(text) > maxTextBytes || !utf8.ValidString(text) {
-		return value, false
+		return procedure.Value{}, false
 	}
 
 	ok := true
@@ -406,7 +406,7 @@ func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 	case procedure.Integer, procedure.Money:
 		n, err := strconv.ParseInt(text, 10, 64)
 		if err != nil {
-			return value, false
+			return procedure.Value{}, false
 		}
 		value.Int = n
 		// "+1" and "01" are refused only for strictness. Their value is clear, and a replay does not need the check:
@@ -432,7 +432,7 @@ func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 	case procedure.Instant:
 		at, err := time.Parse(time.RFC3339Nano, text)
 		if err != nil {
-			return value, false
+			return procedure.Value{}, false
 		}
 		value.Time = calendar.Truncate(at)
 	case procedure.Enum:
@@ -441,5 +441,8 @@ func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 	default:
 		value.Text = text
 	}
-	return value, ok
+	if !ok {
+		return procedure.Value{}, false
+	}
+	return value, true
 }

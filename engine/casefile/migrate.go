@@ -216,7 +216,7 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 
 	index, newBase, err := d.migratedBaseLimit(timer, was)
 	if err != nil {
-		return kept, err
+		return TimerChange{}, err
 	}
 	change := kept
 	change.LimitIndex = index
@@ -230,7 +230,7 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 	isCountable := newBase.Unit != 0 && oldBase.Until == ""
 	isExtended := timer.Limit != oldBase
 	if !isCountable || (isExtended && newBase.Unit != oldBase.Unit) {
-		return kept, d.refuseMigration("clock", textOtherKindOfLimit(d.timerTitle(timer.Name)))
+		return TimerChange{}, d.refuseMigration("clock", textOtherKindOfLimit(d.timerTitle(timer.Name)))
 	}
 	change.Limit = newBase
 	change.Limit.N += timer.Limit.N - oldBase.N
@@ -238,11 +238,11 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 	// The limits are compared without pauses, because an open pause could leave both without a due date.
 	oldDue, err := d.limitDue(timer.Limit, timer.Started, nil)
 	if err != nil {
-		return kept, err
+		return TimerChange{}, err
 	}
 	newDue, err := d.limitDue(change.Limit, timer.Started, nil)
 	if err != nil {
-		return kept, err
+		return TimerChange{}, err
 	}
 	isApplicantsWait := timer.Name == procedure.VisitClock && d.c.Wait == procedure.WaitsForApplicant
 	if isApplicantsWait && isLater(oldDue, newDue) { // an applicant keeps the time that they were given
@@ -251,8 +251,11 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 	change.Later = isLater(newDue, oldDue)
 
 	dates, err := d.recountMigrated(timer, &change)
+	if err != nil {
+		return TimerChange{}, err
+	}
 	change.Due = dates.due
-	return change, err
+	return change, nil
 }
 
 // migratedBaseLimit returns the limit that the new version chooses for a timer, without extensions, and its index.

@@ -209,10 +209,12 @@ func (d *decider) refuseWithNames(code Code, reason reasonFunc, names ...string)
 // listAllowed adds to a refusal what the actor may do instead. The actor Engine means anybody: it stands for a caller
 // who has no part in the case, such as an administrator who migrates it, and would be authorised for no option.
 func (d *decider) listAllowed(r *Refusal, now time.Time) {
-	sender := Command{Actor: d.cmd.Actor, For: d.cmd.For, IsUnwitnessed: d.cmd.IsUnwitnessed, Tasks: d.cmd.Tasks}
-	options := optionsFor(d.m, d.org, d.c, sender, now)
+	var options []Option
 	if d.cmd.Actor == Engine {
 		options = Options(d.m, d.view, d.c, now)
+	} else {
+		sender := Command{Actor: d.cmd.Actor, For: d.cmd.For, IsUnwitnessed: d.cmd.IsUnwitnessed, Tasks: d.cmd.Tasks}
+		options = optionsFor(d.m, d.org, d.c, sender, now)
 	}
 	// A move that must wait for a period to run out, or a disabled command, would only lead to another refusal.
 	options = slices.DeleteFunc(options, func(o Option) bool { return o.Move != nil && d.mustWait(o.Move, now) })

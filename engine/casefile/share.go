@@ -8,18 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// allowedOf returns the working minutes that a share of the total gives a step which begins at start. Any other limit
-// is returned as it is. total is the procedure's clock as it is at start. A share is a row of the published table
+// allowedOf returns the working minutes that a share of the total gives a step which begins at start. limit must be a
+// share, and total is the procedure's clock as it is at start. A share is a row of the published table
 // that divides the total among the steps; see [procedure.Limit].
 //
 // If the total holds fewer office hours than the rows add up to, each row with a time shrinks in that proportion,
 // rounded down to a minute, so that the rows fit into the total. A row without a time gets what is left of the total
 // or, if not a minute is left, as much as the total was published with. A share gives at least one minute.
 func (d *decider) allowedOf(limit procedure.Limit, total *Timer, start time.Time) procedure.Limit {
-	if !limit.IsShare() {
-		return limit
-	}
-
 	minutes := limit.PublishedMinutes(total.Limit)
 	switch {
 	case !total.Active || total.Due.IsZero():
