@@ -150,8 +150,10 @@ func (svc *Service) RecordAdoptions(
 		}
 	}
 
-	err = svc.correctCases(ctx, &loaded)
-	return loaded.Adjusted, err
+	if err := svc.correctCases(ctx, &loaded); err != nil {
+		return nil, err
+	}
+	return loaded.Adjusted, nil
 }
 
 // recordsForVersions returns the records with which a register adopts versions of procedures. It returns ErrInvalid

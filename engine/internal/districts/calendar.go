@@ -19,7 +19,7 @@ import (
 func RebasedCalendar(district *register.State, data *calendar.Data) (*calendar.Calendar, keptOverrides, error) {
 	kept, err := overridesOf(district)
 	if err != nil {
-		return nil, kept, err
+		return nil, keptOverrides{}, err
 	}
 	return withOverrides(data, kept.Overrides)
 }

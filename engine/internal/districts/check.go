@@ -90,8 +90,11 @@ func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOp
 		return nil, err
 	}
 	stranded, err := orgs.strandedCaseWarnings(file.Name, checked.File, procedures.older)
+	if err != nil {
+		return nil, err
+	}
 	checked.warnings = append(checked.warnings, stranded...)
-	return checked, err
+	return checked, nil
 }
 
 // fileProcedures are the procedure versions against which the roles of a district file are checked.
@@ -109,13 +112,13 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 	overruled := o.chooseVersions(file.DistrictFile, beside, file.opts.IsAlone)
 	file.machines, file.publish, err = o.service.compileProcedures(o.ctx, file.File, beside)
 	if err != nil {
-		return found, errmap.WrapFileError(err)
+		return fileProcedures{}, errmap.WrapFileError(err)
 	}
 
 	// A file may also fill the roles of versions that it does not run.
 	found.older, err = o.olderVersions(file.File)
 	if err != nil {
-		return found, errmap.Wrap(err)
+		return fileProcedures{}, errmap.Wrap(err)
 	}
 	known := slices.Clone(found.older)
 	for _, published := range file.machines {
@@ -123,7 +126,7 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 	}
 	found.awaited, err = o.awaitedProcedures(file.File, known)
 	if err != nil {
-		return found, errmap.Wrap(err)
+		return fileProcedures{}, errmap.Wrap(err)
 	}
 
 	latest := o.service.newLatestVersions(o.ctx)
@@ -138,9 +141,12 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 
 	// The store's errors come first, because a failed lookup looks to Check like a fault of the file.
 	if err := errors.Join(latest.err, o.err); err != nil {
-		return found, errmap.Wrap(err)
+		return fileProcedures{}, errmap.Wrap(err)
 	}
-	return found, errmap.WrapFileError(file.warnings.Err())
+	if err := file.warnings.Err(); err != nil {
+		return fileProcedures{}, errmap.WrapFileError(err)
+	}
+	return found, nil
 }
 
 // checkAuthor replaces the name of a file's author with their id. It then checks the changes that depend on who makes

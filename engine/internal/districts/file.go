@@ -130,7 +130,10 @@ func (svc *Service) fileOf(
 			addSucceeded(file, continued, org)
 		}
 	}
-	return file, errmap.Wrap(orgs.err)
+	if orgs.err != nil {
+		return nil, errmap.Wrap(orgs.err)
+	}
+	return file, nil
 }
 
 // addSucceeded adds to the units of a file those predecessors that only the register of a continued district

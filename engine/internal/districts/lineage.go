@@ -193,7 +193,7 @@ func (svc *Service) LogsOfEach(ctx context.Context, districts []string) (logs []
 	logs = make([][]string, len(districts))
 	for i, district := range districts {
 		if logs[i], err = svc.Logs(ctx, district); err != nil {
-			return logs, err
+			return nil, err
 		}
 	}
 	return logs, nil

@@ -235,17 +235,17 @@ type listedApplicants map[int][2]string
 func decodeList(item *store.Item, erased map[string]bool) (list List, stored register.StoredList, err error) {
 	stored, err = register.UnpackList(item.Value)
 	if err != nil {
-		return list, stored, errmap.Wrap(item.Unreadable(err))
+		return List{}, register.StoredList{}, errmap.Wrap(item.Unreadable(err))
 	}
 	list, err = DecodePublic(stored)
 	if err != nil {
-		return list, stored, errmap.Wrap(item.Unreadable(err))
+		return List{}, register.StoredList{}, errmap.Wrap(item.Unreadable(err))
 	}
 
 	var applicants listedApplicants
 	if len(stored.Personal) > 0 { // empty if the list named no applicant, or all were pruned
 		if err := json.Unmarshal(stored.Personal, &applicants); err != nil {
-			return list, stored, errmap.Wrap(item.Unreadable(err))
+			return List{}, register.StoredList{}, errmap.Wrap(item.Unreadable(err))
 		}
 	}
 

@@ -1,7 +1,6 @@
 package districts
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -93,12 +92,15 @@ func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions
 	} else {
 		loaded, err = svc.loadNow(ctx, file, opts, now)
 	}
+	if err != nil {
+		return Loaded{}, err
+	}
 
 	// Districts that are loaded together may bind each other's units, and one of them has to come first. It is not
 	// warned that the others are missing.
 	isExpected := func(w source.Fault) bool { return slices.Contains(opts.Alongside, w.MissingDistrict()) }
 	loaded.Warnings = slices.DeleteFunc(append(rebaseWarnings, loaded.Warnings...), isExpected)
-	return loaded, err
+	return loaded, nil
 }
 
 // loadNow records a file and reviews the district's plans or, in a dry run, previews the file. Either way it then warns
@@ -117,20 +119,22 @@ func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOpti
 	if opts.DryRun {
 		loaded, err = svc.preview(ctx, checked)
 		if err != nil {
-			return loaded, err
+			return Loaded{}, err
 		}
 	} else {
 		loaded, err = svc.record(ctx, checked)
 		if err != nil {
-			return loaded, err
+			return Loaded{}, err
 		}
 		if err := svc.reviewPlans(ctx, &loaded, now); err != nil {
-			return loaded, err
+			return Loaded{}, err
 		}
 	}
 
-	err = svc.previewPlans(ctx, &loaded, before, checked.File, nil, now)
-	return loaded, err
+	if err := svc.previewPlans(ctx, &loaded, before, checked.File, nil, now); err != nil {
+		return Loaded{}, err
+	}
+	return loaded, nil
 }
 
 // record publishes the procedures of a checked file, and records the file in the registers of its district and of the
@@ -143,7 +147,7 @@ func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loade
 	loaded = file.result()
 	loaded.registerUpdate, err = svc.recordFile(ctx, file.File, file, file.opts.Position)
 	if err != nil {
-		return loaded, err
+		return Loaded{}, err
 	}
 
 	// Each register has a transaction of its own. If this is interrupted, the next load writes the rest. The position
@@ -152,27 +156,32 @@ func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loade
 	for _, continued := range file.Continues {
 		before := orgs.find(continued)
 		if orgs.err != nil {
-			return loaded, errmap.Wrap(orgs.err)
+			return Loaded{}, errmap.Wrap(orgs.err)
 		}
 		update, err := svc.recordFile(ctx, file.ForContinued(continued, before), file, 0)
-		loaded.Continued = append(loaded.Continued, update)
 		if err != nil {
-			return loaded, err
+			return Loaded{}, err
 		}
+		loaded.Continued = append(loaded.Continued, update)
 	}
 	if err := orgs.redirectOthers(file.File, file.opts.By); err != nil {
-		return loaded, err
+		return Loaded{}, err
 	}
 
-	withdrawn, withdrawnErr := svc.withdrawalWarnings(ctx, file.DistrictFile, file.before)
-	heldUp, heldUpErr := svc.scheduleWarnings(ctx, file.DistrictFile)
+	withdrawn, err := svc.withdrawalWarnings(ctx, file.DistrictFile, file.before)
+	if err != nil {
+		return Loaded{}, err
+	}
+	heldUp, err := svc.scheduleWarnings(ctx, file.DistrictFile)
+	if err != nil {
+		return Loaded{}, err
+	}
 	loaded.Warnings = slices.Concat(loaded.Warnings, withdrawn, heldUp)
-	if err := cmp.Or(withdrawnErr, heldUpErr); err != nil {
-		return loaded, err
-	}
 
-	err = svc.correctCases(ctx, &loaded)
-	return loaded, err
+	if err := svc.correctCases(ctx, &loaded); err != nil {
+		return Loaded{}, err
+	}
+	return loaded, nil
 }
 
 // recordFile appends the differences between a file and its district's register. It stores the names that the file

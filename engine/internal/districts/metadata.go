@@ -15,7 +15,8 @@ import (
 // registers of the few that matter.
 
 // ListMetadata returns the metadata of those districts that exist at the service's time, in the same order. For a time
-// in the past, it reads the registers that have changed since then.
+// in the past, it reads the registers that have changed since then. For the present, an error comes with the metadata
+// that could be read.
 func (svc *Service) ListMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
 	if svc.Present == nil {
 		all, err := svc.Node.Districts.ListMetadata(ctx, districts)
@@ -83,7 +84,7 @@ func (svc *Service) LogsWithCode(
 	return func() ([]string, error) {
 		names, err := logs()
 		if err != nil {
-			return names, err
+			return nil, err
 		}
 		if len(names) <= directory.FewDistricts { // so few can be searched one by one, without reading their metadata
 			return names, nil
@@ -94,8 +95,11 @@ func (svc *Service) LogsWithCode(
 			return nil, errmap.Wrap(err)
 		}
 		all, err := svc.ListMetadata(ctx, districts)
+		if err != nil {
+			return nil, err
+		}
 		lacksCode := func(meta *register.Metadata) bool { return !slices.ContainsFunc(meta.Codes, fits) }
-		return DistrictsOf(slices.DeleteFunc(all, lacksCode)), err
+		return DistrictsOf(slices.DeleteFunc(all, lacksCode)), nil
 	}
 }
 

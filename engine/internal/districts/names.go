@@ -98,14 +98,17 @@ func (svc *Service) appendWithNames(
 
 	update, err := svc.AppendToRegister(ctx, district, changesWithNames)
 	if err != nil {
-		return update, err
+		return registerUpdate{}, err
 	}
 
 	// The hooks' items, such as security alerts, are stored with the names. The plugins are woken after that write.
 	if len(hookItems) > 0 {
 		defer hooks.Wake(district)
 	}
-	return update, svc.putNames(ctx, district, append(nameItems, hookItems...))
+	if err := svc.putNames(ctx, district, append(nameItems, hookItems...)); err != nil {
+		return registerUpdate{}, err
+	}
+	return update, nil
 }
 
 // ForgetOfficer erases an officer's names, login and other personal values in a district, in the districts that it

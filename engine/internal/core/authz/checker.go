@@ -198,12 +198,15 @@ func (c *Checker) Allowed(ctx context.Context, op auth.Operation, districts []st
 // or, if it has none, all in which they may.
 func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string, error) {
 	if district := c.Within; district != "" {
-		return []string{district}, c.Check(ctx, op, district, "")
+		if err := c.Check(ctx, op, district, ""); err != nil {
+			return nil, err
+		}
+		return []string{district}, nil
 	}
 
 	inScope, err := c.DistrictsInScope(ctx)
 	if err != nil {
-		return inScope, err
+		return nil, err
 	}
 	allowed, err := c.Allowed(ctx, op, inScope)
 	if err != nil {
@@ -222,7 +225,8 @@ func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string
 	return nil, c.Check(ctx, op, c.Who.District, "")
 }
 
-// DistrictFor returns the one district that a call is about, if the caller may perform op there.
+// DistrictFor returns the one district that a call is about, if the caller may perform op there. It returns the
+// district with an ErrDenied too, because the caller may still act there as the desk of another district.
 func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, error) {
 	district, err := c.OneDistrict(ctx)
 	if err != nil {
@@ -236,7 +240,7 @@ func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, e
 func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	districts, err := c.DistrictsFor(ctx, auth.OpReport)
 	if err != nil {
-		return districts, err
+		return nil, err
 	}
 	if c.Within == "" { // DistrictsFor has listed the districts as they were at that date
 		return districts, nil
@@ -244,7 +248,7 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 
 	logs, err := c.Districts.Logs(ctx, c.Within)
 	if err != nil {
-		return districts, err
+		return nil, err
 	}
 	// Logs puts the district itself first. For a date before it existed, it returns its predecessors, if it has any.
 	if existedThen := logs[0] == c.Within; existedThen {
@@ -309,7 +313,7 @@ func (c *Checker) AuthorIn(ctx context.Context, district string) (string, error)
 	who := c.Who
 	belongs, err := c.BelongsTo(ctx, district)
 	if err != nil {
-		return who.Officer, err
+		return "", err
 	}
 	if !belongs {
 		return who.District + ":" + who.Officer, nil // their plain id could name someone else there

@@ -59,16 +59,22 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 	// The rules for desks and confidential cases below are for people. isServed is false for a confidential case.
 	if c.Who.Service != nil {
 		isServed, err := c.isServed(ctx, machine, file)
-		return !isServed, err
+		if err != nil {
+			return false, err
+		}
+		return !isServed, nil
 	}
 
 	isOnlyDesk, err := c.IsOnlyDeskIn(ctx, file.District)
 	if err != nil {
-		return true, err
+		return false, err
 	}
 	if isOnlyDesk {
 		tookIn, err := c.TookIn(ctx, machine, file)
-		return !tookIn, err
+		if err != nil {
+			return false, err
+		}
+		return !tookIn, nil
 	}
 
 	if !machine.Confidential {
@@ -83,7 +89,10 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 	}
 
 	mayRead, err := c.MayRead(ctx, machine, file)
-	return !mayRead, err
+	if err != nil {
+		return false, err
+	}
+	return !mayRead, nil
 }
 
 // seesAll reports whether no case of a district is hidden from the caller, who is then its auditor or the operator.
@@ -163,7 +172,7 @@ func (c *Checker) SearchPastHidden(
 	for asked := limit; ; asked *= 2 {
 		ids, err := search(asked)
 		if err != nil {
-			return ids, errmap.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		if len(ids) < limit { // these are all, so a hidden case has displaced none
 			return ids, nil

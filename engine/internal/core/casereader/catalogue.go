@@ -54,7 +54,7 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 		version.Decision = listed.Decision
 
 		if err := r.addAdoptions(ctx, version, titled); err != nil {
-			return doc, err
+			return view.Catalogue{}, err
 		}
 		// A version that some district still runs is shown as in use, even if another has withdrawn it. Otherwise it
 		// may have been withdrawn from all districts, or by one that went back to an earlier version or none.

@@ -80,7 +80,7 @@ func (r *Reader) addPartsFrom(
 func (r *Reader) RootOf(ctx context.Context, key store.Key) (store.Key, error) {
 	stored, err := r.LoadCase(ctx, key)
 	if err != nil {
-		return key, err
+		return store.Key{}, err
 	}
 	if stored.Case.Parent.Case == "" {
 		return key, nil
@@ -89,11 +89,11 @@ func (r *Reader) RootOf(ctx context.Context, key store.Key) (store.Key, error) {
 	parentKey := record.CaseKey(stored.Case.Parent.District, stored.Case.Parent.Case)
 	// Answers remembers an unreachable district for the rest of the request, and the error names that district.
 	if parentKey.District != key.District && !r.Answers(ctx, parentKey.District) {
-		return key, errmap.MissingError([]string{parentKey.District})
+		return store.Key{}, errmap.MissingError([]string{parentKey.District})
 	}
 	parent, err := r.LoadCase(ctx, parentKey)
 	if err != nil {
-		return key, err
+		return store.Key{}, err
 	}
 
 	if stored.Machine.Confidential && !parent.Machine.Confidential {

@@ -28,18 +28,18 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 
 	err = l.find.ResolveFilters(ctx, district, &query.Procedure, &query.State, &query.Unit, &query.Officer)
 	if err != nil {
-		return district, err
+		return "", err
 	}
 	if query.TakenInBy != "" {
 		query.TakenInBy, err = l.find.ResolveDistrict(ctx, query.TakenInBy)
 		if err != nil {
-			return district, errmap.AsInvalid(err)
+			return "", errmap.AsInvalid(err)
 		}
 	}
 
 	for _, field := range slices.Sorted(maps.Keys(query.Values)) {
 		if err := l.checkSearchable(ctx, query.Procedure, field); err != nil {
-			return district, err
+			return "", err
 		}
 	}
 	return district, nil
@@ -147,12 +147,12 @@ func needsOfficer(q *view.Query) bool {
 // is never nil, because a nil Query.IDs selects all cases.
 func (l *Lister) applicantsCases(ctx context.Context) ([]string, error) {
 	who := l.Who
-	caseIDs := []string{}
 	logs, err := l.Districts.Logs(ctx, who.District)
 	if err != nil {
-		return caseIDs, err
+		return nil, err
 	}
 
+	caseIDs := []string{}
 	for _, log := range logs {
 		secret, err := l.Secret(ctx, log)
 		if err != nil {

@@ -62,7 +62,10 @@ func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (Found
 		return Found{}, err
 	}
 	if len(matches) == 1 {
-		return matches[0], f.rights.CheckCase(ctx, op, matches[0].Key)
+		if err := f.rights.CheckCase(ctx, op, matches[0].Key); err != nil {
+			return Found{}, err
+		}
+		return matches[0], nil
 	}
 	if len(matches) > 1 {
 		return Found{}, f.ambiguousCase(ctx, ref, matches)
@@ -133,7 +136,7 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]Found, error) {
 func (f *Finder) OwnCase(ctx context.Context, ref string, op auth.Operation) (store.Key, error) {
 	found, err := f.Case(ctx, ref, op)
 	if err != nil {
-		return found.Key, err
+		return store.Key{}, err
 	}
 	if found.External == nil {
 		return found.Key, nil
@@ -168,7 +171,7 @@ func firstOf(finders ...caseFinder) caseFinder {
 		for _, find := range finders {
 			found, err := find(ctx, ref, logs)
 			if err != nil {
-				return found, err
+				return nil, err
 			}
 			if len(found) > 0 {
 				return found, nil

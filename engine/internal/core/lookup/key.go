@@ -53,7 +53,7 @@ func (f *Finder) KeyHolders(ctx context.Context, first store.Key, key string) ([
 
 		rows, err := f.Node.Cases.Rows(ctx, candidates)
 		if err != nil {
-			return holders, errmap.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		existing := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 })
 		if existing < 0 {
@@ -88,7 +88,10 @@ func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]
 		}
 		found[i].Key = holders[len(holders)-1]
 	}
-	return found, f.UnlessMissing() // a district that does not answer may have the same key
+	if err := f.UnlessMissing(); err != nil { // a district that does not answer may have the same key
+		return nil, err
+	}
+	return found, nil
 }
 
 // casesByTypedKey is casesByKey, and for a person also finds the cases whose number ends with that key.

@@ -97,7 +97,10 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 		// If the district's file is only planned, its ids are not known yet, so any text may be one. The search in
 		// Resolve would fail, because it needs the district's register.
 		dates, err := f.Districts.PlannedDates(ctx, district)
-		return len(dates) > 0, err
+		if err != nil {
+			return false, err
+		}
+		return len(dates) > 0, nil
 	}
 	if err != nil {
 		return false, err
@@ -118,7 +121,7 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 func (f *Finder) ResolveDistrict(ctx context.Context, typed string) (string, error) {
 	ids, err := f.ForLookup().Node.Directory.Names(ctx)
 	if err != nil {
-		return typed, errmap.Wrap(err)
+		return "", errmap.Wrap(err)
 	}
 	if slices.Contains(ids, typed) {
 		return typed, nil

@@ -25,14 +25,13 @@ func (s *Snapshot) District(ctx context.Context, name string) (*presenter.Distri
 
 	district, err := s.describeDistrict(ctx, name)
 	if err != nil {
-		return district, err
+		return nil, err
 	}
 	s.described[name] = district
 	return district, nil
 }
 
 // describeDistrict reads the register of a district, those of the districts that it continues, and its display names.
-// A district that comes with an error lacks its names and must not be used.
 func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presenter.District, error) {
 	reg, err := s.Districts.Register(ctx, name)
 	if err != nil {
@@ -52,7 +51,7 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 	if err != nil {
 		// The response to a committed command sets NamesAreOptional, because the command must not seem to have failed.
 		if !s.NamesAreOptional {
-			return district, err
+			return nil, err
 		}
 		district.Names = &presenter.Names{District: i18n.Verbatim(name)}
 	}
@@ -67,7 +66,7 @@ func (s *Snapshot) Assume(d *presenter.District) { s.described[d.Register.Distri
 func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*presenter.District, error) {
 	district, err := s.District(ctx, file.District)
 	if err != nil {
-		return district, err
+		return nil, err
 	}
 	takenInBy, _ := file.TakenInBy()
 	if takenInBy == "" || !s.Answers(ctx, takenInBy) {

@@ -112,7 +112,7 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 	answering, err := s.Node.Districts.Logs(ctx)
 	missing, err := directory.Missing(err)
 	if err != nil {
-		return answering, errmap.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	if len(missing) == 0 {
 		return answering, nil
