@@ -399,9 +399,12 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 	doc.Calendar = c.Calendar()
 	doc.Ending = c.Ending()
 
-	var err error
-	doc.Dues, err = c.Dues("")
-	return doc, err
+	dues, err := c.Dues("")
+	if err != nil {
+		return view.CaseDetail{}, err
+	}
+	doc.Dues = dues
+	return doc, nil
 }
 
 // clock describes the latest run of a timer.
@@ -410,7 +413,7 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 		Name:        t.Name,
 		Running:     t.Active,
 		Paused:      t.Paused(),
-		Overdue:     t.Expired,
+		Overdue:     t.Expired || stoppedAfterDue(t),
 		Run:         t.Run,
 		First:       timeOrNull(t.FirstDue),
 		Due:         timeOrNull(t.Due),
@@ -424,7 +427,6 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 
 	if !t.Active {
 		doc.Stopped = timeOrNull(t.Stopped)
-		doc.Overdue = t.Expired || stoppedAfterDue(t)
 	}
 	return doc
 }

@@ -41,8 +41,9 @@ func ParseContact(typed string) view.Recipient {
 		number := phoneMarks.Replace(written)
 		// The pattern counts separators too, and so finds "1.2.2026". No international number exceeds 15 digits.
 		hasValidLength := len(number) >= 8 && len(strings.TrimPrefix(number, "+")) <= 15
-		if to.Phone == "" && hasValidLength {
+		if hasValidLength {
 			to.Phone = number
+			break
 		}
 	}
 	return to

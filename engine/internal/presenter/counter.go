@@ -50,7 +50,10 @@ func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
 	try := func(before *casefile.Case, cmd *casefile.Command) (*casefile.Case, error) {
 		var decision casefile.Decision
 		err := casefile.DecideObserved(c.Machine, c.Calendar(), c.Register.Timeline, before, cmd, now, waived, &decision)
-		return decision.After(), err
+		if err != nil {
+			return nil, err
+		}
+		return decision.After(), nil
 	}
 
 	opening.Event = casefile.EventOpen

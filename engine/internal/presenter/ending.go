@@ -35,9 +35,13 @@ func (c *Case) Ending() view.Ending {
 		return view.Ending{IsRefusal: isRefusal}
 	}
 
+	if !hasDraft || !c.IsReadable {
+		return view.Ending{}
+	}
+
 	var doc view.Ending
 	for _, document := range c.File.Documents {
-		if isDraft(document) && hasDraft && c.IsReadable {
+		if isDraft(document) {
 			for i := range document.Files.List() {
 				doc.Draft = append(doc.Draft, FileRef(document.Name, i))
 			}

@@ -224,15 +224,10 @@ func (d *ExternalCase) Options(officer string) []view.Option {
 		return []view.Option{}
 	}
 
-	remind := casefile.Option{
-		Event: casefile.EventRemind,
-		Title: casefile.BuiltinTitle(casefile.EventRemind),
-		By:    []string{casefile.ByLeader},
-	}
 	return []view.Option{{
-		Event:    remind.Event,
-		Title:    remind.Title.In(d.Lang),
-		By:       remind.By,
+		Event:    casefile.EventRemind,
+		Title:    casefile.BuiltinTitle(casefile.EventRemind).In(d.Lang),
+		By:       []string{casefile.ByLeader},
 		ByTitles: []string{d.say("a head of or above the holding unit")},
 		Builtin:  true,
 		Possible: true,

@@ -142,7 +142,7 @@ func (c *Case) formField(field casefile.Field) view.FormField {
 			}
 		case casefile.LacksField:
 			if _, isExtra := casefile.ExtraDocumentTitle(choice.Value); isExtra {
-				title = cmp.Or(c.DocumentTitle(choice.Value), title)
+				title = c.DocumentTitle(choice.Value)
 			}
 		}
 		doc.Choices = append(doc.Choices, view.Choice{Value: choice.Value, Title: cmp.Or(title, choice.Value)})

@@ -116,6 +116,7 @@ func (c *Case) addWait(doc *view.Progress) {
 		return
 	}
 
+	// The applicant is given the reason of the latest request for documents.
 	for _, e := range slices.Backward(c.History.Entries) {
 		if len(e.Lacks) > 0 {
 			doc.Why = c.withoutNames(c.reasons()[e.Seq])

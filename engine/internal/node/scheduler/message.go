@@ -99,7 +99,10 @@ func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err e
 	entry := &msg.Entry
 	switch entry.Kind {
 	case casefile.Erased:
-		return true, co.cases.Erase(ctx, msg.From, entry)
+		if err := co.cases.Erase(ctx, msg.From, entry); err != nil {
+			return false, err
+		}
+		return true, nil
 	case casefile.Corrected:
 		return co.passOnCorrection(ctx, msg)
 	case casefile.Excluded:
@@ -109,23 +112,26 @@ func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err e
 	// Any other entry may have several kinds of recipient.
 	acted, err = co.deliverToChildren(ctx, msg)
 	if err != nil {
-		return acted, err
+		return false, err
 	}
 
 	// A case takes no corrections from its relatives while it has ended, so a reopened one must catch up on them.
 	if entry.Kind == casefile.Reopened {
 		corrected, err := co.fetchMissedCorrections(ctx, msg)
-		acted = acted || corrected
 		if err != nil {
-			return acted, err
+			return false, err
 		}
+		acted = acted || corrected
 	}
 
 	if !concernsParent(entry) {
 		return acted, nil
 	}
 	notified, err := co.notifyParent(ctx, msg)
-	return acted || notified, err
+	if err != nil {
+		return false, err
+	}
+	return acted || notified, nil
 }
 
 // deliverToChildren opens the children that a message requests, and then delivers its notices to children. It reports
@@ -135,7 +141,7 @@ func (co *Courier) deliverToChildren(ctx context.Context, msg *Message) (acted b
 		req := &msg.Entry.ChildRequests[i]
 		open := func(ctx context.Context) error { return co.openChild(ctx, msg, req) }
 		if err := co.inDistrict(ctx, msg, req.District, open); err != nil {
-			return acted, err
+			return false, err
 		}
 		acted = true
 	}
@@ -144,7 +150,7 @@ func (co *Courier) deliverToChildren(ctx context.Context, msg *Message) (acted b
 		notice := &msg.Entry.Notices[i]
 		notify := func(ctx context.Context) error { return co.notifyChild(ctx, msg, notice) }
 		if err := co.inDistrict(ctx, msg, notice.District, notify); err != nil {
-			return acted, err
+			return false, err
 		}
 		acted = true
 	}

@@ -138,6 +138,7 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 		return
 	}
 
+	// A fixed order of the subscriptions lets a scenario on a virtual clock run the same way every time.
 	index := map[string][]*Subscription{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		sub := all[name]

@@ -54,8 +54,10 @@ func (j Journal) takeHistory(state *register.State) (*history.History, error) {
 	if kept := j.kept.Swap(nil); kept != nil {
 		hasSameRules := kept.Register == history.Register(state) && len(kept.Versions) == len(j.Versions)
 		if hasSameRules && len(kept.Entries) <= len(j.Entries) {
-			err := kept.Continue(j.Entries[len(kept.Entries):], until)
-			return kept, err
+			if err := kept.Continue(j.Entries[len(kept.Entries):], until); err != nil {
+				return nil, err
+			}
+			return kept, nil
 		}
 	}
 

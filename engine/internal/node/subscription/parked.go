@@ -93,8 +93,10 @@ func decodeParkedItem(item store.Item, subscription, caseID string) (Parked, err
 		return Parked{}, err
 	}
 	row := Parked{Subscription: subscription, District: item.District, Case: id, items: []string{item.Name}}
-	err = json.Unmarshal(item.Value, &row)
-	return row, err
+	if err := json.Unmarshal(item.Value, &row); err != nil {
+		return Parked{}, err
+	}
+	return row, nil
 }
 
 // appendOrMergeParked appends row to a sorted list, or merges it with the last element if that is about the same case.

@@ -57,21 +57,19 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 	snapshots, unread := dp.snapshotDistricts()
 	readErr := dp.readCursorsAndMetadata(ctx, unread)
 
-	var all []*subscriber
 	for _, district := range snapshots {
 		for _, s := range district.subscribers {
 			s.observeLoss(district.state.loss()) // first, so that no session passes the entries after an epoch
 			s.observe(district.ends.Log)
+
+			// A subscriber whose cursor has not been read yet would seem to have the whole log before it.
+			if s.reader.Progress.IsStarted() && s.hasWork(now) {
+				busy = append(busy, s)
+			}
 		}
-		all = append(all, district.subscribers...)
 	}
 
-	// A subscriber whose cursor has not been read yet would seem to have the whole log before it.
-	for _, s := range all {
-		if s.reader.Progress.IsStarted() && s.hasWork(now) {
-			busy = append(busy, s)
-		}
-	}
+	// A fixed order lets a scenario on a virtual clock run the same way every time.
 	slices.SortStableFunc(busy, func(a, b *subscriber) int { return strings.Compare(a.district, b.district) })
 	return busy, readErr
 }
@@ -196,13 +194,13 @@ func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, startSlo
 func (dp *Dispatcher) RunOnce(ctx context.Context) (handled bool, err error) {
 	for {
 		called, err := dp.followAll(ctx)
-		handled = handled || called
 		if err != nil {
-			return handled, err
+			return false, err
 		}
 		if !called {
 			return handled, nil
 		}
+		handled = true
 	}
 }
 
@@ -224,5 +222,8 @@ func (dp *Dispatcher) followAll(ctx context.Context) (handled bool, err error) {
 	concurrent.Each(len(busy), dp.clock.Parallelism(maxBusyDistricts), func(i int) {
 		called[i], errs[i] = dp.follow(ctx, busy[i], func() {}, false)
 	})
-	return slices.Contains(called, true), errors.Join(append(errs, logsErr, busyErr)...)
+	if err := errors.Join(append(errs, logsErr, busyErr)...); err != nil {
+		return false, err
+	}
+	return slices.Contains(called, true), nil
 }

@@ -87,10 +87,11 @@ func (dp *Dispatcher) follow(
 	}
 
 	err = s.run(ctx, caughtUp, stayOpen)
-	if errors.Is(err, store.ErrFenced) { // another node has taken over, or deliveries were paused
-		return s.handled.Load(), nil
+	// ErrFenced is no failure: another node has taken over, or deliveries were paused.
+	if err != nil && !errors.Is(err, store.ErrFenced) {
+		return false, err
 	}
-	return s.handled.Load(), err
+	return s.handled.Load(), nil
 }
 
 // prepare reads the cursor and the lease, and reports whether a session can run: the clock is trusted, deliveries are

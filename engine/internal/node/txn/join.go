@@ -53,7 +53,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 		endCommit(err)
 	}
 	if err != nil {
-		return outcome, err
+		return store.Outcome{}, err
 	}
 	return outcome, outcome.Err
 }
@@ -66,7 +66,7 @@ func (tx *Txn) replayOrFail(ctx context.Context, change *store.Change, failed st
 		return failed, failed.Err
 	}
 	if err != nil {
-		return failed, err
+		return store.Outcome{}, err
 	}
 	return store.Outcome{Kind: store.Replayed, First: first}, nil
 }
