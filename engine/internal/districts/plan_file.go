@@ -32,13 +32,13 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	}
 	loaded, err := svc.preview(ctx, checked)
 	if err != nil {
-		return loaded, err
+		return Loaded{}, err
 	}
 
 	// The date begins in the district's time zone, which a new district has only in the preview.
 	plan.At = loaded.Previewed.Calendar().Midnight(opts.On)
 	if !plan.At.After(now) {
-		return loaded, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
+		return Loaded{}, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
 			WithHint("load the file without a date")
 	}
 	plan.By = checked.opts.By
@@ -50,10 +50,10 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	if districtExists := loaded.Position > 0; districtExists {
 		current, err := svc.addBase(ctx, &plan, loaded.Position)
 		if err != nil {
-			return loaded, err
+			return Loaded{}, err
 		}
 		if err := svc.previewPlans(ctx, &loaded, current, current, &plan, now); err != nil {
-			return loaded, err
+			return Loaded{}, err
 		}
 	}
 	if opts.DryRun {
@@ -62,13 +62,16 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 
 	// The procedures are published now, so nobody can give their version numbers to other rules before the date.
 	if err := checked.publish(ctx); err != nil {
-		return loaded, errmap.WrapFileError(err)
+		return Loaded{}, errmap.WrapFileError(err)
 	}
 	if err := svc.addRights(ctx, &plan); err != nil {
-		return loaded, err
+		return Loaded{}, err
 	}
 	loaded.Records = 0 // the preview has counted records that are written only on the date
-	return loaded, svc.putFile(ctx, plan, plan.By)
+	if err := svc.putFile(ctx, plan, plan.By); err != nil {
+		return Loaded{}, err
+	}
+	return loaded, nil
 }
 
 // filePlanID returns the id of a scheduled file. An author who schedules a file of the same name for the same date
@@ -181,7 +184,10 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 	}
 
 	checked, err := svc.checkPlanAs(ctx, plan, source.FormatDistrict(merged), position)
-	return checked, conflicts, err
+	if err != nil {
+		return nil, nil, err
+	}
+	return checked, conflicts, nil
 }
 
 // checkPlanAs checks a text in the place of a plan's file.
@@ -461,14 +467,18 @@ func (svc *Service) previewPlan(
 	state := svc.Node.Registers.Cached(plan.District)
 	isRemoved := func(u organisation.Unit) bool { return before.Unit(u.ID) == nil }
 	if state != nil && slices.ContainsFunc(state.Timeline.Latest().Units(), isRemoved) {
-		faults := source.District(plan.Name, text).Faults()
-		return after, conflicts, errmap.WrapFileError(faults.Err())
+		if err := source.District(plan.Name, text).Faults().Err(); err != nil {
+			return nil, nil, errmap.WrapFileError(err)
+		}
+		return after, conflicts, nil
 	}
 
 	checked, err := svc.checkPlanAs(ctx, plan, text, 0)
 	if err != nil {
-		return after, conflicts, err
+		return nil, nil, err
 	}
-	_, err = svc.preview(ctx, checked)
-	return after, conflicts, err
+	if _, err := svc.preview(ctx, checked); err != nil {
+		return nil, nil, err
+	}
+	return after, conflicts, nil
 }

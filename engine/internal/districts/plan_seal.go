@@ -221,7 +221,10 @@ func (svc *Service) withWaitingPlans(
 		return nil, err
 	}
 	more, err := state.RecordsForEvidence(evidence, by, now)
-	return append(records, more...), err
+	if err != nil {
+		return nil, err
+	}
+	return append(records, more...), nil
 }
 
 // dropDamagedPlans removes and returns the plans of a district whose date has come, and whose items are missing,

@@ -2,14 +2,12 @@ package districts
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -22,19 +20,19 @@ func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, err
 	for _, log := range append([]string{file.District}, file.Continues...) {
 		trial, err := svc.tryFile(ctx, file, log)
 		if err != nil {
-			return loaded, err
+			return Loaded{}, err
 		}
 
 		// The author is shown the changes of the file's own district, to whose register opts.Position also refers. The
 		// continued districts matter here for their cases, and for the errors of their trials.
 		if log == file.District {
 			if err := checkIsCurrent(file.File, file.opts.Position, trial.before); err != nil {
-				return loaded, err
+				return Loaded{}, err
 			}
 			loaded.Records = len(trial.records)
 			loaded.Position = trial.before.Position
 			if err := svc.describeChanges(ctx, &loaded, file, trial); err != nil {
-				return loaded, err
+				return Loaded{}, err
 			}
 		}
 
@@ -45,10 +43,10 @@ func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, err
 			continue
 		}
 		adjusted, err := svc.Node.Previewer.Preview(ctx, trial.before, trial.after)
-		loaded.Adjusted = append(loaded.Adjusted, adjusted...)
 		if err != nil {
-			return loaded, errmap.Wrap(err)
+			return Loaded{}, errmap.Wrap(err)
 		}
+		loaded.Adjusted = append(loaded.Adjusted, adjusted...)
 	}
 	return loaded, nil
 }
@@ -135,7 +133,7 @@ func (svc *Service) describeRecords(
 	ctx context.Context, file *checkedFile, trial fileTrial, names *presenter.Names,
 ) ([]i18n.Text, error) {
 	stored, err := svc.Node.Registers.Records(ctx, file.District, 0)
-	if err != nil && !errors.Is(err, directory.ErrNoDistrict) { // a safeguard: a new district gives no error here
+	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	stored = stored[:min(int64(len(stored)), trial.before.Position)] // the register may have grown since the trial

@@ -38,7 +38,7 @@ func (svc *Service) AppendToRegister(
 ) (registerUpdate, error) {
 	now, err := svc.Now(ctx)
 	if err != nil {
-		return registerUpdate{District: district}, err
+		return registerUpdate{}, err
 	}
 	if now.IsZero() { // a virtual clock has not started
 		now = VirtualEpoch
@@ -47,27 +47,24 @@ func (svc *Service) AppendToRegister(
 }
 
 // AppendAt is [Service.AppendToRegister] at a given time, or as soon after it as the store allows. Once the records
-// are stored it tells the plugins, so it can return an error although update counts new records.
+// are stored it tells the plugins, so it can return an error although the register has changed.
 func (svc *Service) AppendAt(
 	ctx context.Context, district string, now time.Time,
 	changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
-	update := registerUpdate{District: district}
 	for range 1 + concurrent.Retries {
 		state, err := svc.registerToChange(ctx, district)
 		if err != nil {
-			return update, err
+			return registerUpdate{}, err
 		}
 
 		now = calendar.Later(now, state.At) // no record may be older than the one before it
 		records, err := changes(state, now)
 		if err != nil {
-			update.Position = state.Position
-			return update, errmap.Wrap(err)
+			return registerUpdate{}, errmap.Wrap(err)
 		}
 		if len(records) == 0 {
-			update.Position = state.Position
-			return update, nil
+			return registerUpdate{District: district, Position: state.Position}, nil
 		}
 
 		next, err := svc.Node.Registers.Append(ctx, state, records)
@@ -80,18 +77,19 @@ func (svc *Service) AppendAt(
 			continue
 		}
 		if err != nil {
-			return update, errmap.Wrap(err)
+			return registerUpdate{}, errmap.Wrap(err)
 		}
 
 		// The records are stored, so the plugins are told even if the clock cannot be advanced.
-		update.Records = len(records)
-		update.Position = next.Position
 		clockErr := svc.advancePast(ctx, next.ChangedAt)
 		hookErr := svc.config.Hooks.Appended(ctx, state, next, records[0].By)
-		return update, errors.Join(clockErr, hookErr)
+		if err := errors.Join(clockErr, hookErr); err != nil {
+			return registerUpdate{}, err
+		}
+		return registerUpdate{District: district, Records: len(records), Position: next.Position}, nil
 	}
 
-	return update, errs.New(errs.ErrConflict, "too many people are loading «%s»", district).
+	return registerUpdate{}, errs.New(errs.ErrConflict, "too many people are loading «%s»", district).
 		WithHint("try again")
 }
 
@@ -127,10 +125,13 @@ func (svc *Service) Trees(ctx context.Context, district string) (trees *logtree.
 
 	info, err := storecopy.CopyInfo(ctx, svc.Store)
 	if err != nil {
-		return nil, info.ForAudit, errmap.Wrap(err)
+		return nil, false, errmap.Wrap(err)
 	}
 	trees, err = logtree.ReadTrees(ctx, svc.Store, found[0])
-	return trees, info.ForAudit, errmap.Wrap(err)
+	if err != nil {
+		return nil, false, errmap.Wrap(err)
+	}
+	return trees, info.ForAudit, nil
 }
 
 // RegisterChanges returns every change in a district's register, in order.

@@ -30,7 +30,7 @@ import (
 // districts can take them to the usual version, and to no other; see mayTakeAlone.
 
 // OpenByVersion counts the open cases of a procedure in a lineage by version, except confidential cases. The
-// times are as in [Above].OpenCases.
+// times are as in [Above].OpenCases. With an error it returns the counts of the cases that were found until then.
 func (svc *Service) OpenByVersion(
 	ctx context.Context, district, procedure string, at, openedBefore time.Time,
 ) (map[int]int, error) {
@@ -332,7 +332,7 @@ func (o *organisations) awaitedProcedures(
 	for _, version := range published {
 		machine, err := o.service.Node.Machines.Get(o.ctx, version.RulesHash)
 		if err != nil {
-			return awaited, err
+			return nil, err
 		}
 
 		before := len(unexplained)
@@ -387,8 +387,10 @@ func (svc *Service) withdrawalWarnings(
 			continue
 		}
 
-		open, readErr := svc.OpenByVersion(ctx, file.District, listed.Name, time.Time{}, time.Time{})
-		err = errors.Join(err, readErr) // the file is recorded already, so the other procedures are still checked
+		open, err := svc.OpenByVersion(ctx, file.District, listed.Name, time.Time{}, time.Time{})
+		if err != nil {
+			return nil, err
+		}
 		if open[previous] > 0 {
 			warning := i18n.Rewordable(
 				"open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d",
@@ -396,7 +398,7 @@ func (svc *Service) withdrawalWarnings(
 			warnings = append(warnings, file.Warning("procedures."+listed.Name, warning))
 		}
 	}
-	return warnings, err
+	return warnings, nil
 }
 
 // olderVersions returns the published versions that a file does not run, of the procedures that its lineage runs
@@ -436,5 +438,8 @@ func (o *organisations) olderVersions(file *organisation.File) (older []*procedu
 		}
 		older = append(older, machine)
 	}
-	return older, o.err
+	if o.err != nil {
+		return nil, o.err
+	}
+	return older, nil
 }

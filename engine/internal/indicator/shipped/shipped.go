@@ -39,7 +39,7 @@ func Framework(name string) (*finding.Framework, error) {
 	}
 	framework, err := Read(name+".yaml", text)
 	if err != nil {
-		return framework, err
+		return nil, err
 	}
 
 	shippedFrameworks.Store(name, framework)

@@ -139,7 +139,7 @@ func (m *Machines) Get(ctx context.Context, rulesHash string) (*procedure.Machin
 func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (Published, error) {
 	latest, err := m.get(ctx, rulesHash)
 	if err != nil {
-		return latest, err
+		return Published{}, err
 	}
 	if latest.TextsHash == textsHash {
 		return latest, nil
@@ -155,11 +155,11 @@ func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (
 
 	all, err := m.definitions(ctx)
 	if err != nil {
-		return latest, err
+		return Published{}, err
 	}
 	found, err = compileWithTexts(all, latest, textsHash)
 	if err != nil {
-		return found, err
+		return Published{}, err
 	}
 
 	m.mu.Lock()
@@ -456,7 +456,7 @@ func compileStored(all []store.Definition, i int) (Published, error) {
 func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, error) {
 	found, err := compileStored(all, i)
 	if err != nil {
-		return found, err
+		return Published{}, err
 	}
 
 	m.mu.Lock()

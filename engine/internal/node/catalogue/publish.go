@@ -75,8 +75,11 @@ func (m *Machines) Prepare(
 		}
 	}
 
+	if err := pub.faults.Err(); err != nil {
+		return nil, nil, err
+	}
 	put = func(ctx context.Context) error { return m.put(ctx, pub) }
-	return compiled, put, pub.faults.Err()
+	return compiled, put, nil
 }
 
 // Check compiles the file of a procedure without storing it. Children are looked up in the
@@ -260,9 +263,12 @@ func (p *publication) visit(file source.File) (Published, error) {
 		TextsHash: published.TextsHash,
 		Source:    file.Text,
 	}
+	if err := checkLocked(p.existing, []store.Definition{def}); err != nil {
+		return Published{}, err
+	}
 	p.done[fileHash] = published
 	p.pending = append(p.pending, def)
-	return published, checkLocked(p.existing, []store.Definition{def})
+	return published, nil
 }
 
 // visitChildren visits the files of a procedure's children.

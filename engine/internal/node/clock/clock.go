@@ -101,7 +101,10 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 	// A virtual clock is kept in the store and is moved on purpose, so a jump is no reason to doubt it.
 	if c.virtual {
 		now, _, err := c.store.Now(ctx)
-		return calendar.Truncate(now), err
+		if err != nil {
+			return time.Time{}, err
+		}
+		return calendar.Truncate(now), nil
 	}
 
 	now, err := c.source.now(ctx)
@@ -130,7 +133,7 @@ func (c *Clock) QueryTime(ctx context.Context) (time.Time, error) {
 		return untrusted.Trusted, nil
 	}
 	if err != nil {
-		return now, err
+		return time.Time{}, err
 	}
 	if c.virtual || c.source.wall == nil {
 		return now, nil

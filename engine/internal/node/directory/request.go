@@ -127,7 +127,7 @@ func (rs *Registers) Recent(ctx context.Context, name string) (*register.State, 
 
 	state, err := rs.refreshIfExpired(ctx, name)
 	if err != nil {
-		return state, err
+		return nil, err
 	}
 	cache.noteRead(key)
 	return state, nil
@@ -144,7 +144,7 @@ func (rs *Registers) refreshIfExpired(ctx context.Context, name string) (*regist
 	began := time.Now()
 	state, err := rs.Refresh(ctx, name)
 	if err != nil {
-		return state, err
+		return nil, err
 	}
 	if rs.ttl > 0 {
 		rs.readAt.Store(name, began)

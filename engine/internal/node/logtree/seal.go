@@ -44,7 +44,10 @@ func ReadTrees(ctx context.Context, s store.Store, d store.District) (*Trees, er
 	t.log = log
 	t.Log.N = d.Log
 	t.Log.Hash, err = tlog.TreeHash(d.Log, log)
-	return t, err
+	if err != nil {
+		return nil, err
+	}
+	return t, nil
 }
 
 // readRegister builds the tree over the first size records of the register, and notes the last epoch among them.

@@ -210,7 +210,7 @@ func hashReader(hash func(level int, n int64) (tlog.Hash, error)) tlog.HashReade
 		hashes = make([]tlog.Hash, len(indexes))
 		for i, index := range indexes {
 			if hashes[i], err = hash(tlog.SplitStoredHashIndex(index)); err != nil {
-				return hashes, err
+				return nil, err
 			}
 		}
 		return hashes, nil
