@@ -32,7 +32,7 @@ func (d *District) RegisterHistory(
 
 	describer, err := d.newChangeDescriber(changes, runs, elsewhere)
 	if err != nil {
-		return doc, err
+		return view.RegisterHistory{}, err
 	}
 
 	versions := map[string]string{} // the calendar and the framework in force, by kind
@@ -59,7 +59,7 @@ func (d *District) RegisterHistory(
 
 		row.Message, err = describer.describe(change)
 		if err != nil {
-			return doc, err
+			return view.RegisterHistory{}, err
 		}
 		row.Lines = describer.lines(change, row.Message)
 		doc.Changes = append(doc.Changes, row)

@@ -44,18 +44,12 @@ func (c *Case) fields(values map[string]string) []view.Value {
 			continue
 		}
 
-		field := view.Value{
+		list = append(list, view.Value{
 			Name:       datum.Name,
 			Title:      c.title(c.Labels.Data, datum.Name),
+			Value:      c.written(datum.Name, value),
 			IsPersonal: !datum.Commitment.IsZero(),
-		}
-		// The datum of a personal value has only a commitment, so its text comes from values.
-		if field.IsPersonal {
-			field.Value = c.written(datum.Name, value)
-		} else {
-			field.Value = c.value(datum)
-		}
-		list = append(list, field)
+		})
 	}
 
 	needs := c.openingNeeds()

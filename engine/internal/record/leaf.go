@@ -25,7 +25,8 @@ func (l *Leaf) TreeHash() tlog.Hash { return merkle.EntryLeaf(l.Hash, l.Number.S
 const leafPage = 256
 
 // Leaves yields the entries of a district's log with their numbers, which it reads with rows, as
-// [store.Cases.Rows] does. The sequence ends at the first error.
+// [store.Cases.Rows] does. The sequence ends at the first error. An error of log keeps the record that came with it,
+// so that the caller can name the damaged entry.
 func Leaves(
 	district string, log iter.Seq2[store.Record, error], rows func([]store.Key) ([]store.Row, error),
 ) iter.Seq2[Leaf, error] {

@@ -114,30 +114,33 @@ type evidence struct {
 
 // addEvidence applies a record of evidence, or returns why it is invalid. Of some kinds the state keeps nothing, and
 // their bodies are only checked.
-func (s *State) addEvidence(r *Record) (reason i18n.Text) {
-	switch r.Kind {
+func (s *State) addEvidence(rec *Record) (reason i18n.Text) {
+	switch rec.Kind {
 	case ListKind:
-		return s.addList(r)
+		return s.addList(rec)
 	case ListErasureKind:
 		// The key says all that the state needs. The body has only the reason for the erasure, and is not checked.
-		s.evidence = &evidence{code: r.Key, earlier: s.evidence}
+		s.evidence = &evidence{code: rec.Key, earlier: s.evidence}
 		return i18n.Text{}
 	case ListReminderKind:
-		reminder := &Reminder{Position: r.Position, At: r.At}
-		s.evidence = &evidence{code: r.Key, reminder: reminder, earlier: s.evidence}
-		return r.readBody(reminder)
+		reminder := &Reminder{Position: rec.Position, At: rec.At}
+		if reason := rec.readBody(reminder); !reason.IsZero() {
+			return reason
+		}
+		s.evidence = &evidence{code: rec.Key, reminder: reminder, earlier: s.evidence}
+		return i18n.Text{}
 	case WebhookKind:
-		return s.addWebhook(r)
+		return s.addWebhook(rec)
 	case ScheduleKind:
-		return s.addSchedule(r)
+		return s.addSchedule(rec)
 	case OverridesKind:
 		// The description is kept as text, to be handed back by [State.LatestOverrides], and is not parsed here.
-		s.overrides = r.Body
+		s.overrides = rec.Body
 		return i18n.Text{}
 	case OmissionKind:
-		return r.readBody(new(Omission))
+		return rec.readBody(new(Omission))
 	default: // TokenKind or InvitationKind
-		return r.readBody(new(Credential))
+		return rec.readBody(new(Credential))
 	}
 }
 

@@ -94,6 +94,7 @@ func (s *State) addNames(r *Record) (reason i18n.Text) {
 	namings := map[string][]naming{}
 	maps.Copy(namings, s.namings)
 
+	// The keys are sorted only because a pure package may not walk a map in its random order.
 	for _, id := range slices.Sorted(maps.Keys(changes)) {
 		commitment := changes[id]
 		namings[id] = append(slices.Clip(namings[id]), naming{at: r.At, commitment: commitment})

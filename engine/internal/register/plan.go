@@ -45,7 +45,8 @@ func (s *State) Schedule() Schedule { return s.schedule }
 // stored has the values of the items, by id. An item whose plan is no longer scheduled does not count, because it is
 // never used, and an interruption can leave it behind.
 func (s *State) DamagedPlans(stored map[string][]byte) (ids []string) {
-	// The plans that are missing or were altered.
+	// The plans that are missing or were altered. Both loops sort their keys only because a pure package may not walk a
+	// map in its random order.
 	for _, key := range slices.Sorted(maps.Keys(s.schedule)) {
 		plan := s.schedule[key]
 		id, isOwn := strings.CutPrefix(key, PlanKey(s.District, ""))

@@ -230,7 +230,7 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 	if err != nil {
 		discrepancy, isDiscrepancy := errors.AsType[*view.Discrepancy](err)
 		if !isDiscrepancy {
-			return a.verdict, err
+			return view.Audit{}, err
 		}
 		a.verdict.FirstDiscrepancy = discrepancy
 	}

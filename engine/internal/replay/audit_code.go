@@ -23,6 +23,8 @@ type procedureCopy struct {
 func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 	namesByCode := map[string][]string{}      // the procedures that have had a code
 	firstAdoption := map[[2]string]adoption{} // by procedure and code
+
+	// Names and codes are sorted, because the order of the copies decides which of them a verdict names.
 	for _, name := range slices.Sorted(maps.Keys(adoptions)) {
 		for _, adopted := range adoptions[name] {
 			for code := range strings.SplitSeq(adopted.machine.Code, ", ") {

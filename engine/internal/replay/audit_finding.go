@@ -63,6 +63,7 @@ func (ca *caseAudit) noteFindings() {
 	}
 
 	ca.commandLine.add(ca, fromCommandLine, maxCases)
+	// The keys are sorted only because a pure package may not walk a map in its random order.
 	for _, service := range slices.Sorted(maps.Keys(byService)) {
 		if ca.services[service] == nil {
 			ca.services[service] = &tally{}

@@ -49,6 +49,7 @@ func (a *audit) damagedPlans() ([]string, error) {
 	}
 	damaged := a.state.DamagedPlans(kv.Values(items))
 
+	// The keys are sorted, so that auditPlans names the same plan every time.
 	schedule := a.state.Schedule()
 	for _, key := range slices.Sorted(maps.Keys(schedule)) {
 		district, id, _ := strings.Cut(key, "/")

@@ -142,14 +142,17 @@ func (ca *caseAudit) auditSummary() error {
 
 // auditEarlierSummary checks a summary that is not the present one. It must have been right when it was last
 // renewed, and be marked for renewal since: by the cursor of the log, by its RefreshAt, or by a record of the register.
+// Any summary passes if a virtual clock was set back, or if the register has grown during the audit.
 func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	// The clock is read again, because a node may have renewed the summary since the audit began.
 	now, isVirtual, err := ca.Clock()
 	if err != nil {
 		return err
 	}
+	// A virtual clock is never behind an entry unless it was set back. The fault is then the clock's, which auditClock
+	// reports in an audit of the whole store. A real clock may be behind by ClockTolerance, so that excuses nothing.
 	if isVirtual && now.Before(ca.c.At) {
-		return nil // auditClock reports a clock that was set back, but only in an audit of the whole store
+		return nil
 	}
 
 	// No node renews a summary of a later edition than its own, so the RefreshAt of such a summary excuses nothing.
@@ -334,12 +337,11 @@ func (a *audit) auditTotals() error {
 		}
 		return failed(view.CheckSummary, damage)
 	}
-
-	// An error that is left means that the check could not run. It does not put the recomputed figures in doubt.
-	a.verdict.Figures = append(a.verdict.Figures, a.figures)
 	if err != nil {
 		return err
 	}
+	a.verdict.Figures = append(a.verdict.Figures, a.figures)
+
 	// In a live store, the cursor and the count also reflect what has been written since the audit began.
 	if a.IsLive() {
 		return nil

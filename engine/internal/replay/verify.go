@@ -165,7 +165,7 @@ func (v *verifier) checkEntries() error {
 			return entryFailure(seq, i18n.T("the seal does not cover it under this case number"))
 		}
 		err := chain.Add(journal.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})
-		if broken, ok := errors.AsType[*journal.ChainError](err); ok {
+		if broken, ok := errors.AsType[*journal.ChainError](err); ok { // Add has no other error
 			return entryFailure(seq, broken.Reason)
 		}
 
