@@ -142,12 +142,13 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		return nil
 	}
 
+	if nf.Node.Epochs.IsTrial() { // a trial is always paused, and changes only a scratch store
+		return nil
+	}
+
 	isPaused, err := nf.Node.Epochs.IsOutboundPaused(ctx, district)
 	if err != nil {
 		return errmap.Wrap(err)
-	}
-	if nf.Node.Epochs.IsTrial() { // a trial is always paused, and changes only a scratch store
-		return nil
 	}
 
 	now, err := nf.Districts.Now(ctx)
@@ -296,16 +297,18 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (
 		return false, err
 	}
 
-	n := r.describeAlert(stored, settings.Language).notification(settings.Language)
-	n.ID = r.districtID + "_account_" + item.Name
-	n.To = stored.To
-
 	if now.Sub(stored.At) <= maxNotificationAge && r.plugin.reaches(stored.To) {
+		n := r.describeAlert(stored, settings.Language).notification(settings.Language)
+		n.ID = r.districtID + "_account_" + item.Name
+		n.To = stored.To
 		if isDone := r.attempt(ctx, n, now); !isDone {
 			return false, nil
 		}
 	}
-	return true, r.saveItems(ctx, r.districtID, kv.Alert.Deletion(item.Name))
+	if err := r.saveItems(ctx, r.districtID, kv.Alert.Deletion(item.Name)); err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // describeAlert replaces the ids in an alert by the names of the officers and the titles of the units.

@@ -23,11 +23,10 @@ const (
 var readTheLog = i18n.T("Ask the server's operator to find the error in the server log. Once it is fixed, the notifications are sent automatically.")
 
 // outages lists the senders that are paused, and the officers whom this engine fails to reach. Package admin lists
-// the parked cases and the dead letters.
+// the parked cases and the dead letters. If the pauses cannot be read, it returns the other alerts beside the error.
 func (nf *notifier) outages(ctx context.Context, now time.Time) ([]view.Alert, error) {
 	var alerts []view.Alert
 
-	// An error is returned at the end, beside the alerts that need no store.
 	pauses, err := kv.All[districts.Pause](ctx, nf.Store, kv.Pause, kv.WholeStore)
 	causes := map[string]i18n.Text{
 		mailDestination:    i18n.T("The mail server is not accepting messages, so notifications are waiting."),

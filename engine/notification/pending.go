@@ -98,6 +98,7 @@ func (nf *notifier) recordPending(ctx context.Context, delivery subscription.Del
 		err = kv.Write(ctx, nf.Store, delivery.District, items...)
 	}
 
+	// The round is made due even after an error, because the items may have been stored all the same.
 	if len(items) > 0 || isPrompt(&entry) {
 		// If the lineage cannot be read, the notifications wait for the next regular round.
 		district, _, _ := nf.Districts.LineageOf(ctx, delivery.District)

@@ -56,25 +56,25 @@ func (c Client) Settings(ctx context.Context, officer string) (NotificationSetti
 // [engine.ErrNotFound] if the officer is unknown. It returns [engine.ErrInvalid] for a topic that is not among
 // [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
-func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {
+func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (NotificationSettings, error) {
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
-		return doc, err
+		return NotificationSettings{}, err
 	}
 	district, officer, err := call.Find.OfficerFor(ctx, auth.OpNotificationChoose, cmp.Or(s.Officer, call.Who.Officer))
 	if err != nil {
-		return doc, err
+		return NotificationSettings{}, err
 	}
 
 	choice, err := choicesOf(s)
 	if err != nil {
-		return doc, err
+		return NotificationSettings{}, err
 	}
 
 	// Without its dead letter, a rejected address is tried again.
 	err = kv.Write(ctx, call.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer))
 	if err != nil {
-		return doc, errmap.Wrap(err)
+		return NotificationSettings{}, errmap.Wrap(err)
 	}
 	return settingsOf(ctx, call.Source, district, officer)
 }
@@ -113,14 +113,14 @@ func otherTopics(topics []view.Topic) []view.Topic {
 	return slices.DeleteFunc(slices.Clone(view.OfficerTopics), isAmong)
 }
 
-// settingsOf returns the settings of an officer.
+// settingsOf returns the settings of an officer. If their choices cannot be read, it returns the defaults beside the
+// error, which still tell a caller which senders the engine has.
 func settingsOf(ctx context.Context, from *snapshot.Source, district, officer string) (NotificationSettings, error) {
 	names, err := from.Districts.DisplayNames(ctx, district)
 	if err != nil {
 		return NotificationSettings{}, err
 	}
 
-	// If the choices cannot be read, the defaults are returned beside the error.
 	choice, _, err := kv.Get[choices](ctx, from.Store, kv.Choice, district, officer)
 	senders := from.Hooks.Senders()
 	return NotificationSettings{

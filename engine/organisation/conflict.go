@@ -94,6 +94,7 @@ func (f *File) addUnitParts(all map[part]any) {
 			"phone":    u.Phone,
 			"address":  u.Address,
 		}
+		// The keys are sorted only because a pure package may not walk a map in its random order.
 		for _, field := range slices.Sorted(maps.Keys(fields)) {
 			all[part{unit, field}] = fields[field]
 		}
@@ -120,6 +121,7 @@ func (f *File) addOfficerParts(all map[part]any) {
 		}
 	}
 
+	// The keys are sorted only because a pure package may not walk a map in its random order.
 	people := f.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		officer := i18n.T("the officer «%s»", id)

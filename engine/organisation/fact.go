@@ -85,6 +85,7 @@ func (f *File) Facts() []Fact {
 			add(TighteningFact, proc.Name+"/"+tightening.Name, tightening.Items)
 		}
 	}
+	// The keys are sorted only because a pure package may not walk a map in its random order.
 	for _, key := range slices.Sorted(maps.Keys(f.Inherited)) {
 		add(AdoptionFact, key, f.Inherited[key])
 	}

@@ -46,7 +46,8 @@ func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
 		merged.SetPerson(id, mergePerson(yields, basePerson, editedPerson, currentPerson))
 	}
 
-	// An officer whom one file has removed also loses what the other has given them.
+	// An officer whom one file has removed also loses what the other has given them. The ids are sorted, because the
+	// order of the removals can decide which unit stays bound to a role.
 	for _, id := range slices.Sorted(maps.Keys(basePeople)) {
 		_, inEdited := editedPeople[id]
 		_, inCurrent := currentPeople[id]

@@ -453,8 +453,8 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 		}
 		add(leave.From, 0)
 		add(leave.To+1, 0)
-		for day := leave.From; day <= leave.To && len(leave.Hours) > 0; day++ {
-			for _, hours := range leave.Hours {
+		for _, hours := range leave.Hours {
+			for day := leave.From; day <= leave.To; day++ {
 				add(day, hours.From)
 				add(day, hours.To)
 			}

@@ -120,9 +120,11 @@ func (c *compiler) checkCycles(g *graph) {
 // cannot come back from their target, or they are the only path to it.
 func (c *compiler) checkReturns(g *graph) {
 	for s := range g.states {
+		if !g.reached[s] { // reported as C08
+			continue
+		}
 		for _, e := range g.out[s] {
-			// An unreachable state is reported as C08.
-			if !e.branch.SendsBack || !g.reached[s] {
+			if !e.branch.SendsBack {
 				continue
 			}
 
@@ -344,6 +346,10 @@ func (c *compiler) checkTimedWaits(g *graph) {
 	isOffice := func(by string) bool { return by != ByApplicant && by != ByParent }
 
 	for s, state := range g.states {
+		if !state.Works() {
+			continue
+		}
+
 		advancesAutomatically := false
 		officeCanAdvance := false
 		for _, e := range g.out[s] {
@@ -359,7 +365,7 @@ func (c *compiler) checkTimedWaits(g *graph) {
 			}
 		}
 
-		if state.Works() && advancesAutomatically && !officeCanAdvance {
+		if advancesAutomatically && !officeCanAdvance {
 			c.warn("C47", "states."+state.Name, state.Name)
 		}
 	}

@@ -68,6 +68,11 @@ func (m *Machine) repeatedIssues(doc IssuedDocument, code string) (warnings []Fa
 // which warns a day or more before each such limit is due. Limits of a day or less cannot warn that early. They are
 // ignored, as are those that are not counted in days or months.
 func (m *Machine) lateApology() []Fault {
+	// The warning serves to prompt an apology, so a procedure that issues none does not need it.
+	if len(m.movesIssuing(Apology)) == 0 {
+		return nil
+	}
+
 	var lateClocks []string
 	for _, clock := range m.Clocks {
 		hasLongLimit := false
@@ -91,8 +96,7 @@ func (m *Machine) lateApology() []Fault {
 		}
 	}
 
-	// The warning serves to prompt an apology, so a procedure that issues none does not need it.
-	if len(lateClocks) == 0 || len(m.movesIssuing(Apology)) == 0 {
+	if len(lateClocks) == 0 {
 		return nil
 	}
 	first := lateClocks[0]

@@ -327,12 +327,11 @@ func (d *describer) literal(e, other ast.Expr) i18n.Text {
 		return i18n.Verbatim(written)
 	}
 
-	field := d.def.field(name)
+	field := d.def.field(name) // never nil, because the type check has rejected undeclared fields
 	number, isNumber := value.(int64)
 	// The value of an Enum is shown by its title, and a decimal or an amount of money with the separators of the
 	// reader's language. Other values read as the guard has them.
 	switch {
-	case field == nil: // only a safeguard, because the type check has rejected undeclared fields
 	case field.Type == Enum:
 		return lowerFirst(field.ValueTitle(written))
 	case field.Type == Decimal && isNumber:
