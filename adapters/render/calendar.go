@@ -30,13 +30,13 @@ type WorkingTime struct {
 // NewWorkingTime counts the working time between two times typed by a user.
 func NewWorkingTime(cal *calendar.Calendar, from, to string) (result WorkingTime, err error) {
 	if result.From, err = view.ParseInstant(from, cal.Zone()); err != nil {
-		return result, err
+		return WorkingTime{}, err
 	}
 	if result.To, err = view.ParseInstant(to, cal.Zone()); err != nil {
-		return result, err
+		return WorkingTime{}, err
 	}
 	if result.To.Before(result.From) {
-		return result, i18n.NewError("TO must not be before FROM")
+		return WorkingTime{}, i18n.NewError("TO must not be before FROM")
 	}
 
 	// Between takes the time outside the calendar's validity as closed. OpenDays refuses that time, but does not look
@@ -44,11 +44,11 @@ func NewWorkingTime(cal *calendar.Calendar, from, to string) (result WorkingTime
 	first := cal.DateOf(result.From)
 	last := cal.DateOf(result.To)
 	if !cal.Covers(first) || !cal.Covers(last) {
-		return result, &calendar.RangeError{Calendar: cal.Name(), From: cal.Data().From, To: cal.Data().To}
+		return WorkingTime{}, &calendar.RangeError{Calendar: cal.Name(), From: cal.Data().From, To: cal.Data().To}
 	}
 
 	if result.OpenDays, err = cal.OpenDays(result.From, result.To); err != nil {
-		return result, err
+		return WorkingTime{}, err
 	}
 	open := cal.Between(result.From, result.To)
 	result.OpenMinutes = int64(open / time.Minute)
@@ -118,7 +118,7 @@ func NewYear(cal *calendar.Calendar, year calendar.Year) Year {
 		Counter:     mapSlice(data.Counter, withHours),
 		Closures:    nonNil(year.Closures),
 		Worked:      nonNil(year.Worked),
-		Source:      nonNil(slices.Clone(data.Source)),
+		Source:      nonNil(slices.Clone(data.Source)), // the calendar's own list must not be changed
 		Grid:        year,
 	}
 }

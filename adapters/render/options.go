@@ -54,7 +54,7 @@ func (p *Printer) writeOption(option *view.Option, zone calendar.Zone) {
 func (p *Printer) formFieldRow(field *view.FormField, zone calendar.Zone) []string {
 	var need string
 	switch {
-	case field.Given: // the draft of the command already fills it in
+	case field.Given:
 		need = p.Say("provided")
 	case field.Need == casefile.Required:
 		need = p.Say("required")

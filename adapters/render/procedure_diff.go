@@ -106,7 +106,6 @@ func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 
 	// Name the steps by their titles, unless those would not tell them apart.
 	w := newProcedurePhrases(lang, to, from)
-	w.useTitles = true
 	if w.stateTitle(was) != w.stateTitle(is) {
 		was = w.stateTitle(was)
 		is = w.stateTitle(is)

@@ -36,8 +36,11 @@ func (s *Store) CopyInfo(ctx context.Context) (store.Copy, error) {
 	}
 
 	mark, err := readCopyMark(ctx, s.readers)
+	if err != nil {
+		return store.Copy{}, translate(err)
+	}
 	mark.Virtual = s.virtual
-	return mark, translate(err)
+	return mark, nil
 }
 
 // readCopyMark reads a file's mark as a copy, except for the field Virtual. The mark is zero if the file is no copy.
@@ -50,7 +53,10 @@ func readCopyMark(ctx context.Context, db *sqlx.DB) (store.Copy, error) {
 	if errors.Is(err, sql.ErrNoRows) {
 		return store.Copy{}, nil
 	}
-	return store.Copy{At: time.UnixMicro(row.At).UTC(), ForAudit: row.Audit}, err
+	if err != nil {
+		return store.Copy{}, err
+	}
+	return store.Copy{At: time.UnixMicro(row.At).UTC(), ForAudit: row.Audit}, nil
 }
 
 // WriteAtomically creates a database file completely or not at all. fill gets an empty database in

@@ -21,10 +21,12 @@ type header struct{ application, edition int64 }
 // readHeader reads the id first. Another process may be creating the file, and if its id is there, so is its edition.
 func readHeader(ctx context.Context, db *sqlx.DB) (head header, err error) {
 	if err := db.GetContext(ctx, &head.application, "pragma application_id"); err != nil {
-		return head, err
+		return header{}, err
 	}
-	err = db.GetContext(ctx, &head.edition, "pragma user_version")
-	return head, err
+	if err := db.GetContext(ctx, &head.edition, "pragma user_version"); err != nil {
+		return header{}, err
+	}
+	return head, nil
 }
 
 // checkEdition returns ErrEdition for a file that is ours, but of another schema edition.

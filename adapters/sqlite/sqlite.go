@@ -274,10 +274,10 @@ func (t *tx) district(name string) (districtRow, error) {
 	var d districtRow
 	found, err := t.get(&d, sqlDistrict, name)
 	if err != nil {
-		return d, err
+		return districtRow{}, err
 	}
 	if !found {
-		return d, fmt.Errorf("district %q: %w", name, store.ErrNotFound)
+		return districtRow{}, fmt.Errorf("district %q: %w", name, store.ErrNotFound)
 	}
 	return d, nil
 }

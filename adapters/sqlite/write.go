@@ -204,7 +204,7 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 
 // Erase implements [store.PrivateValues]. If it erases a value and returns no error, it leaves no copy of the values in
 // the file or its WAL, nor of an item that was deleted before. Within [Store.Atomically], the copies go only at the
-// end of the transaction.
+// end of the transaction. If only emptying the WAL fails, the values are erased, and their count comes with the error.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	var erased int64
 	err := s.write(ctx, func(t *tx) (err error) {

@@ -166,7 +166,7 @@ func (a *administration) showAdmin() error {
 		HasVacancy:  slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 }),
 		Columns: [2][]adminSection{
 			{a.staffSection(), a.unitSection()},
-			{a.wardSection(), a.calendarSection(), a.procedureSection()},
+			{a.wardSection(), a.calendarSection(), a.procedureSection(), a.serverSection()},
 		},
 	}
 
@@ -193,8 +193,6 @@ func (a *administration) showAdmin() error {
 	if rows := a.alertRows(approval != nil); rows != nil {
 		page.Alerts = &adminSection{Title: a.say("Needs attention now"), Rows: rows}
 	}
-	page.Columns[1] = append(page.Columns[1], a.serverSection())
-
 	if page.History, err = a.history(5, 0); err != nil {
 		return err
 	}

@@ -156,7 +156,8 @@ func (c *change) editYear() error {
 	// A line of the form cannot express hours, so closures of part of a day are neither shown nor replaced.
 	isWholeDayOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
 
-	// The form starts from the district's own days or, in a provisional year, from the proposed ones.
+	// The form starts from the district's own days or, in a provisional year, from the proposed ones. Its own are
+	// copied, because the file's lists are edited in place below, while the old days are still needed for their titles.
 	closed := slices.Clone(file.Closures)
 	worked := slices.Clone(file.Worked)
 	if inForce.Provisional {

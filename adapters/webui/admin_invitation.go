@@ -127,10 +127,13 @@ func (a *administration) printInvitations(officers ...string) error {
 
 func newInvitationSlip(invitation view.Invitation, person organisation.Person) (invitationSlip, error) {
 	code, err := render.QRCode(invitation.Address)
+	if err != nil {
+		return invitationSlip{}, err
+	}
 	return invitationSlip{
 		Name:    cmp.Or(person.Name, invitation.Officer),
 		Login:   cmp.Or(person.Login, invitation.Officer),
 		Address: invitation.Address,
 		QRCode:  template.HTML(code),
-	}, err
+	}, nil
 }

@@ -122,7 +122,8 @@ func (c *change) movePost(officer, from, to string, isHead bool, roles *input) {
 	}
 
 	// SetPost binds the unit to the roles that the officer gains. A rank in a body must not bind it to the plain role
-	// of that name, so that role's binding is restored, unless it has the unit already.
+	// of that name, so that role's binding is restored, unless it has the unit already. Restoring moves a binding to the
+	// end of the file's list, so the roles are sorted: the confirmed file must be the same text as the previewed one.
 	for _, role := range slices.Sorted(maps.Keys(c.district.Roles)) {
 		rank, body := procedure.SplitRole(role)
 		getsRankInBody := body != "" && slices.Contains(c.boundTo(body), to) && roles.Has(rank)

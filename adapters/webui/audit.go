@@ -71,11 +71,7 @@ func (req *request) showAudit() error {
 		return err
 	}
 	job, err := audit.For(req.client.Within(district)).Latest(req.ctx())
-	if errors.Is(err, engine.ErrNotFound) {
-		// There has been no audit yet, which is fine. The call of Can repeats a check that Latest has passed.
-		err = req.client.Within(district).Can(req.ctx(), auth.OpAudit, "")
-	}
-	if err != nil {
+	if err != nil && !errors.Is(err, engine.ErrNotFound) { // ErrNotFound means that there has been no audit yet
 		return err
 	}
 
