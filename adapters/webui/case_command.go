@@ -273,7 +273,7 @@ func (req *request) resendIfStale(
 ) (engine.Result, error) {
 	stale, err := req.isStaleID(&result, cmdErr)
 	if err != nil {
-		return result, err
+		return engine.Result{}, err
 	}
 	if !stale {
 		return result, nil
@@ -344,5 +344,8 @@ func (req *request) saveDraft(ref, event string) (number string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return c.Number, req.client.SaveDraft(req.ctx(), c.ID, event, commandFields(req.r.PostForm))
+	if err := req.client.SaveDraft(req.ctx(), c.ID, event, commandFields(req.r.PostForm)); err != nil {
+		return "", err
+	}
+	return c.Number, nil
 }

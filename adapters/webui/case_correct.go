@@ -217,8 +217,10 @@ func (req *request) newCorrectionForm(
 		case tried != nil:
 			option = *tried
 		case isWrongCorrection(err): // the untried option is shown; after a POST, the banner has the refusal
-		default: // err is nil if the case has ceased to offer the event; the form then has no fields
-			return form, err
+		case err != nil:
+			return correctionForm{}, err
+		default: // the case has ceased to offer the event, so the form gets no fields
+			return form, nil
 		}
 	} else {
 		given = nil // the forms share names such as that of the reason, and a closed one must stay empty

@@ -62,8 +62,11 @@ func (req *request) undoHandOver(c *view.CaseDetail) *moveButton {
 
 // lastReason says with which reason a case that is not decided yet came to its current step, or returns "".
 func lastReason(c *view.CaseDetail) string {
+	if c.Settled != nil {
+		return ""
+	}
 	for _, e := range slices.Backward(c.Journal) {
-		if e.To != "" && c.Settled == nil {
+		if e.To != "" {
 			return quoteReason(&e)
 		}
 	}

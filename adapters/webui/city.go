@@ -317,7 +317,7 @@ func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
 	}
 	found, err := b.readCases(firstN(late, maxLateRows), engine.Query{Applicants: true, Details: true})
 	if err != nil {
-		return page, err
+		return cityPage{}, err
 	}
 	for i := range found.Cases {
 		page.Late = append(page.Late, b.followUpRow(&found.Cases[i]))

@@ -124,7 +124,10 @@ func (req *request) newCounterPage(notice *banner) (*counterPage, error) {
 	page.Frequent = frequent
 
 	page.Queue, err = req.newCounterQueue()
-	return page, err
+	if err != nil {
+		return nil, err
+	}
+	return page, nil
 }
 
 // usualProcedure returns the procedure that the user received last, or else the most frequent one, or "".

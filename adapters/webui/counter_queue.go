@@ -80,7 +80,10 @@ func (req *request) newCounterQueue() (counterQueue, error) {
 	}
 
 	queue.Rows, err = req.newQueuedRows(cases[skip:until], queue.URL)
-	return queue, err
+	if err != nil {
+		return counterQueue{}, err
+	}
+	return queue, nil
 }
 
 // newQueuedRows is newCounterRows for the open tab of the queue.
@@ -109,11 +112,15 @@ func (req *request) counterCases(q engine.Query) ([]*view.ListedCase, error) {
 	if errors.Is(err, engine.ErrDenied) {
 		return nil, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	cases := make([]*view.ListedCase, len(found.Cases))
 	for i := range cases {
 		cases[i] = &found.Cases[i]
 	}
-	return cases, err
+	return cases, nil
 }
 
 // newCounterRows adds their details to the cases, and returns their rows. Their moves lead back to the address from.

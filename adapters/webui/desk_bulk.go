@@ -237,18 +237,20 @@ func newBatches(form url.Values, selection []selectedCase) (batches []engine.Bat
 	digest := sha256.Sum256(fmt.Append(nil, selection))
 	cmd.ID = fmt.Sprintf("%x/%s", digest, cmd.Event)
 
+	switch cmd.Event {
+	case engine.Assign:
+		cmd.Officer = form.Get("officer")
+	case engine.Forward:
+		cmd.Unit = form.Get("unit")
+		if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
+			cmd.Values = map[string]string{engine.Reason: reason}
+		}
+	}
+
 	for _, s := range selection {
 		// A check box names the principal of the case's moves, who need not be the one who may assign or forward it.
 		// For those two events Command.For stays empty, so that the engine finds whom the user acts for.
-		switch cmd.Event {
-		case engine.Assign:
-			cmd.Officer = form.Get("officer")
-		case engine.Forward:
-			cmd.Unit = form.Get("unit")
-			if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
-				cmd.Values = map[string]string{engine.Reason: reason}
-			}
-		default:
+		if cmd.Event != engine.Assign && cmd.Event != engine.Forward {
 			cmd.For = s.principal
 		}
 

@@ -122,13 +122,19 @@ func (req *request) nextVersion(name string, version int) (engine.File, error) {
 		return engine.File{}, err
 	}
 	text, err := req.renumbered(name, copied.File)
-	return newProcedureFile(text), err
+	if err != nil {
+		return engine.File{}, err
+	}
+	return newProcedureFile(text), nil
 }
 
 // renumbered returns the file of a published procedure with the first version number that is free.
 func (req *request) renumbered(name string, text []byte) ([]byte, error) {
 	last, err := req.client.Procedure(req.ctx(), name, 0)
-	return versionLine.ReplaceAll(text, fmt.Appendf(nil, "version: %d", last.Version+1)), err
+	if err != nil {
+		return nil, err
+	}
+	return versionLine.ReplaceAll(text, fmt.Appendf(nil, "version: %d", last.Version+1)), nil
 }
 
 var versionLine = regexp.MustCompile(`(?m)^version: *\d+`)
@@ -329,10 +335,13 @@ func (req *request) compareWithLast(file engine.File, draft *view.Procedure) (*s
 // publishedProcedures returns the procedures that can be copied, sorted by title.
 func (req *request) publishedProcedures() (list []view.Choice, err error) {
 	doc, err := req.client.Procedures(req.ctx())
+	if err != nil {
+		return nil, err
+	}
 	for name, v := range doc.Usual() {
 		list = append(list, view.Choice{Value: name, Title: v.Title})
 	}
-	return sortedChoices(list), err
+	return sortedChoices(list), nil
 }
 
 // placeholders returns the skeleton, whose texts must be replaced.

@@ -342,13 +342,13 @@ func (t *trialRun) explainStep(err error, f *moveForm) (string, error) {
 func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (page trialPage, err error) {
 	district, err := t.client.District(t.ctx())
 	if err != nil {
-		return page, err
+		return trialPage{}, err
 	}
 	// Before the case is opened, it has no version of its own.
 	version := cmp.Or(t.current.Version, district.Runs(t.current.Procedure).Version)
 	doc, err := t.client.Procedure(t.ctx(), t.current.Procedure, version)
 	if err != nil {
-		return page, err
+		return trialPage{}, err
 	}
 	machine := doc.Machine
 
@@ -365,7 +365,7 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		page.People = t.actors(machine, &district)
 		suggested, canAdvance, err := t.suggestActor(page.People)
 		if err != nil {
-			return page, err
+			return trialPage{}, err
 		}
 		if !hasChoice(page.People, actor) {
 			actor = suggested
@@ -379,12 +379,12 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 	// addCase replaces the whole embedded casePage, so its Form, Name and Notice are set afterwards.
 	if isOpened {
 		if err := t.addCase(&page); err != nil {
-			return page, err
+			return trialPage{}, err
 		}
 		page.Since = t.cal.Local(t.now).Format(dateTimeLocal)
 	} else if open == nil { // opening the case is all that can be done, so its form is shown at once
 		if open, err = t.buildForm(procedure.OpenEvent, url.Values{}); err != nil {
-			return page, err
+			return trialPage{}, err
 		}
 	}
 

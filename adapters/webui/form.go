@@ -134,7 +134,8 @@ const (
 const itemsField = "lacks.items"
 
 // loadForm fills form with the fields of its move, which can depend on the given values. For an
-// empty ref it is the form that opens a case of a procedure.
+// empty ref it is the form that opens a case of a procedure. If the engine returns the option beside an error, the
+// form is filled all the same: [request.openingForm] needs its fields to tell which input to keep.
 func (req *request) loadForm(form *moveForm, ref, procedure string, given url.Values) error {
 	opening := engine.Opening{
 		Procedure: procedure,
@@ -166,7 +167,10 @@ func (req *request) newRowForm(c *view.ListedCase, event, from string) (*moveFor
 	if err != nil {
 		return nil, err
 	}
-	return form, req.loadForm(form, c.ID, "", draft)
+	if err := req.loadForm(form, c.ID, "", draft); err != nil {
+		return nil, err
+	}
+	return form, nil
 }
 
 // isPossible reports whether the user can send an event, given the options of a case.

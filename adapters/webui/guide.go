@@ -177,9 +177,11 @@ func renderMarkdown(file string, source []byte) (article, error) {
 	_ = ast.Walk(root, visit) // visit returns no error
 
 	var body bytes.Buffer
-	err := markdown.Renderer().Render(&body, source, root)
+	if err := markdown.Renderer().Render(&body, source, root); err != nil {
+		return article{}, err
+	}
 	result.Body = template.HTML(body.String())
-	return result, err
+	return result, nil
 }
 
 // uniqueAnchor returns the anchor of a heading. used counts the anchors so far, so that a repeated one gets a number.

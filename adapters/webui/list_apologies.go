@@ -43,7 +43,7 @@ func (req *request) showApologies() error {
 		Latest: req.cal.Zone().FormatDate(report.Days[len(report.Days)-1]),
 		Inputs: form.all,
 	}
-	codes := slices.Compact(slices.Sorted(slices.Values(ticked.Values)))
+	codes := slices.Compact(slices.Sorted(slices.Values(ticked.Values))) // the URL may name a case twice
 	for _, code := range codes {
 		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
 		if err != nil && !errors.Is(err, engine.ErrNotFound) {

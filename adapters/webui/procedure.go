@@ -44,7 +44,7 @@ func (req *request) showCatalogue() error {
 			delete(others, v.Procedure)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(others)) {
+	for _, name := range slices.Sorted(maps.Keys(others)) { // so that equal titles come in the same order each time
 		v := others[name]
 		page.Others = append(page.Others, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
 	}

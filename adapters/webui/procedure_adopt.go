@@ -244,7 +244,8 @@ func (req *request) askWards(page *adoptPage, form *inputs, wards []view.Distric
 	return in
 }
 
-// administeredWards returns the wards in which the user may adopt, by title.
+// administeredWards returns the wards in which the user may adopt, by title. Any that the engine returns beside an
+// error are returned too, so that the page can still ask where.
 func (req *request) administeredWards() ([]view.District, error) {
 	all, err := req.client.Within("").Districts(req.ctx())
 	var wards []view.District
@@ -258,7 +259,8 @@ func (req *request) administeredWards() ([]view.District, error) {
 	return wards, err
 }
 
-// addRefusals adds the wards that are not ready. Those with the same reason share a line.
+// addRefusals adds the versions of a rollout, the number of its wards, and the wards that are not ready. Those with the
+// same reason share a line.
 func (req *request) addRefusals(part *rolloutPart, rollout *admin.Rollout) {
 	part.Wards = len(rollout.Districts)
 	part.Versions = rollout.Versions

@@ -140,9 +140,12 @@ func (req *request) chooseProcedure(p *counterPage, input string) error {
 		return nil
 	}
 	others, err := req.proceduresNotInForce()
+	if err != nil {
+		return err
+	}
 	p.choose(input, others)
 	p.IsNotInForce = p.Chosen.Value != ""
-	return err
+	return nil
 }
 
 // addOpening adds the form of the chosen procedure, if there is one. If form is nil, it adds an empty one, unless the
@@ -262,12 +265,15 @@ func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
 // proceduresNotInForce returns the published procedures that the user's district does not run now.
 func (req *request) proceduresNotInForce() (list []view.Choice, err error) {
 	all, err := req.client.Within(req.home.District).Procedures(req.ctx())
+	if err != nil {
+		return nil, err
+	}
 	for _, v := range slices.Backward(all.Procedures) {
 		if req.home.Runs(v.Procedure).Version == 0 && (len(list) == 0 || list[len(list)-1].Value != v.Procedure) {
 			list = append(list, view.Choice{Value: v.Procedure, Title: v.Title})
 		}
 	}
-	return list, err
+	return list, nil
 }
 
 // explainContact says in the form of an opening what the applicant's address is for, if they will be told.
@@ -306,7 +312,10 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 	if len(usable) < len(given) {
 		return req.openingForm(name, usable)
 	}
-	return form, err
+	if err != nil {
+		return nil, err
+	}
+	return form, nil
 }
 
 // choose finds procedures by their name, by a part of their title or, failing that, by words of the title in any

@@ -135,7 +135,7 @@ func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	form.body = body
-	if err != nil {
+	if err != nil { // without a form, the address of the token shows the same page as lostURL
 		delete(h.byToken, token)
 	}
 	return "/resume/" + token

@@ -109,8 +109,11 @@ func newSlipPage(slip *view.Slip, site string) (p slipPage, err error) {
 		return p, nil
 	}
 	code, err := render.QRCode(lookupURL(site, slip.Case, slip.Code))
+	if err != nil {
+		return slipPage{}, err
+	}
 	p.QRCode = template.HTML(code)
-	return p, err
+	return p, nil
 }
 
 // RenderSlip writes the slip of a case as a self-contained page for printing. site is the server's

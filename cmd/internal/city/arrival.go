@@ -57,11 +57,11 @@ func (c *City) sitesByFrequency(d *district) (sites []site) {
 // drawScript draws a scenario for the next case, and a site where it is feasible. It returns false for a routine case.
 func (c *City) drawScript() (at site, script func(*process), ok bool) {
 	if !c.chance(c.Rate + max(c.Rate, c.ControlRate)) {
-		return at, nil, false
+		return site{}, nil, false
 	}
 	k, places := c.draw()
 	if len(places) == 0 {
-		return at, nil, false
+		return site{}, nil, false
 	}
 	return pick(c, places), c.scriptFor(k), true
 }

@@ -2,6 +2,7 @@ package city
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
@@ -80,7 +81,7 @@ func demandRework(p *process) {
 		return isAnotherUnit && (reworkedState == "" || p.returnTarget() == reworkedState)
 	}
 
-	since := p.activeSince
+	var since time.Time
 	for round := range 3 {
 		p.advanceUntil(afterReading, p.addOptional, anotherUnitCanReturn)
 		lastReturner = p.latest.Holder.Unit

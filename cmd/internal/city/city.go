@@ -231,9 +231,12 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 	}
 
 	if c.err != nil {
-		return c.stats, c.err
+		return Stats{}, c.err
 	}
-	return c.stats, c.finish()
+	if err := c.finish(); err != nil {
+		return Stats{}, err
+	}
+	return c.stats, nil
 }
 
 // scheduleInitialEvents schedules everything that is known before the run. These events schedule all the others.
@@ -337,10 +340,10 @@ func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
 	result, err := call()
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		c.stats.Refused[refused.Refusal.Code]++
-		return result, refused.Refusal, nil
+		return engine.Result{}, refused.Refusal, nil
 	}
 	if err != nil {
-		return result, nil, err
+		return engine.Result{}, nil, err
 	}
 	c.stats.Accepted++
 	return result, nil, nil

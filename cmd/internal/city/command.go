@@ -162,13 +162,13 @@ func (c *City) sendWithRepairs(
 	for repairs := 0; ; repairs++ {
 		result, refusal, err := c.send(send)
 		if err != nil {
-			return result, nil, err
+			return engine.Result{}, nil, err
 		}
 		if refusal == nil {
 			return result, nil, nil
 		}
 		if repairs == maxAttempts || !c.repair(cmd, at, mv, refusal) {
-			return result, refusal, nil
+			return engine.Result{}, refusal, nil
 		}
 	}
 }
