@@ -109,7 +109,10 @@ func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspect
 
 	doc = surveyed.inspection(&query, rounds.found, numbers)
 	doc.AsOf, err = call.Read.AsOf(ctx, district)
-	return doc, err
+	if err != nil {
+		return Inspection{}, err
+	}
+	return doc, nil
 }
 
 // resolveInspection replaces the names in a query with ids, and checks that the query asks for either one indicator or

@@ -418,7 +418,7 @@ func (o *overview) addRows(ctx context.Context) error {
 	// Give all rows of a procedure the same field, so that it has one line, whichever system has its cases.
 	for i := range o.doc.Rows {
 		row := &o.doc.Rows[i]
-		row.Field = cmp.Or(fieldByProcedure[i18n.Fold(row.Procedure)], row.Field)
+		row.Field = fieldByProcedure[i18n.Fold(row.Procedure)]
 	}
 
 	slices.SortFunc(o.doc.Rows, func(a, b CaseRow) int {

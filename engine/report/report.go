@@ -128,7 +128,10 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 
 	rankDistricts(doc.Ranking, query.MinCases)
 	doc.AsOf, err = call.Read.AsOf(ctx, call.Within)
-	return doc, err
+	if err != nil {
+		return Report{}, err
+	}
+	return doc, nil
 }
 
 // matchesProcedureFilter reports whether the query names no procedure, or one that the district runs or of which the

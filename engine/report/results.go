@@ -169,7 +169,7 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since uni
 	cached, ok := o.cache().Get(district)
 	// The cache holds only the present. An overview of few districts can afford to count them at every call.
 	if !ok || o.isOfPast() || !o.isOfManyDistricts() {
-		return nil, since
+		return nil, unitResult{}
 	}
 
 	current := o.settled[district]
@@ -182,7 +182,7 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since uni
 	isOfAnotherMonth := view.MonthOf(cal.DateOf(cached.readAt)) != since.month
 	resultWasUndone := since.OnTime < 0 || since.Late() < 0
 	if isOfAnotherMonth || resultWasUndone {
-		return nil, since
+		return nil, unitResult{}
 	}
 	return cached, since
 }

@@ -48,7 +48,8 @@ func readOrReuse[T any](
 
 	value, rows, err := read()
 	if err != nil {
-		return value, err
+		var zero T
+		return zero, err
 	}
 
 	// The budget is for all districts together, so this district's rows stand in for those of the others.
@@ -204,7 +205,10 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 		reviewErr = addReview(own)
 		return reviewErr == nil
 	})
-	return reviews, rows, cmp.Or(listErr, reviewErr)
+	if err := cmp.Or(listErr, reviewErr); err != nil {
+		return nil, 0, err
+	}
+	return reviews, rows, nil
 }
 
 // casesToReview returns the ids of the cases of a log that are open or were open in a period, except those whose

@@ -83,7 +83,10 @@ func (c *call) survey(
 	if surveyed.runs, err = c.Districts.Procedures(ctx, district.Organisation()); err != nil {
 		return nil, err
 	}
-	return surveyed, c.addSurveyedCases(ctx, surveyed)
+	if err := c.addSurveyedCases(ctx, surveyed); err != nil {
+		return nil, err
+	}
+	return surveyed, nil
 }
 
 // newSurvey returns a survey of a district and its predecessors that has read no log yet.
@@ -107,15 +110,15 @@ func (c *call) newSurvey(ctx context.Context, d *presenter.District, base *findi
 // period parses the bounds of a query in a district's time zone. The period ends no later than now.
 func period(query *ReportQuery, local calendar.Zone, now time.Time) (from, to time.Time, err error) {
 	if from, err = view.ParseBound(query.From, local, 0, 0); err != nil {
-		return from, to, errs.Invalid(err)
+		return time.Time{}, time.Time{}, errs.Invalid(err)
 	}
 	if to, err = view.ParseAsOf(query.To, local); err != nil {
-		return from, to, errs.Invalid(err)
+		return time.Time{}, time.Time{}, errs.Invalid(err)
 	}
 
 	switch {
 	case !to.IsZero() && to.Before(from):
-		return from, to, errs.New(errs.ErrInvalid, "the period ends before it starts")
+		return time.Time{}, time.Time{}, errs.New(errs.ErrInvalid, "the period ends before it starts")
 	case to.IsZero() || to.After(now):
 		to = now
 	}

@@ -338,9 +338,9 @@ func (s *survey) officeFinding(found *finding.OfficeFinding) OfficeFinding {
 	}
 	described := s.member(found.District).Finding(&asCaseFinding, s.indicator(found.Framework, found.Indicator), nil)
 
-	// CasesOf is set only for a finding about one act, whose cases the reader will want to look up. A habit is a
-	// pattern over many cases, and its message lists none of them.
-	if found.CasesOf != "" {
+	// The reader will want to look up the cases of one act. A habit is a pattern over many cases, and its message lists
+	// none of them.
+	if !isHabit(*found) {
 		numbers := mapSlice(found.Cites, func(c finding.Citation) string { return s.numbers[c.Case] })
 		slices.Sort(numbers)
 		described.Message += ": " + strings.Join(numbers, ", ")

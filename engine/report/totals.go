@@ -71,7 +71,12 @@ func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err er
 			totals.Overdue += part.Overdue
 		}
 	}
-	return totals, errmap.Wrap(ctx.Err())
+
+	// The errors of Gather were ignored, so an ended ctx would otherwise pass for districts that did not answer.
+	if err := ctx.Err(); err != nil {
+		return StoreTotals{}, errmap.Wrap(err)
+	}
+	return totals, nil
 }
 
 // count counts the open and the overdue cases of districts.

@@ -122,14 +122,17 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog
 	doc.OfficerName = officerName
 	doc.Month = month
 	doc.AsOf, err = call.Read.AsOf(ctx, district)
-	return doc, err
+	if err != nil {
+		return WorkLog{}, err
+	}
+	return doc, nil
 }
 
 // monthBounds returns the start of a month such as "2026-12", and the start of the next.
 func monthBounds(cal *calendar.Calendar, month string) (from, to time.Time, err error) {
 	first, ok := calendar.ParseDate(month + "-01")
 	if !ok {
-		return from, to, errs.New(errs.ErrInvalid, "cannot read month «%s»; write it like 2026-12", month)
+		return time.Time{}, time.Time{}, errs.New(errs.ErrInvalid, "cannot read month «%s»; write it like 2026-12", month)
 	}
 
 	year, number, _ := first.Civil()

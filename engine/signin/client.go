@@ -68,7 +68,8 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 // only after checking a right that no service has.
 func (c *Client) isOperator() bool { return c.who.Officer == "" }
 
-// issueToken stores a token and describes it, with its secret. The caller has checked the right to issue it.
+// issueToken stores a token and describes it, with its secret. The caller has checked the right to issue it. If the
+// roster cannot be read afterwards, it returns the token beside the error, because the secret cannot be had again.
 func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration) (view.Token, error) {
 	if life <= 0 || life > MaxTokenLife {
 		return view.Token{}, &engine.Error{
@@ -82,7 +83,6 @@ func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration
 		return view.Token{}, err
 	}
 
-	// The token is stored by now, so its secret is returned even beside an error of the roster.
 	roster, err := c.access.roster(ctx, token.district)
 	doc := c.describe(&token, roster)
 	doc.Secret = secret
@@ -115,21 +115,21 @@ func (c *Client) describe(token *grant, roster Roster) view.Token {
 // Tokens returns the valid and the suspended tokens of a district's lineage that the caller may see, the oldest
 // first.
 func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, error) {
-	doc := view.Tokens{Tokens: []view.Token{}}
 	now, err := c.access.engine.Now(ctx)
 	if err != nil {
-		return doc, err
+		return view.Tokens{}, err
 	}
 	tokens, err := c.tokens(ctx, auth.OpTokenList, district)
 	if err != nil {
-		return doc, err
+		return view.Tokens{}, err
 	}
 
+	doc := view.Tokens{Tokens: []view.Token{}}
 	for i := range tokens {
 		token := &tokens[i]
 		roster, err := c.access.roster(ctx, token.district)
 		if err != nil {
-			return doc, err
+			return view.Tokens{}, err
 		}
 
 		isSuspended := false
@@ -139,7 +139,7 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 		case errors.Is(err, engine.ErrUnauthenticated): // it is neither valid nor suspended
 			continue
 		case err != nil:
-			return doc, err
+			return view.Tokens{}, err
 		}
 
 		// checkToken tests neither the holder nor the expiry, and such tokens may still be stored.

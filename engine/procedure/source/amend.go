@@ -191,7 +191,8 @@ func (a *Amendment) amendTotal(root, total *node, notes comments) (isRestated bo
 //i18n:keep stored
 const UnnamedDecision = "Quy trình nội bộ, chưa ghi số quyết định"
 
-// keepOpening returns the beginning of a short file, made of the heading of a long one and what its opening needs.
+// keepOpening returns the beginning of a short file, made of the heading of another and what its opening needs. That
+// other file is in the long form, or is a malformed short one.
 func keepOpening(long *node) *node {
 	short := &node{kind: mapNode}
 	sharedKeys := []string{

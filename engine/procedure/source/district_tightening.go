@@ -72,7 +72,7 @@ func allowanceOf(m *procedure.Machine, name string) (within procedure.Allowance,
 		within = state.Within
 		isWait = !state.Works()
 	} else {
-		return within, true, false
+		return procedure.Allowance{}, false, false
 	}
 
 	// Only an amount of time can be shortened.

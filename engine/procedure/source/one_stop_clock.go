@@ -22,7 +22,7 @@ func (x *expansion) addClock() {
 		Basis:  x.def.Legal.Basis,
 		Within: x.within,
 		// The office owes no time while the applicant is to supply something or to collect the answer.
-		Stops:  slices.Concat(x.supplementWaits, x.existing(collectState, collectRefusalState)),
+		Stops:  slices.Concat(x.supplementWaits, []string{collectState, collectRefusalState}),
 		WarnAt: x.warnAt,
 	}
 	if clock.WarnAt == nil {

@@ -50,5 +50,5 @@ func (z zoneName) copyTo(data *calendar.Data) bool {
 			offsetSeconds = seconds
 		}
 	}
-	return false
+	return false // the loop has met an offset with seconds
 }
