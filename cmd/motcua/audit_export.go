@@ -133,6 +133,9 @@ func newExport(
 	}
 
 	doc, err := operator.Within(district).District(ctx)
+	if err != nil {
+		return nil, err
+	}
 	export.Districts = append([]string{district}, doc.Continues...)
-	return export, err
+	return export, nil
 }

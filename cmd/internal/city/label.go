@@ -254,13 +254,12 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}
-		left := p.percentLeft(k, p.city.now)
 		// Pausing an expired clock cannot keep the case on time. A request for papers counts even then, because it may
 		// restart the clock.
 		if indicator == "clock-stopped" && (k.Expired || p.percentLeft(k, p.unitSince) < least-percentMargin) {
 			continue
 		}
-		switch {
+		switch left := p.percentLeft(k, p.city.now); {
 		case left < least-percentMargin:
 			p.labelSince(indicator, since, p.actorUnit)
 		case left < least+percentMargin:

@@ -62,15 +62,18 @@ func (w *workload) migrate(a amendment) (*model, error) {
 	}
 	amended, err := w.publishText(w.ctx, w.Name, []byte(strings.NewReplacer(a.edits...).Replace(string(text))))
 	if err != nil {
-		return amended, err
+		return nil, err
 	}
 	if err := w.adopt(amended); err != nil {
-		return amended, err
+		return nil, err
 	}
 	_, err = w.client.Migrate(w.ctx, engine.Migration{
 		Procedure: w.Name, From: w.Version, To: amended.Version, States: a.states, Reason: pick(w.City, reasons), Apply: true,
 	})
-	return amended, err
+	if err != nil {
+		return nil, err
+	}
+	return amended, nil
 }
 
 // adopt puts a version in force in the district.

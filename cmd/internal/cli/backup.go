@@ -20,7 +20,10 @@ func (a *App) Backup(
 	ctx context.Context, from *engine.Engine, to string, options backup.Options,
 ) (render.Backup, error) {
 	result, err := a.backup(ctx, from, to, options)
-	return DescribeBackup(ctx, from, to, result), err
+	if err != nil {
+		return render.Backup{}, err
+	}
+	return DescribeBackup(ctx, from, to, result), nil
 }
 
 // DescribeBackup returns the document of a copy that was written to a database.
@@ -51,21 +54,21 @@ func (a *App) backup(
 ) (result backup.Result, err error) {
 	switch {
 	case IsPostgres(to):
-		return result, BadInput("a backup is written to a file; to put one into PostgreSQL, use motcua restore FILE")
+		return backup.Result{}, BadInput("a backup is written to a file; to put one into PostgreSQL, use motcua restore FILE")
 	case isMalformedAddress(to):
-		return result, openError(to, Create, store.ErrInvalid)
+		return backup.Result{}, openError(to, Create, store.ErrInvalid)
 	}
 
 	health, err := from.Health(ctx)
 	if err != nil {
-		return result, err
+		return backup.Result{}, err
 	}
 	if err := checkReplaceable(ctx, from, to); err != nil {
-		return result, err
+		return backup.Result{}, err
 	}
 	// The attachments are copied to a folder next to the backup.
 	if options.Attachments, err = a.Attachments(to); err != nil {
-		return result, err
+		return backup.Result{}, err
 	}
 
 	bar := a.Progress(-1, a.Say("Backing up"))
@@ -80,7 +83,7 @@ func (a *App) backup(
 	}
 	check := func(draft *sqlite.Store) error { return backup.Verify(ctx, draft, result) }
 	if err := sqlite.WriteAtomically(ctx, config, forAudit, fill, check); err != nil {
-		return result, backupWriteError(to, forAudit, err)
+		return backup.Result{}, backupWriteError(to, forAudit, err)
 	}
 	return result, nil
 }
@@ -116,7 +119,8 @@ type BackupFile struct {
 
 // ReadBackupFile describes a file as a backup, and says whether it belongs to eng, which may be nil. An audit copy, or
 // a database that is no copy, gives the zero BackupFile. It changes no byte of the file, and fails if it cannot read
-// the file as a database.
+// the file as a database. After an error the result holds what was learnt before it: callers rank such a file by At,
+// and do not replace it if HasData is set.
 func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (BackupFile, error) {
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.ReadOnly})
 	if err != nil {

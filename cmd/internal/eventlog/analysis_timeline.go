@@ -143,10 +143,7 @@ func activity(e *Event, keys []string) string {
 
 // sort orders the events by time. Ties keep file order, which is the only evidence.
 func (l *timeline) sort() {
-	byPlace := func(a, b timedEvent) int { return cmp.Compare(a.sortKey, b.sortKey) }
-	if !slices.IsSortedFunc(l.events, byPlace) {
-		slices.SortStableFunc(l.events, byPlace)
-	}
+	slices.SortStableFunc(l.events, func(a, b timedEvent) int { return cmp.Compare(a.sortKey, b.sortKey) })
 }
 
 // end returns the latest instant of the case, which must have a timed event.

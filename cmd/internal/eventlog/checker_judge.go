@@ -23,21 +23,21 @@ func (k *checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 
 	kind, reason, err = k.attempt(event)
 	if err != nil {
-		return "", reason, err
+		return "", i18n.Text{}, err
 	}
 	if kind != "" {
 		return kind, reason, k.force(event)
 	}
 
 	if err := k.apply(&k.scratch); err != nil {
-		return "", reason, err
+		return "", i18n.Text{}, err
 	}
 	// The procedure allows the move, but the log says that it led to another state. The case follows the log.
 	if logged := k.event.State; logged != "" && k.c.State != logged {
 		reason = leadsTo(k.c.State)
 		return DeviationGuard, reason, k.force(event)
 	}
-	return "", reason, nil
+	return "", i18n.Text{}, nil
 }
 
 // leadsTo is the reason given when the engine would have gone to another state.
@@ -114,7 +114,7 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		// A state does not say that documents have arrived, so it is no evidence for a move that waits for them.
 		awaitsDocuments := move.Automatic() && move.After.Kind == procedure.TriggerSupplied
 		if !awaitsDocuments && k.acceptAutomatic(move.Event) {
-			return "", reason, k.force(move.Event)
+			return "", i18n.Text{}, k.force(move.Event)
 		}
 		if move.Automatic() {
 			continue
@@ -122,12 +122,12 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 
 		moveKind, moveReason, err := k.attempt(move.Event)
 		if err != nil {
-			return "", reason, err
+			return "", i18n.Text{}, err
 		}
 		if moveKind == "" {
 			reached := k.scratch.After().State
 			if reached == to {
-				return "", reason, k.apply(&k.scratch)
+				return "", i18n.Text{}, k.apply(&k.scratch)
 			}
 			// The move has a branch to the logged state, but its guards chose another.
 			moveKind = DeviationGuard

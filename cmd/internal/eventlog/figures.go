@@ -168,7 +168,7 @@ type Decimal float64
 func (f Decimal) MarshalJSON() ([]byte, error) {
 	b, err := json.Marshal(float64(f))
 	if err != nil {
-		return b, err
+		return nil, err
 	}
 	if !bytes.ContainsAny(b, ".e") {
 		b = append(b, ".0"...)
@@ -266,7 +266,7 @@ func (s sample) summary(unit int64) SampleSummary {
 	return SampleSummary{
 		N:    len(s),
 		Min:  ratio(big.NewInt(s[0]), divisor),
-		Max:  percentile(100),
+		Max:  ratio(big.NewInt(s[len(s)-1]), divisor),
 		Mean: ratio(s.sum(), meanDivisor),
 		P05:  percentile(5),
 		P25:  percentile(25),

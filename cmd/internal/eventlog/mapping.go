@@ -60,7 +60,7 @@ func (m *Mapping) LoadCalendar(
 	m = cmp.Or(m, &Mapping{})
 	cal, err := load(cmp.Or(name, m.Calendar, "weekdays"))
 	if err != nil {
-		return cal, err
+		return nil, err
 	}
 	if m.Offset == nil || m.Offset.Zone().Equal(cal.Zone()) {
 		return cal, nil

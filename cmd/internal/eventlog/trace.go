@@ -43,11 +43,7 @@ func (t *Trace) Sort() {
 		order[i] = keyed{last, event}
 	}
 
-	byInstant := func(a, b keyed) int { return a.at.Compare(b.at) }
-	if slices.IsSortedFunc(order, byInstant) {
-		return
-	}
-	slices.SortStableFunc(order, byInstant)
+	slices.SortStableFunc(order, func(a, b keyed) int { return a.at.Compare(b.at) })
 	for i, sorted := range order {
 		t.Events[i] = sorted.event
 	}

@@ -99,7 +99,10 @@ func (r *xesReader) next() (bool, error) {
 		case kind == tokenClose: // </log>: the scanner checks that nothing follows
 			continue
 		case string(r.s.name) == "trace":
-			return true, r.readTrace()
+			if err := r.readTrace(); err != nil {
+				return false, err
+			}
+			return true, nil
 		case string(r.s.name) == "event":
 			r.orphans++
 		}
@@ -234,15 +237,18 @@ func (r *xesReader) isWanted() bool {
 func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, error) {
 	kind, isAttribute := kindOf(r.s.name)
 	if !isAttribute {
-		return to, r.skip()
+		if err := r.skip(); err != nil {
+			return nil, err
+		}
+		return to, nil
 	}
 	key, hasKey := r.s.attr("key")
 	if !hasKey && !inList {
-		return to, r.s.locate(newError("<%s> has no key", kind))
+		return nil, r.s.locate(newError("<%s> has no key", kind))
 	}
 	value, hasValue := r.s.attr("value")
 	if err := r.charge(len(key) + len(value) + traceItemOverhead); err != nil {
-		return to, err
+		return nil, err
 	}
 
 	isCollection := kind == List || kind == Container
@@ -256,7 +262,7 @@ func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, err
 	for {
 		token, err := r.s.next()
 		if err != nil {
-			return to, err
+			return nil, err
 		}
 		if token == tokenClose {
 			return append(to, attr), nil
@@ -269,7 +275,7 @@ func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, err
 			attr.Children, err = r.readAttribute(attr.Children, kind == List)
 		}
 		if err != nil {
-			return to, err
+			return nil, err
 		}
 	}
 }
@@ -279,7 +285,7 @@ func (r *xesReader) readValues(to []Attribute) ([]Attribute, error) {
 	for {
 		token, err := r.s.next()
 		if err != nil {
-			return to, err
+			return nil, err
 		}
 		if token == tokenClose {
 			return to, nil
@@ -287,7 +293,7 @@ func (r *xesReader) readValues(to []Attribute) ([]Attribute, error) {
 
 		to, err = r.readAttribute(to, true)
 		if err != nil {
-			return to, err
+			return nil, err
 		}
 	}
 }

@@ -79,7 +79,10 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 	if err := saveAuthority(folder, file, created); err != nil {
 		return nil, err
 	}
-	return auth, auth.decode(created)
+	if err := auth.decode(created); err != nil {
+		return nil, err
+	}
+	return auth, nil
 }
 
 // saveAuthority writes the result of newAuthority to a file in folder, which it creates if necessary.

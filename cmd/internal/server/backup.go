@@ -92,7 +92,7 @@ type Rescued struct {
 // reports false if db is on PostgreSQL, where nothing is rescued.
 func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	if cli.IsPostgres(db) {
-		return newest, false
+		return Rescued{}, false
 	}
 
 	dir := filepath.Dir(db)
@@ -111,7 +111,10 @@ func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 			newest = Rescued{File: file, At: info.ModTime()}
 		}
 	}
-	return newest, slices.Contains(rescued, newest.File)
+	if !slices.Contains(rescued, newest.File) {
+		return Rescued{}, false
+	}
+	return newest, true
 }
 
 // Advice says, in full sentences, how to put the file in the place of db. The file is copied and not renamed, because

@@ -70,9 +70,12 @@ func StartDemo(
 	}()
 
 	select {
-	case err := <-ended: // during the warm-up, so nothing is left to stop
+	case err := <-ended:
 		cancel()
-		return town.Engine, func() {}, err
+		if err != nil {
+			return nil, nil, err
+		}
+		return town.Engine, func() {}, nil // the simulation has run to its end, so nothing is left to stop
 	case <-warm:
 		stop := func() {
 			cancel()

@@ -110,7 +110,10 @@ func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logg
 		return nil, err
 	}
 	srv.Handler, err = httpapi.New(backend.Engine, api)
-	return srv, err
+	if err != nil {
+		return nil, err
+	}
+	return srv, nil
 }
 
 // pagesConfig returns the configuration of the web UI.
