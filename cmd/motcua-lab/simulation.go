@@ -37,10 +37,10 @@ func (sum *outcome) add(o outcome) {
 const minControlRate = 20
 
 // runCity simulates one city with every kind of district.
-func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (one outcome, err error) {
+func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (outcome, error) {
 	files, err := city.SampleDistricts(len(procedures.Wards()))
 	if err != nil {
-		return one, err
+		return outcome{}, err
 	}
 	files = append(files, city.ScenarioDistrict())
 	files = append(files, city.HabitDistricts(s.framework, s.only)...)
@@ -57,7 +57,7 @@ func (s *simulate) runDistricts(
 	var st store.Store = memory.New(memory.Config{Virtual: true})
 	if s.keep {
 		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
-			return one, err
+			return outcome{}, err
 		}
 	}
 	defer st.Close()
@@ -74,18 +74,18 @@ func (s *simulate) runDistricts(
 		Progress:    onDay,
 	}, files)
 	if err != nil {
-		return one, err
+		return outcome{}, err
 	}
 	stats, err := town.Run(ctx)
 	if err != nil {
-		return one, err
+		return outcome{}, err
 	}
 
 	if one.found, err = allFindings(ctx, town.Engine); err != nil {
-		return one, err
+		return outcome{}, err
 	}
 	if one.cases, err = countCases(ctx, st); err != nil {
-		return one, err
+		return outcome{}, err
 	}
 	one.commands = stats.Accepted
 	one.labels = town.Labels()
@@ -158,13 +158,16 @@ func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 
 func countCases(ctx context.Context, st store.Store) (n int, err error) {
 	districts, err := st.Districts(ctx)
+	if err != nil {
+		return 0, err
+	}
 	for _, d := range districts {
 		for _, err := range store.All(ctx, st, store.Query{District: d.Name}) {
 			if err != nil {
-				return n, err
+				return 0, err
 			}
 			n++
 		}
 	}
-	return n, err
+	return n, nil
 }

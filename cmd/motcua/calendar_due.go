@@ -81,6 +81,7 @@ func (d *calendarDue) run(cmd *cobra.Command, _ []string) error {
 	if d.Start == nil {
 		return cli.MissingFlag("--start")
 	}
+	// Flags.Add cannot leave a number nil, as it does the strings above, so N is set here if the flag was given.
 	if cmd.Flags().Changed("n") {
 		d.N = &d.n
 	}

@@ -23,31 +23,34 @@ type dueQuestion struct {
 
 // Answer computes the due date with cal. Times without an offset are local to cal. Errors describe
 // the mistake in both languages.
-func (q *dueQuestion) Answer(cal *calendar.Calendar) (due view.Due, err error) {
+func (q *dueQuestion) Answer(cal *calendar.Calendar) (_ view.Due, err error) {
 	var question calendar.Question
 	if question.Limit, err = q.limit(); err != nil {
-		return due, err
+		return view.Due{}, err
 	}
 
 	if q.Start == nil {
-		return due, i18n.NewError("start is missing")
+		return view.Due{}, i18n.NewError("start is missing")
 	}
 	if question.Start, err = view.ParseInstant(*q.Start, cal.Zone()); err != nil {
-		return due, err
+		return view.Due{}, err
 	}
 
 	if question.Pauses, err = q.pauses(cal.Zone()); err != nil {
-		return due, err
+		return view.Due{}, err
 	}
 	if mode := q.OnSupplement; mode != nil {
 		if *mode != "resume" && *mode != "restart" {
-			return due, i18n.NewError("unknown on_supplement %q; use resume or restart", *mode)
+			return view.Due{}, i18n.NewError("unknown on_supplement %q; use resume or restart", *mode)
 		}
 		question.Restart = *mode == "restart"
 	}
 
 	proof, err := cal.Proof(question)
-	return view.NewDue(proof), err
+	if err != nil {
+		return view.Due{}, err
+	}
+	return view.NewDue(proof), nil
 }
 
 // limit returns the time limit of the question, with its cut-off. same_day needs no number, and counts as 1 without
@@ -77,7 +80,10 @@ func (q *dueQuestion) limit() (calendar.Limit, error) {
 		return calendar.Limit{}, i18n.NewError("cannot read cut-off %q; write it like 15:00", *q.Cutoff)
 	}
 	limit.CutOff = cutOff
-	return limit, limit.Check() // a limit in hours or minutes takes no cut-off
+	if err := limit.Check(); err != nil { // a limit in hours or minutes takes no cut-off
+		return calendar.Limit{}, err
+	}
+	return limit, nil
 }
 
 func (q *dueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err error) {
@@ -105,17 +111,17 @@ func (q *dueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err err
 // letter case, because a misread question would get a plausible but wrong date.
 func parseDueQuestion(line []byte) (question dueQuestion, err error) {
 	if len(bytes.TrimSpace(line)) == 0 {
-		return question, i18n.NewError("the line is blank")
+		return dueQuestion{}, i18n.NewError("the line is blank")
 	}
 	if !utf8.Valid(line) { // encoding/json would silently replace the invalid bytes
-		return question, i18n.NewError("the line is not UTF-8")
+		return dueQuestion{}, i18n.NewError("the line is not UTF-8")
 	}
 
 	// An editor may have put a byte order mark before the first line, and that is not valid JSON.
 	line = []byte(i18n.Normalise(string(line)))
 	dec := json.NewDecoder(bytes.NewReader(line))
 	if first, _ := dec.Token(); first != json.Delim('{') || !json.Valid(line) {
-		return question, i18n.NewError("the line is not a single JSON object")
+		return dueQuestion{}, i18n.NewError("the line is not a single JSON object")
 	}
 
 	// A field becomes nil here once it is read, which tells a repeated key from an unknown one.
@@ -132,14 +138,14 @@ func parseDueQuestion(line []byte) (question dueQuestion, err error) {
 		name := key.(string)
 		field, isKnown := unread[name]
 		if !isKnown {
-			return question, i18n.NewError("unknown field %q", name)
+			return dueQuestion{}, i18n.NewError("unknown field %q", name)
 		}
 		if field == nil {
-			return question, i18n.NewError("field %q is repeated", name)
+			return dueQuestion{}, i18n.NewError("field %q is repeated", name)
 		}
 
 		if err := dec.Decode(field); err != nil {
-			return question, typeError(name)
+			return dueQuestion{}, typeError(name)
 		}
 		unread[name] = nil
 	}

@@ -85,16 +85,19 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 	}
 
 	// A case opens under the version in force. If that is another one, the case would not follow the file that the user
-	// named. A failure to read the district is returned after the loop.
+	// named.
 	file := source.Read(text).Definition
 	district, err := s.District(ctx)
+	if err != nil {
+		return "", err
+	}
 	for _, inForce := range district.Procedures {
 		if inForce.Procedure == file.Name && inForce.Version != file.Version {
 			return "", cli.BadInput("%s is version %d, but the district runs version %d; put the file's version in force first, or name the procedure: %s",
 				arg, file.Version, inForce.Version, file.Name)
 		}
 	}
-	return file.Name, err
+	return file.Name, nil
 }
 
 // printRefusal returns the error with which a command ends. With --json, it first prints the document of a refusal.

@@ -301,7 +301,7 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 	// unknown unit. A mistyped unit is thus bad input, with the nearest names, and not a refusal of the procedure.
 	unknown, ok := errors.AsType[*engine.Error](err)
 	if !ok || !errors.Is(unknown.Kind, engine.ErrNotFound) || noun == errs.NounUnit {
-		return typed, err
+		return "", err
 	}
 
 	// The refusal will name an unknown move, so print only the suggestions.

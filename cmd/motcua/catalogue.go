@@ -47,8 +47,10 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, err = admin.For(s.Client).Publish(ctx, files...)
-	return s, err
+	if _, err := admin.For(s.Client).Publish(ctx, files...); err != nil {
+		return nil, err
+	}
+	return s, nil
 }
 
 func catalogueCoverageCmd(app *app) *cobra.Command {

@@ -140,7 +140,6 @@ func (o *catalogueAdopt) readFiles(args []string) error {
 func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) error {
 	name, version, hasVersion := strings.Cut(arg, "@")
 	id, err := s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, name)
-	o.Procedure = id
 
 	// A name that is not published may be that of a shipped calendar or procedure.
 	if errors.Is(err, engine.ErrNotFound) {
@@ -155,10 +154,11 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 		if !slices.Contains(procedures.Names(), name) {
 			return err
 		}
-		o.Procedure = name // Adopt publishes the shipped version itself
+		id = name // Adopt publishes the shipped version itself
 	} else if err != nil {
 		return err
 	}
+	o.Procedure = id
 
 	if hasVersion {
 		o.Version, err = parseVersion(version)

@@ -25,9 +25,9 @@ func districtShowCmd(app *app) *cobra.Command {
 		Example: "  motcua district show phuong-hoan-kiem",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: app.query(&at, func(ctx context.Context, s *session, names []string) error {
-			// There is one name at most. Without one, the session is not confined, and all districts are shown.
-			for i := range names {
-				if err := s.within(ctx, &names[i]); err != nil {
+			// Without a name, the session is not confined, and all districts are shown.
+			if len(names) > 0 {
+				if err := s.within(ctx, &names[0]); err != nil {
 					return err
 				}
 			}

@@ -158,7 +158,7 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 	var table *eventlog.CaseTable
 	if l.casesFile != "" {
 		if table, err = eventlog.NewCaseTable(l.UnitRules()); err != nil {
-			return page, cli.WriteError(l.casesFile, err)
+			return eventlog.AnalysisPage{}, cli.WriteError(l.casesFile, err)
 		}
 		defer table.Close()
 		l.Row = func(rule int, row eventlog.CaseRow) error {
@@ -171,14 +171,18 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 		return err
 	})
 	if err != nil {
-		return page, err
+		return eventlog.AnalysisPage{}, err
 	}
 
 	// The file is grouped by unit rule, but the log is read only once, so the table has held the rows back until now.
 	if table == nil {
 		return page, nil
 	}
-	return page, cli.WriteFile(l.casesFile, func(w io.Writer) error {
+	err = cli.WriteFile(l.casesFile, func(w io.Writer) error {
 		return cli.WriteError(l.casesFile, table.Write(w, page.Figures))
 	})
+	if err != nil {
+		return eventlog.AnalysisPage{}, err
+	}
+	return page, nil
 }

@@ -126,5 +126,8 @@ func (l *logCheck) readMapping(machine *procedure.Machine) (*eventlog.Mapping, e
 	if err != nil {
 		return nil, err
 	}
-	return mapping, mapping.Check(machine)
+	if err := mapping.Check(machine); err != nil {
+		return nil, err
+	}
+	return mapping, nil
 }

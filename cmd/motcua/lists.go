@@ -88,7 +88,7 @@ func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.F
 		fmt.Fprintf(r.Err, "motcua: %s\n", note.In(r.Lang))
 	}
 	if err != nil {
-		return folder, err
+		return nil, err
 	}
 
 	if len(corrections) > 0 {

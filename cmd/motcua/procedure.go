@@ -54,7 +54,7 @@ func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedu
 		if s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly); err == nil {
 			defer s.close()
 			if found, err = s.findVersion(ctx, arg); err != nil {
-				return found, "", err
+				return view.Procedure{}, "", err
 			}
 			return found, s.versionNote(ctx, found), nil
 		}
@@ -62,7 +62,7 @@ func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedu
 
 	parsed, err := readProcedure(arg)
 	if err != nil {
-		return found, "", err
+		return view.Procedure{}, "", err
 	}
 	return view.NewProcedure(parsed.machine, parsed.definition), "", nil
 }

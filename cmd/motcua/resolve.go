@@ -71,10 +71,12 @@ func (s *session) locate(ctx context.Context, typed, actor string) (district, id
 	}
 	district, err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{Case: typed, Actor: actor}, "")
 	if err != nil {
-		return district, id, err
+		return "", "", err
 	}
-	err = s.setHome(ctx, district)
-	return district, id, err
+	if err := s.setHome(ctx, district); err != nil {
+		return "", "", err
+	}
+	return district, id, nil
 }
 
 // viewAs makes the session ask about a district, or about all for "", as the officer whom the user typed. They are
@@ -120,13 +122,13 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 
 	at, err := s.parseInstant(ctx, typed)
 	if err != nil {
-		return at, err
+		return time.Time{}, err
 	}
 	s.commandAt = at
 
 	health, err := s.engine.Health(ctx)
 	if err != nil {
-		return at.UTC(), err
+		return time.Time{}, err
 	}
 	day := calendar.DateOf(at.Date())
 	isDueByThen := func(planned calendar.Date) bool { return planned <= day }

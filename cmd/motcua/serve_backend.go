@@ -29,7 +29,7 @@ func (s *serve) openBackend(
 ) (backend server.Backend, stop func(), err error) {
 	attachments, err := s.Attachments(s.DB)
 	if err != nil {
-		return backend, nil, err
+		return server.Backend{}, nil, err
 	}
 
 	var st store.Store
@@ -44,7 +44,7 @@ func (s *serve) openBackend(
 		st, err = s.openLiveStore(ctx)
 	}
 	if err != nil {
-		return backend, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
+		return server.Backend{}, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
 	}
 
 	var eng *engine.Engine
@@ -60,7 +60,7 @@ func (s *serve) openBackend(
 	}
 	if err != nil {
 		_ = st.Close() // the first error is the one to report
-		return backend, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
+		return server.Backend{}, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
 	}
 
 	backend = s.newBackend(eng, st)

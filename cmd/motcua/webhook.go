@@ -74,6 +74,7 @@ func webhookListCmd(app *app) *cobra.Command {
 			failedAsInternal := func(hook webhook.Webhook) bool {
 				return hook.Failure != nil && hook.Failure.Error == i18n.ErrorText(httppost.ErrInternal).In(app.Lang)
 			}
+			// After an error, doc holds the webhooks that were read before it, and the advice is given for those.
 			if slices.ContainsFunc(doc.Webhooks, failedAsInternal) {
 				defer adviseAllowing(s)
 			}

@@ -136,24 +136,28 @@ func Run(ctx context.Context, opts Options) (Report, error) {
 
 	// These two need PostgreSQL with a virtual clock, so each runs alone, whatever else the options ask for.
 	if opts.Years > 0 {
-		err := measureYears(ctx, opts, &report)
-		return report, err
+		if err := measureYears(ctx, opts, &report); err != nil {
+			return Report{}, err
+		}
+		return report, nil
 	}
 	if opts.Life > 0 {
-		err := measureLife(ctx, opts, &report)
-		return report, err
+		if err := measureLife(ctx, opts, &report); err != nil {
+			return Report{}, err
+		}
+		return report, nil
 	}
 
 	steps := &progress{report: opts.Progress, total: opts.stepCount()}
 	for _, name := range opts.Stores {
 		db, err := openDatabase(ctx, name, opts)
 		if err != nil {
-			return report, err
+			return Report{}, err
 		}
 		err = measureStore(ctx, opts, db, &report, steps)
 		db.close()
 		if err != nil {
-			return report, fmt.Errorf("%s: %w", name, err)
+			return Report{}, fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	return report, nil

@@ -50,29 +50,29 @@ func measureCountry(ctx context.Context, opts Options, db database, steps *progr
 	result = CountryResult{Store: db.name(), Wards: opts.Wards}
 	token, err := loadCountry(ctx, db, opts.Wards, steps)
 	if err != nil {
-		return result, fmt.Errorf("filling: %w", err)
+		return CountryResult{}, fmt.Errorf("filling: %w", err)
 	}
 	if err := db.vacuum(ctx); err != nil {
-		return result, err
+		return CountryResult{}, err
 	}
 
 	attachments, err := os.MkdirTemp("", "motcua-attachments-")
 	if err != nil {
-		return result, err
+		return CountryResult{}, err
 	}
 	defer os.RemoveAll(attachments)
 
 	web := &client{http: &http.Client{}}
 	server, err := web.start(ctx, opts.Program, db.address(), attachments)
 	if err != nil {
-		return result, err
+		return CountryResult{}, err
 	}
 	defer func() { err = cmp.Or(err, server.stop()) }()
 
 	for _, path := range countryPaths {
 		request, err := web.timeFirstRequest(ctx, token, path)
 		if err != nil {
-			return result, err
+			return CountryResult{}, err
 		}
 		request.Peak = peakMemory(server.Process.Pid)
 		result.Requests = append(result.Requests, request)
@@ -90,7 +90,7 @@ func (w *client) timeFirstRequest(ctx context.Context, token, path string) (Firs
 	for _, millis := range []*float64{&request.First, &request.Again} {
 		began := time.Now()
 		if err := w.send(ctx, token, http.MethodGet, path, ""); err != nil {
-			return request, err
+			return FirstRequest{}, err
 		}
 		*millis = time.Since(began).Seconds() * 1000
 	}

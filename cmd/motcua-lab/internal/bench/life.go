@@ -111,6 +111,9 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	}
 
 	after, err := l.db.readCounters(ctx)
+	if err != nil {
+		return nil, err
+	}
 	spent := after.since(*l.before)
 	cases := float64(l.opened)
 	return &LifeResult{
@@ -120,7 +123,7 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 		CPU:        spent.cpu.Seconds() * 1000 / cases,
 		Statements: float64(spent.statements) / cases,
 		WAL:        float64(spent.wal) / cases,
-	}, err
+	}, nil
 }
 
 // passQuarters does the background work of each quarter of an hour of the last week that lies before an event.

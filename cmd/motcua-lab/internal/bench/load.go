@@ -90,11 +90,14 @@ func runLoad(
 
 	stop()
 	running.Wait()
-	result.measured = len(result.latencies)
-	if failed == nil && result.measured == 0 {
-		failed = context.Cause(ctx) // ctx was cancelled from outside before any action was measured
+	if failed != nil {
+		return sample{}, failed
 	}
-	return result, failed
+	result.measured = len(result.latencies)
+	if result.measured == 0 {
+		return sample{}, context.Cause(ctx) // ctx was cancelled from outside before any action was measured
+	}
+	return result, nil
 }
 
 // loadState is what the callers of a load share with runLoad.

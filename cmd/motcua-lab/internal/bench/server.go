@@ -59,61 +59,61 @@ func measureServer(ctx context.Context, opts Options, db database, steps *progre
 	result = ServerResult{Store: db.name(), Districts: cityDistricts}
 	fix, err := newFixture(ctx, opts, db, busyDistricts)
 	if err != nil {
-		return result, err
+		return ServerResult{}, err
 	}
 	st, err := db.open(ctx)
 	if err != nil {
-		return result, err
+		return ServerResult{}, err
 	}
 	defer st.Close()
 	reconnect(fix.store, st) // newFixture has closed the connections that it used
 
 	result.Cases = len(fix.cases)
 	if result.Summaries, err = fix.growToCity(ctx, opts.City); err != nil {
-		return result, fmt.Errorf("filling: %w", err)
+		return ServerResult{}, fmt.Errorf("filling: %w", err)
 	}
 	if err := db.vacuum(ctx); err != nil {
-		return result, err
+		return ServerResult{}, err
 	}
 
 	web, err := fix.newCityClient(ctx)
 	if err != nil {
-		return result, err
+		return ServerResult{}, err
 	}
 	lookup, err := fix.lookupPath(ctx)
 	if err != nil {
-		return result, err
+		return ServerResult{}, err
 	}
 	steps.step()
 
 	attachments, err := os.MkdirTemp("", "motcua-attachments-")
 	if err != nil {
-		return result, err
+		return ServerResult{}, err
 	}
 	defer os.RemoveAll(attachments)
 
 	began := time.Now()
 	server, err := web.start(ctx, opts.Program, db.address(), attachments)
 	if err != nil {
-		return result, err
+		return ServerResult{}, err
 	}
 	defer func() { err = cmp.Or(err, server.stop()) }()
 	if err := web.sendAs(ctx, fix.districts[0], "binh", http.MethodGet, "/api/v1/mine?limit=50", ""); err != nil {
-		return result, err
+		return ServerResult{}, err
 	}
 	result.FirstAnswer = time.Since(began).Seconds()
 
 	for _, callers := range opts.Callers {
 		for _, q := range fix.queries(web, lookup) {
 			if err := result.measureQuery(ctx, q, callers, opts.Time); err != nil {
-				return result, err
+				return ServerResult{}, err
 			}
 			steps.step()
 		}
 	}
 
 	if err := result.compareMoves(ctx, opts, fix, web, steps); err != nil {
-		return result, fmt.Errorf("move: %w", err)
+		return ServerResult{}, fmt.Errorf("move: %w", err)
 	}
 	result.Peak = peakMemory(server.Process.Pid)
 	return result, nil
@@ -204,7 +204,10 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 			return 0, err
 		}
 	}
-	return perDistrict*cityDistricts + len(c.cases), c.db.copySummaries(ctx, last, others)
+	if err := c.db.copySummaries(ctx, last, others); err != nil {
+		return 0, err
+	}
+	return perDistrict*cityDistricts + len(c.cases), nil
 }
 
 // loadCityDistricts loads all districts of the city and returns their names, the fixture's own first. The first

@@ -119,8 +119,10 @@ func runSubscribed(
 	}
 	rate = float64(load.measured) / (load.duration + time.Since(loadEnded)).Seconds()
 
-	err = stopEngine()
-	return rate, sample{latencies: recorder.delays}, err
+	if err := stopEngine(); err != nil {
+		return 0, sample{}, err
+	}
+	return rate, sample{latencies: recorder.delays}, nil
 }
 
 // advanceOwnCase returns an action that writes the next entry of the caller's own case. A case ends with its entry
