@@ -86,9 +86,13 @@ func (c *call) updatePassword(
 	}
 
 	doc, err = c.Access.As(c.caller, c.lang).Tokens(c.ctx(), "")
+	if err != nil {
+		return view.Tokens{}, err
+	}
+
 	// An administrator gets everyone's tokens, but only their own have to do with their password.
 	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t view.Token) bool { return t.Officer != c.caller.Officer })
-	return doc, err
+	return doc, nil
 }
 
 func (c *call) createInvitation(

@@ -87,7 +87,7 @@ func (c *call) adopt(
 	if body.On != "" {
 		date, ok := calendar.ParseDate(body.On)
 		if !ok {
-			return doc, c.invalid("body.on", "write the date like 2027-01-01")
+			return admin.Rollout{}, c.invalid("body.on", "write the date like 2027-01-01")
 		}
 		adoption.On = date
 	}
@@ -95,11 +95,11 @@ func (c *call) adopt(
 	if body.Calendar != "" {
 		// Check the right before the file is parsed, which costs more.
 		if err := c.client.Can(c.ctx(), auth.OpProcedureAdopt, ""); err != nil {
-			return doc, err
+			return admin.Rollout{}, err
 		}
 		adoption.Calendar, err = source.Calendar("calendar.yaml", []byte(body.Calendar))
 		if err != nil {
-			return doc, err
+			return admin.Rollout{}, err
 		}
 	}
 
@@ -110,5 +110,8 @@ func (c *call) adopt(
 	if adoption.DryRun && hasUnreadyDistricts {
 		return doc, nil
 	}
-	return doc, err
+	if err != nil {
+		return admin.Rollout{}, err
+	}
+	return doc, nil
 }

@@ -31,7 +31,7 @@ func actingForParam() *huma.Param {
 
 // addActingFor returns the sender of a request with whom they say that they act for. The header of an anonymous
 // request is ignored. Otherwise only a service may send it. One that is empty, malformed or repeated is refused, so
-// that a program's bug does not make it act as somebody else.
+// that a program's bug does not make it act as somebody else. Beside an error it returns who unchanged, for the log.
 func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error) {
 	values := r.Header.Values(actingForHeader)
 	isAnonymous := who.District == ""

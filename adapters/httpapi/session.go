@@ -31,7 +31,7 @@ func (s *server) identify(r *http.Request) (engine.Identity, error) {
 
 	who, err := authenticate(r.Context(), cookie.Value)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return who, nil // the session has expired or is unknown; they can sign in again
+		return engine.Identity{}, nil // the session has expired or is unknown; they can sign in again
 	}
 	return who, err
 }

@@ -166,44 +166,48 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 }
 
 // verifyCallback checks the state, exchanges the code, and returns the page to go to and
-// the officer whom the provider has authenticated.
+// the officer whom the provider has authenticated. Once the state is checked, it returns the page even with an error,
+// so that another sign-in can still lead there.
 func (s *server) verifyCallback(r *http.Request) (next string, who engine.Identity, err error) {
 	flow, err := s.readOpenIDFlow(r)
 	if err != nil {
-		return "", who, notVerified(err)
+		return "", engine.Identity{}, notVerified(err)
 	}
 
 	provider, config, err := s.openID.discover(r.Context(), s.callbackURL(r))
 	if err != nil {
-		return flow.next, who, err
+		return flow.next, engine.Identity{}, err
 	}
 	code := r.URL.Query().Get("code")
 	tokens, err := config.Exchange(withHTTPClient(r.Context()), code, oauth2.VerifierOption(flow.verifier))
 	// If the provider has refused the code, a new sign-in gets a new one. A server error says nothing about the code.
 	refusal, hasAnswered := errors.AsType[*oauth2.RetrieveError](err)
 	if hasAnswered && refusal.Response.StatusCode < http.StatusInternalServerError {
-		return flow.next, who, notVerified(err)
+		return flow.next, engine.Identity{}, notVerified(err)
 	}
 	if err != nil {
-		return flow.next, who, providerUnavailable(err)
+		return flow.next, engine.Identity{}, providerUnavailable(err)
 	}
 
 	login, err := s.openID.verifyLogin(withHTTPClient(r.Context()), provider, tokens, flow.nonce)
 	if err != nil {
-		return flow.next, who, notVerified(err)
+		return flow.next, engine.Identity{}, notVerified(err)
 	}
 
 	// The provider has said who this is, so signing in again would not help. An unknown login is therefore denied, not
 	// unauthenticated.
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return flow.next, who, &engine.Error{
+		return flow.next, engine.Identity{}, &engine.Error{
 			Kind:    engine.ErrDenied,
 			Message: i18n.T("this account is not linked to an officer who holds a post here"),
 			Hint:    i18n.T("ask an administrator to add it as login in the district file"),
 		}
 	}
-	return flow.next, who, err
+	if err != nil {
+		return flow.next, engine.Identity{}, err
+	}
+	return flow.next, who, nil
 }
 
 // openIDFlow is what beginOpenID has left in the browser's cookie for the callback.

@@ -86,7 +86,7 @@ func (f *Folder) DailyReport(
 		return nil, i18n.NewError("the sample begins on %s", f.Lists[0].Day.String())
 	}
 	if err != nil {
-		return report, err
+		return nil, err
 	}
 
 	report.Notes = f.Notes(nil)
@@ -109,7 +109,8 @@ type file struct {
 //
 // Among other failures, it returns a *FileError if there is nothing to read, or if no file of the latest day is a
 // list: an older list must not be mistaken for today's. An unrelated table that was found in a folder and has no date
-// in its name does not count as a day.
+// in its name does not count as a day. If no file of the latest day is a list, Open returns the folder beside the
+// error, for its [Folder.Notes].
 func Open(names []string, today calendar.Date, corrections Corrections) (*Folder, error) {
 	asked, err := listFiles(names, today)
 	if err != nil {

@@ -182,7 +182,7 @@ func (r *parser) checkMissedCase(sheet *officefile.Sheet, row officefile.Row) {
 	for i, text := range row.Cells {
 		if i < len(r.layout.columns) && codePattern.MatchString(text) {
 			r.codeHeading = r.layout.columns[i].Heading
-			r.notCodes = true
+			r.notCodes = true // so that the file is rejected even if that heading is empty
 		}
 	}
 
@@ -209,6 +209,7 @@ func (r *parser) warn(sheet string, line int, msg i18n.Msg, args ...any) {
 // addCase adds the case in a row. Among rows with the same code, the last counts,
 // but a hidden row never replaces a visible one.
 func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Row) {
+	// found.Code equals code, but is interned. The maps store that one, so that they do not retain the row's text.
 	found := r.readCase(code, sheet, row)
 	r.seen.rows++
 	r.seen.addDue(r.layout.raw(row.Cells, Due), found.Due)

@@ -68,7 +68,10 @@ func prepareCitus(ctx context.Context, config Config, db *sqlx.DB, isOwner, isNe
 	case hasBegun && !mayMigrate: // a partly distributed schema counts as a pending migration
 		return false, store.ErrOlder
 	case hasBegun || mayBegin:
-		return true, distribute(ctx, config)
+		if err := distribute(ctx, config); err != nil {
+			return false, err
+		}
+		return true, nil
 	default: // the tables stay on the coordinator, and Store.Warnings reports notDistributed
 		return false, nil
 	}

@@ -113,7 +113,10 @@ func (s *Store) transactWith(
 	if !hasWon {
 		return result, nil
 	}
-	return result, tx.Commit()
+	if err := tx.Commit(); err != nil {
+		return nil, err
+	}
+	return result, nil
 }
 
 // statementsAroundProgram returns the statements that switch a borrowed connection to the settings of the program,

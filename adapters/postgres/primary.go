@@ -201,7 +201,7 @@ func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Con
 	index, _, _ := p.chosen()
 	conn, server, err := hosts[index].connect(ctx)
 	if err != nil {
-		return nil, server, err
+		return nil, instance{}, err
 	}
 
 	if len(hosts) == 1 {
@@ -213,7 +213,7 @@ func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Con
 	}
 	if err != nil {
 		_ = conn.Close()
-		return nil, server, err
+		return nil, instance{}, err
 	}
 	return conn, server, nil
 }

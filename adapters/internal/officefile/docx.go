@@ -31,7 +31,10 @@ func ReadPackage(content []byte) (*Book, error) {
 	if !reader.whole { // the document is truncated, which the tokenizer does not report
 		return nil, ErrDamaged
 	}
-	return reader.book, reader.book.fillMerged()
+	if err := reader.book.fillMerged(); err != nil {
+		return nil, err
+	}
+	return reader.book, nil
 }
 
 // wordReader reads the body of a document.

@@ -104,7 +104,10 @@ func ReadXML(text string) (*Book, error) {
 	if !reader.whole {
 		return nil, ErrDamaged
 	}
-	return reader.book, reader.book.fillMerged()
+	if err := reader.book.fillMerged(); err != nil {
+		return nil, err
+	}
+	return reader.book, nil
 }
 
 // xmlReader reads the sheets of an Excel 2003 XML spreadsheet.

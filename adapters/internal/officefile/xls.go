@@ -46,7 +46,10 @@ func readWorkbookStream(stream io.Reader) (*Book, error) {
 	if err := w.read(records.Bytes()); err != nil {
 		return nil, err
 	}
-	return w.book, w.book.fillMerged()
+	if err := w.book.fillMerged(); err != nil {
+		return nil, err
+	}
+	return w.book, nil
 }
 
 var errLocked = i18n.NewError("the file is password-protected; save it without a password")

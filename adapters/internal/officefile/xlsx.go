@@ -82,7 +82,10 @@ func (a *archive) relations(part string) (map[string]string, error) {
 		targets[path.Base(token.attr("type"))] = target
 		return nil
 	})
-	return targets, err
+	if err != nil {
+		return nil, err
+	}
+	return targets, nil
 }
 
 // ReadXLSX reads a workbook of Excel 2007 or later. It uses the stored values of
@@ -124,7 +127,10 @@ func ReadXLSX(content []byte) (*Book, error) {
 			return nil, err
 		}
 	}
-	return book, book.fillMerged()
+	if err := book.fillMerged(); err != nil {
+		return nil, err
+	}
+	return book, nil
 }
 
 // sheetRef is a sheet as its workbook lists it. id is that of the relationship which leads to its part.
@@ -143,7 +149,10 @@ func (a *archive) listSheets(part string) (sheets []sheetRef, epoch int, err err
 		}
 		return nil
 	})
-	return sheets, epoch, err
+	if err != nil {
+		return nil, 0, err
+	}
+	return sheets, epoch, nil
 }
 
 // sharedStrings reads the table of strings that cells refer to by index, without
@@ -179,7 +188,10 @@ func (a *archive) sharedStrings(part string) ([]string, error) {
 		}
 		return nil
 	})
-	return shared, err
+	if err != nil {
+		return nil, err
+	}
+	return shared, nil
 }
 
 // sheetReader reads the cells of one sheet.

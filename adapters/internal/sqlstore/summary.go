@@ -226,11 +226,15 @@ func (r *Reader) AwaitingAnswer(ctx context.Context, district string, since time
 	}
 	err := r.db.Select(ctx, &rows, r.db.AwaitingAnswer, DistrictID(district), r.db.Instant(since))
 
+	if err != nil {
+		return nil, err
+	}
+
 	awaiting := map[uuid.UUID]string{}
 	for _, row := range rows {
 		awaiting[row.CaseID.UUID] = row.Asked
 	}
-	return awaiting, err
+	return awaiting, nil
 }
 
 // Outdated implements [store.Summaries].
@@ -258,6 +262,10 @@ func (r *Reader) Count(
 	err := r.db.Select(ctx, &rows, r.db.Count,
 		districtIDs, r.db.Instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
 
+	if err != nil {
+		return nil, err
+	}
+
 	all := map[string][]store.Count{}
 	for i := range rows {
 		row := &rows[i]
@@ -265,5 +273,5 @@ func (r *Reader) Count(
 		name := nameByID[row.District]
 		all[name] = append(all[name], row.Count)
 	}
-	return all, err
+	return all, nil
 }
