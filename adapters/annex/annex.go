@@ -277,6 +277,11 @@ func (p *Procedure) save(folder string, used map[string]bool) error {
 		if n > 1 {
 			name = fmt.Sprint(stem, "-", n)
 		}
+		// Two identical tables have the same text under one name, so writeNew would let them share a file.
+		if used[name] {
+			continue
+		}
+
 		p.File = filepath.Join(folder, name+".yaml")
 
 		// An amendment keeps the name of the procedure that it amends, whatever its file is called.
@@ -284,11 +289,6 @@ func (p *Procedure) save(folder string, used map[string]bool) error {
 			p.Name = name
 			p.Text = bytes.Replace(text, []byte("procedure: "+stem), []byte("procedure: "+name), 1)
 		}
-		// Two identical tables have the same text under one name, so writeNew would let them share a file.
-		if used[name] {
-			continue
-		}
-
 		saved, err := writeNew(p.File, p.Text)
 		if err != nil {
 			return err

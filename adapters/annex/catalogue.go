@@ -56,7 +56,7 @@ func LoadCatalogue(
 
 		doc, err := find(ctx, p.Procedure, base.Version)
 		if err != nil {
-			return catalogue, err
+			return Catalogue{}, err
 		}
 		added := catalogue.add(doc.File, last.Version+1, isAdopted(base))
 		added.isWithdrawn = base.IsWithdrawn
@@ -91,6 +91,10 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 		for j, answer := range c.procedures[i].answers {
 			s := &t.steps[j]
 			actor := s.proposedActor()
+			if actor.Written == "" { // a row that names nobody confirms no actor
+				continue
+			}
+
 			keys := []string{actor.Key}
 			if actor.NamesBody {
 				// The key includes the role. The published role may differ from the proposed one, as when the table
@@ -104,8 +108,7 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 			}
 
 			for _, key := range keys {
-				// A row that names nobody confirms no actor.
-				if actor.Written != "" && !slices.Contains(known[key], answer) {
+				if !slices.Contains(known[key], answer) {
 					known[key] = append(known[key], answer)
 				}
 			}

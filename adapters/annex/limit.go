@@ -322,7 +322,7 @@ func (t *table) readTotalRow(closing *row, unit string) amount {
 	total := t.firstAmount(closing.line, text, unit)
 	if total.isZero() {
 		t.note("line %d: cannot read the total «%s»", closing.line, shorten(text, 120))
-		return total
+		return amount{}
 	}
 
 	// firstAmount saw only text. The rest of the row may confine the total or leave some time out of it.

@@ -388,6 +388,10 @@ func (t *table) isDivisionInDoubt(agency body) bool {
 // whose agency lacks a name looks for a leader or clerk with a settled body.
 func (t *table) colleague(i int) *step {
 	s := &t.steps[i]
+	if !s.division.isZero() { // a row that names its own division needs no colleague
+		return nil
+	}
+
 	hasSettledBody := func(o *step) bool { return o.isSettled && strings.Contains(o.Owner, "@") }
 	inDivision := func(o *step) bool {
 		if s.isLeaderOrClerk() || o.isLeaderOrClerk() || o.isConsulted() {
@@ -399,8 +403,8 @@ func (t *table) colleague(i int) *step {
 		return s.isLeaderOrClerk() && s.agency.needsName() && o.isLeaderOrClerk() && hasSettledBody(o)
 	}
 
-	// A row that names its own division needs no colleague. At equal distance, the row above wins.
-	for distance := 1; distance < len(t.steps) && s.division.isZero(); distance++ {
+	// At equal distance, the row above wins.
+	for distance := 1; distance < len(t.steps); distance++ {
 		for _, j := range []int{i - distance, i + distance} {
 			if j < 0 || j >= len(t.steps) {
 				continue

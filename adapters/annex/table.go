@@ -21,11 +21,11 @@ type columns struct {
 func readHeadings(headings row) (columns, bool) {
 	cols := columns{label: -1, duty: -1, role: -1, time: -1, agency: -1, name: -1, headings: headings}
 	if len(headings.cells) < 3 {
-		return cols, false
+		return columns{}, false
 	}
 	candidates, ok := cols.classifyHeadings()
 	if !ok {
-		return cols, false
+		return columns{}, false
 	}
 	cols.searchOtherHeadings(&candidates)
 
@@ -76,7 +76,7 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 	for column, text := range c.headings.cells {
 		switch plain := words(text); {
 		case stepLabel().MatchString(plain):
-			return found, false
+			return columnCandidates{}, false
 		case plain == "" || len(plain) > 110: // too long for a heading
 		case begins(plain, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian",
 			"dinh muc thoi gian", "tg"):
@@ -215,6 +215,8 @@ func findTables(rows []row) []*table {
 		f.split = len(f.pending)
 	}
 
+	// Nothing replaces the last headings, so they become a table even with nothing under them. It is then reported as
+	// left out, and its title is not taken for text after the table before.
 	if f.headings != nil {
 		f.begin()
 	}
@@ -378,8 +380,7 @@ func (f *finder) introduce(next *table, text []row) {
 	}
 
 	f.tables = append(f.tables, next)
-	if at == len(text) { // no text stands above the table, so it has no title
-		next.about = text
+	if len(text) == 0 { // no text stands above the table, so it has no title
 		return
 	}
 	next.line = text[at].line

@@ -190,12 +190,16 @@ func (t *table) checkColumns() {
 
 		isForActors := has(words(heading), "phoi hop", "tham quyen", "co quan", "don vi", "nguoi")
 		for _, r := range t.rows {
+			// The row of a total belongs to no step, and readTotalRow may find its amount in any column.
+			if isTotal(r) {
+				continue
+			}
+
 			cell := r.own(i)
 			amounts, _ := amountsIn(cell, "")
 			// A very short cell, or one that begins with "không" (none), names nobody.
 			namesActor := isForActors && len(words(cell)) > 2 && !begins(words(cell), "khong")
-			// The row of a total belongs to no step, and readTotalRow may find its amount in any column.
-			if !isTotal(r) && (len(amounts) > 0 || namesActor) {
+			if len(amounts) > 0 || namesActor {
 				t.note("line %d, in the column «%s», was not used: «%s»", r.line, shorten(heading, 60), shorten(cell, 200))
 			}
 		}

@@ -265,7 +265,10 @@ func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []stri
 		names = append(names, name)
 	}
 	// The listing ends without an error if ctx is cancelled, and a partial list must not pass for a complete one.
-	return names, unavailable(ctx.Err())
+	if err := ctx.Err(); err != nil {
+		return nil, unavailable(err)
+	}
+	return names, nil
 }
 
 // statContent validates the name of an attachment, and describes its content.
@@ -284,20 +287,20 @@ func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error)
 		return info, nil
 	}
 	if minio.ToErrorResponse(err).StatusCode != http.StatusNotFound {
-		return info, unavailable(err)
+		return minio.ObjectInfo{}, unavailable(err)
 	}
 
 	if !b.exists.Load() {
 		exists, err := b.client.BucketExists(ctx, b.name)
 		if err != nil {
-			return info, unavailable(err)
+			return minio.ObjectInfo{}, unavailable(err)
 		}
 		if !exists {
-			return info, unavailable(fmt.Errorf("there is no bucket %q", b.name))
+			return minio.ObjectInfo{}, unavailable(fmt.Errorf("there is no bucket %q", b.name))
 		}
 		b.exists.Store(true)
 	}
-	return info, fmt.Errorf("attachment %.8s: %w", path.Base(key), store.ErrNotFound)
+	return minio.ObjectInfo{}, fmt.Errorf("attachment %.8s: %w", path.Base(key), store.ErrNotFound)
 }
 
 // unavailable wraps an error in ErrUnavailable, unless it is nil.

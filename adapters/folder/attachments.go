@@ -162,9 +162,12 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 	})
 
 	if errors.Is(err, store.ErrNotFound) { // the folder has not been created yet
-		return names, nil
+		return nil, nil
 	}
-	return names, err
+	if err != nil {
+		return nil, err
+	}
+	return names, nil
 }
 
 // find calls do with the path that an attachment has while it is unattached and, if no file is there, with the path

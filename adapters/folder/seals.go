@@ -57,14 +57,14 @@ func (f Seals) Districts() (districts []string, err error) {
 // Seals implements [seal.Archive].
 func (f Seals) Seals(district string) ([]seal.Kept, error) {
 	names, err := f.files(district)
-	all := make([]seal.Kept, len(names))
 	if err != nil {
-		return all, err
+		return nil, err
 	}
 
+	all := make([]seal.Kept, len(names))
 	for i, name := range names {
 		if all[i], err = f.read(district, name); err != nil {
-			return all, err
+			return nil, err
 		}
 	}
 	return all, nil
@@ -103,11 +103,11 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 
 	names, err := f.files(next.District)
 	if err != nil {
-		return doc, err
+		return view.WitnessedSeal{}, err
 	}
 	last, err := f.last(next.District, names)
 	if err != nil {
-		return doc, err
+		return view.WitnessedSeal{}, err
 	}
 
 	suffix := ending
@@ -141,7 +141,10 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 		}
 	}
 	doc.File = filepath.Join(string(f), next.District, doc.Received.Format(timeLayout)+suffix)
-	return doc, writeSeal(doc.File, next.Text)
+	if err := writeSeal(doc.File, next.Text); err != nil {
+		return view.WitnessedSeal{}, err
+	}
+	return doc, nil
 }
 
 // files returns the names of a district's seals, the oldest first.
@@ -164,11 +167,11 @@ func (f Seals) read(district, name string) (kept seal.Kept, err error) {
 	path := filepath.Join(string(f), district, name)
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return kept, err
+		return seal.Kept{}, err
 	}
 	kept.Seal, err = seal.Parse(string(text))
 	if err != nil {
-		return kept, i18n.NewError("%s: %v", path, err)
+		return seal.Kept{}, i18n.NewError("%s: %v", path, err)
 	}
 
 	kept.Contradicts = strings.HasSuffix(name, contradicting)
@@ -178,7 +181,7 @@ func (f Seals) read(district, name string) (kept seal.Kept, err error) {
 	isRenamed := err != nil
 	isMoved := kept.District != district
 	if isRenamed || isMoved {
-		return kept, i18n.NewError("%s: the file was renamed or moved", path)
+		return seal.Kept{}, i18n.NewError("%s: the file was renamed or moved", path)
 	}
 	return kept, nil
 }

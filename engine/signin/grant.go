@@ -99,24 +99,24 @@ func (a *Access) issueWith(
 ) (secret string, _ grant, err error) {
 	lineage, err := a.lineageDistricts(ctx, issued.district)
 	if err != nil {
-		return "", issued, err
+		return "", grant{}, err
 	}
 	district := lineage[0]
 	issued.district = district
 
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return "", issued, err
+		return "", grant{}, err
 	}
 	roster, err := a.roster(ctx, district)
 	if err != nil {
-		return "", issued, err
+		return "", grant{}, err
 	}
 	// A service holds no post. For an officer, "since now" asks only whether they have a post at present.
 	if issued.Service == nil && !roster.HasServedSince(issued.Officer, now) {
 		// An unknown district has the zero roster, and so no title.
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
-		return "", issued, &engine.Error{
+		return "", grant{}, &engine.Error{
 			Kind:    engine.ErrNotFound,
 			Message: i18n.T("«%s» has no post in %s", issued.Officer, title),
 			Noun:    errs.NounOfficer,
@@ -132,18 +132,21 @@ func (a *Access) issueWith(
 	// would add each sign-in to the register for good.
 	if table != kv.Session {
 		if err := a.recordGrant(ctx, table, &issued, now.Add(life)); err != nil {
-			return "", issued, err
+			return "", grant{}, err
 		}
 	}
 	issued, err = a.saveGrant(ctx, table, issued, life)
 	if err != nil {
-		return "", issued, err
+		return "", grant{}, err
 	}
 
 	// Expired grants stay stored, so each issue clears out those of its table. If that fails, the error is returned
 	// although the new grant is stored.
 	isExpired := func(old *grant) bool { return !issued.Created.Before(old.Expires) }
-	return secret, issued, a.deleteGrants(ctx, table, district, isExpired)
+	if err := a.deleteGrants(ctx, table, district, isExpired); err != nil {
+		return "", grant{}, err
+	}
+	return secret, issued, nil
 }
 
 // recordGrant records a token or an invitation in the register of its district. An invitation for an officer who has
@@ -172,12 +175,15 @@ func (a *Access) recordGrant(ctx context.Context, table kv.Table, g *grant, unti
 func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, life time.Duration) (grant, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return g, err
+		return grant{}, err
 	}
 
 	g.Created = now
 	g.Expires = now.Add(life)
-	return g, table.Put(ctx, a.items, g.district, g.name, g)
+	if err := table.Put(ctx, a.items, g.district, g.name, g); err != nil {
+		return grant{}, err
+	}
+	return g, nil
 }
 
 // deleteGrants deletes the matching grants of a table in the lineage of a district.

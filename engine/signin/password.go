@@ -130,8 +130,8 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 		return engine.Identity{}, account{}, err
 	}
 
-	// Credentials this long are taken to be nobody's, and are blanked so that they are neither looked up nor hashed.
-	// The attempt goes on, and fails like that of any unknown login.
+	// Credentials this long are taken to be nobody's. Empty ones are looked up and hashed in their place, so the attempt
+	// fails like that of any unknown login.
 	if len(in.Login) > maxLoginBytes || len(in.Password) > maxPasswordBytes {
 		in.Login = ""
 		in.Password = ""
@@ -157,7 +157,10 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 
 	// No wrong guess was found, so the attempt does not count, even if it ends in an error.
 	a.limiter.refund(now, sources)
-	return who, acc, err
+	if err != nil {
+		return engine.Identity{}, account{}, err
+	}
+	return who, acc, nil
 }
 
 // logFailedSignIn logs a failure with its officer, if the login has one. It never logs the login that was typed, which
@@ -177,17 +180,20 @@ func (a *Access) findAccount(ctx context.Context, in Credentials) (engine.Identi
 
 	who, err := a.findByLogin(ctx, in.District, in.Login, true)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return who, dummy, nil
+		return engine.Identity{}, dummy, nil
 	}
 	if err != nil {
-		return who, account{}, err
+		return engine.Identity{}, account{}, err
 	}
 
 	acc, err := a.loadAccount(ctx, who)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return who, dummy, nil
 	}
-	return who, acc, err
+	if err != nil {
+		return engine.Identity{}, account{}, err
+	}
+	return who, acc, nil
 }
 
 // checkCredentials returns what is wrong with a password and a code, for the log, or "". An error never comes with a
@@ -413,7 +419,10 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		return engine.Identity{}, err
 	}
 
-	return who, a.saveAccount(ctx, who, password, acc)
+	if err := a.saveAccount(ctx, who, password, acc); err != nil {
+		return engine.Identity{}, err
+	}
+	return who, nil
 }
 
 // hadPassword reports whether an officer has set a password in any district of their lineage.

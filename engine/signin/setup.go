@@ -175,7 +175,7 @@ func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	release = func() {
 		_ = kv.SetupLease.Delete(ctx, a.items, setupDistrict, own.name) // if this fails, the lease lapses
 	}
-	own, err = a.saveGrant(ctx, kv.SetupLease, own, setupLeaseLife)
+	saved, err := a.saveGrant(ctx, kv.SetupLease, own, setupLeaseLife)
 	if err != nil {
 		return release, err
 	}
@@ -185,7 +185,7 @@ func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 		return release, err
 	}
 	// An expired lease was left by a set-up that was killed or failed to release it, and must not block all later ones.
-	isRival := func(lease grant) bool { return lease.name != own.name && own.Created.Before(lease.Expires) }
+	isRival := func(lease grant) bool { return lease.name != own.name && saved.Created.Before(lease.Expires) }
 	if slices.ContainsFunc(leases, isRival) {
 		return release, &engine.Error{
 			Kind:    engine.ErrConflict,

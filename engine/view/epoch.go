@@ -111,9 +111,9 @@ func ParseFeedID(text string) (id FeedID, ok bool) {
 	}
 
 	position, err := strconv.ParseUint(digits, 10, 63)
-	id.Position = int64(position)
 	if err != nil {
-		return id, false
+		return FeedID{}, false
 	}
+	id.Position = int64(position)
 	return id, true
 }

@@ -202,14 +202,14 @@ func lastAuthor(
 ) (author engine.Identity, when time.Time, err error) {
 	logs, err := from.Districts.LineageLogs(ctx, hook.district)
 	if err != nil {
-		return author, when, err
+		return engine.Identity{}, time.Time{}, err
 	}
 
 	// A change is recorded in the district that led the lineage at the time.
 	for _, log := range logs {
 		state, err := from.Districts.Register(ctx, log)
 		if err != nil {
-			return author, when, err
+			return engine.Identity{}, time.Time{}, err
 		}
 		if by, at := state.WebhookAuthor(hook.id); at.After(when) {
 			author = engine.Identity{District: log, Officer: by}

@@ -83,36 +83,36 @@ type Endpoint struct {
 //
 // It needs the right [auth.OpWebhookChange]. It returns [engine.ErrInvalid] if the address is malformed, if this
 // engine's [Sender] refuses it, or if a procedure is unknown. It returns [engine.ErrQuota] if the district has 16
-// webhooks already.
+// webhooks already. If the webhook is stored but cannot be described, Add returns only its secret, beside the error.
 func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err error) {
 	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
-		return doc, err
+		return Webhook{}, err
 	}
 	district, err := call.Rights.DistrictFor(ctx, auth.OpWebhookChange)
 	if err != nil {
-		return doc, err
+		return Webhook{}, err
 	}
 	hook, err := call.newWebhook(ctx, district, endpoint)
 	if err != nil {
-		return doc, err
+		return Webhook{}, err
 	}
 
 	// The webhook gets only later entries, so its cursors must be at the ends of the logs before any engine finds it.
 	ends, err := call.Store.Districts(ctx, hook.Logs...)
 	if err != nil {
-		return doc, errmap.Wrap(err)
+		return Webhook{}, errmap.Wrap(err)
 	}
 	if err := call.Node.Subscriptions.SkipTo(ctx, hook.subscription(), ends); err != nil {
-		return doc, errmap.Wrap(err)
+		return Webhook{}, errmap.Wrap(err)
 	}
 
 	// The record comes first, because no post may go to an address that is not recorded.
 	if err := call.recordWebhook(ctx, hook, register.Webhook{}); err != nil {
-		return doc, errmap.Wrap(err)
+		return Webhook{}, errmap.Wrap(err)
 	}
 	if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
-		return doc, errmap.Wrap(err)
+		return Webhook{}, errmap.Wrap(err)
 	}
 	_ = call.AnnounceSubscriptions(ctx) // a failure must not lose the secret; the next scan finds the webhook
 
@@ -126,7 +126,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 // districts in which the caller has the right. For each webhook it says how many entries wait to be posted, how many
 // cases are parked or have a dead letter, and why. It omits the secret and the query of the address.
 //
-// It needs the right [auth.OpWebhookList].
+// It needs the right [auth.OpWebhookList]. Beside an error, it returns the webhooks that it has described so far.
 func (c Client) List(ctx context.Context) (Webhooks, error) {
 	doc := Webhooks{Webhooks: []Webhook{}}
 	ctx, call, err := c.begin(ctx, core.Present)
@@ -200,21 +200,21 @@ type Change struct {
 func (c Client) Change(ctx context.Context, id string, change Change) (doc Webhook, err error) {
 	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
-		return doc, err
+		return Webhook{}, err
 	}
 	hook, err := call.webhookToChange(ctx, id)
 	if err != nil {
-		return doc, err
+		return Webhook{}, err
 	}
 
 	if change.URL != "" {
 		if hook.URL, err = call.checkAddress(change.URL); err != nil {
-			return doc, err
+			return Webhook{}, err
 		}
 	}
 	// The webhook is described before it is saved, so that a failure here cannot lose a new secret that is in force.
 	if doc, err = call.describeWebhook(ctx, hook); err != nil {
-		return doc, err
+		return Webhook{}, err
 	}
 	if change.NewSecret {
 		hook.Secret = newSecret()
@@ -287,7 +287,10 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 	if err := kv.Pause.Delete(ctx, call.Store, kv.WholeStore, hook.subscription()); err != nil {
 		return 0, errmap.Wrap(err)
 	}
-	return dropped, call.AnnounceSubscriptions(ctx)
+	if err := call.AnnounceSubscriptions(ctx); err != nil {
+		return 0, err
+	}
+	return dropped, nil
 }
 
 // Retry ends the pause of a webhook, and asks the running engines to post its parked cases and dead letters at once. A
@@ -380,34 +383,38 @@ func newSecret() string { return "whsec_" + base64.StdEncoding.EncodeToString(ra
 func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoint) (hook storedWebhook, err error) {
 	hook = storedWebhook{id: hex.EncodeToString(randomBytes(6)), Secret: newSecret()}
 	if hook.URL, err = c.checkAddress(endpoint.URL); err != nil {
-		return hook, err
+		return storedWebhook{}, err
 	}
 	// If the district has been merged, the webhook goes to the one that continues it.
 	if hook.district, _, err = c.Districts.LineageOf(ctx, district); err != nil {
-		return hook, err
+		return storedWebhook{}, err
 	}
 
 	for _, typed := range endpoint.Procedures {
 		name, err := c.client.Resolve(ctx, errs.NounProcedure, engine.Scope{}, typed)
 		if err != nil {
-			return hook, errmap.AsInvalid(err) // an unknown procedure is a bad argument, not a missing resource
+			return storedWebhook{}, errmap.AsInvalid(err) // an unknown procedure is a bad argument, not a missing resource
 		}
 		hook.Procedures = append(hook.Procedures, name)
 	}
 	if hook.Logs, err = c.Districts.Logs(ctx, hook.district); err != nil {
-		return hook, err
+		return storedWebhook{}, err
 	}
 
 	others, err := storedWebhooks(ctx, c.Source, hook.district)
 	if err != nil {
-		return hook, errmap.Wrap(err)
+		return storedWebhook{}, errmap.Wrap(err)
 	}
 	if len(others) >= maxWebhooks {
-		return hook, errs.New(errs.ErrQuota, "a district can have only %d webhooks", maxWebhooks).WithHint("remove one")
+		return storedWebhook{}, errs.New(errs.ErrQuota, "a district can have only %d webhooks", maxWebhooks).
+			WithHint("remove one")
 	}
 
 	hook.Added, err = c.Districts.Now(ctx)
-	return hook, err
+	if err != nil {
+		return storedWebhook{}, err
+	}
+	return hook, nil
 }
 
 // recordWebhook records in the district's register that a webhook is added, changed or removed. It adds the host to
@@ -461,6 +468,9 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (Webhook
 
 	// hook.Logs were fixed when the webhook was added, so a lineage with more logs has had a merger since.
 	logs, err := c.Districts.LineageLogs(ctx, hook.district)
+	if err != nil {
+		return Webhook{}, err
+	}
 	return Webhook{
 		ID:            hook.id,
 		District:      hook.district,
@@ -470,7 +480,7 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (Webhook
 		Added:         hook.Added,
 		IsPartial:     len(logs) > len(hook.Logs),
 		Zone:          district.Calendar().Zone(),
-	}, err
+	}, nil
 }
 
 // webhooksFor returns the webhooks of the districts that a call is about and of their predecessors, if the caller may
