@@ -56,7 +56,7 @@ func (c Client) Settings(ctx context.Context, officer string) (NotificationSetti
 // [engine.ErrNotFound] if the officer is unknown. It returns [engine.ErrInvalid] for a topic that is not among
 // [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
-func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (NotificationSettings, error) {
+func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return NotificationSettings{}, err

@@ -225,7 +225,6 @@ func (r *Reader) AwaitingAnswer(ctx context.Context, district string, since time
 		Asked  string `db:"asked"`
 	}
 	err := r.db.Select(ctx, &rows, r.db.AwaitingAnswer, DistrictID(district), r.db.Instant(since))
-
 	if err != nil {
 		return nil, err
 	}
@@ -261,7 +260,6 @@ func (r *Reader) Count(
 	}
 	err := r.db.Select(ctx, &rows, r.db.Count,
 		districtIDs, r.db.Instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
-
 	if err != nil {
 		return nil, err
 	}
