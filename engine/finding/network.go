@@ -59,13 +59,18 @@ func (n *Network) Reciprocated() (both, all int) {
 // components are sorted by their first unit.
 func (n *Network) Components(minCount int) [][]UnitIndex {
 	t := tarjan{next: map[UnitIndex][]UnitIndex{}, nodes: map[UnitIndex]*tarjanNode{}}
+	var starts []UnitIndex // the keys of t.next, because a pure package may not walk a map
 	for _, edge := range n.Edges() {
-		if edge.Count >= minCount {
-			t.next[edge.From] = append(t.next[edge.From], edge.To)
+		if edge.Count < minCount {
+			continue
 		}
+		if t.next[edge.From] == nil {
+			starts = append(starts, edge.From)
+		}
+		t.next[edge.From] = append(t.next[edge.From], edge.To)
 	}
 
-	for unit := range t.next { // any order gives the same components
+	for _, unit := range starts {
 		if t.nodes[unit] == nil {
 			t.search(unit)
 		}
