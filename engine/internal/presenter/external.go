@@ -224,10 +224,17 @@ func (d *ExternalCase) Options(officer string) []view.Option {
 		return []view.Option{}
 	}
 
+	// The view is filled from an Option, as for any other case. A constant assigned to it directly would make the
+	// API's description take its events for a closed set.
+	remind := casefile.Option{
+		Event: casefile.EventRemind,
+		Title: casefile.BuiltinTitle(casefile.EventRemind),
+		By:    []string{casefile.ByLeader},
+	}
 	return []view.Option{{
-		Event:    casefile.EventRemind,
-		Title:    casefile.BuiltinTitle(casefile.EventRemind).In(d.Lang),
-		By:       []string{casefile.ByLeader},
+		Event:    remind.Event,
+		Title:    remind.Title.In(d.Lang),
+		By:       remind.By,
 		ByTitles: []string{d.say("a head of or above the holding unit")},
 		Builtin:  true,
 		Possible: true,
