@@ -88,7 +88,8 @@ type City struct {
 	models    map[string]*model
 	queue     eventQueue
 	processes []*process
-	deck      []*scenario // see draw
+	deck      []*scenario          // see draw
+	drawable  map[*scenario][]site // see sitesToDraw
 	labels    []Label
 	lastSweep time.Time
 	now       time.Time
@@ -117,6 +118,7 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 		framework: framework,
 		rng:       newRand(config.Seed, 0),
 		models:    map[string]*model{},
+		drawable:  map[*scenario][]site{},
 		stats:     Stats{Refused: map[casefile.Code]int{}},
 	}
 	if err := town.openEngine(ctx); err != nil {

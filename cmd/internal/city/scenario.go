@@ -50,7 +50,7 @@ func (c *City) draw() (drawn casting, where []site) {
 	next := c.deck[0]
 	c.deck = c.deck[1:]
 	isFirstCopy := slices.Contains(c.deck, next)
-	return casting{scenario: next, isControl: c.Rate == 0 || isFirstCopy}, c.feasibleSites(next)
+	return casting{scenario: next, isControl: c.Rate == 0 || isFirstCopy}, c.sitesToDraw(next)
 }
 
 // refillDeck fills the empty deck with two copies of each scenario that is wanted and feasible, and shuffles it.
@@ -58,13 +58,25 @@ func (c *City) refillDeck() {
 	for i := range scenarios {
 		k := &scenarios[i]
 		isWanted := c.framework.Indicator(k.indicator) != nil && (c.Only == "" || c.Only == k.indicator)
-		if isWanted && len(c.feasibleSites(k)) > 0 {
+		if isWanted && len(c.sitesToDraw(k)) > 0 {
 			c.deck = append(c.deck, k, k)
 		}
 	}
 	shuffle(c, c.deck)
 }
 
+// sitesToDraw is feasibleSites, computed once for each scenario. All scenarios are drawn before the run, so the sites
+// do not change in between. The caller must not change the list.
+func (c *City) sitesToDraw(k *scenario) []site {
+	sites, isKnown := c.drawable[k]
+	if !isKnown {
+		sites = c.feasibleSites(k)
+		c.drawable[k] = sites
+	}
+	return sites
+}
+
+// feasibleSites returns the sites at which a scenario is feasible now.
 func (c *City) feasibleSites(k *scenario) (list []site) {
 	for _, d := range c.districts {
 		for _, p := range d.file.Procedures {
