@@ -97,12 +97,23 @@ func (s *search) isOneRun(a, b *Finding) bool {
 	return true
 }
 
+// unionOfCites returns the entries of two lists, sorted and each once. The findings of a long loop all begin with the
+// same entries. Leaving those out of b usually gives a list that is sorted already, which is many times faster to sort.
+func unionOfCites(a, b []int64) []int64 {
+	shared := 0
+	for shared < min(len(a), len(b)) && a[shared] == b[shared] {
+		shared++
+	}
+
+	union := slices.Concat(a, b[shared:])
+	slices.Sort(union)
+	return slices.Compact(union)
+}
+
 // absorb extends f by the entries and the period of another finding. Responsible units that f does not name are added
 // as Held, so that nobody drops out of a finding as it grows.
 func (s *search) absorb(f, other Finding) Finding {
-	f.Cites = slices.Concat(f.Cites, other.Cites)
-	slices.Sort(f.Cites)
-	f.Cites = slices.Compact(f.Cites)
+	f.Cites = unionOfCites(f.Cites, other.Cites)
 	f.Seq = max(f.Seq, other.Seq)
 
 	f.At = calendar.Later(f.At, other.At)

@@ -204,6 +204,7 @@ func (d pingPong) rallies(s *search, level history.Level) []evidence {
 			*earlier = append(*earlier, d.rallyAt(level, periods[:i+1], withDesigned))
 		}
 		whole := periods.mergeRallies(last, *earlier)
+		*earlier = append(*earlier, last)
 
 		return Finding{
 			Condition: backAndForth,

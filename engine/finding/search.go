@@ -28,6 +28,7 @@ type search struct {
 	skip int64
 
 	delays []delayEpisode
+	loops  *search // see allLoops
 
 	// next is the earliest instant after Until at which a detector could report something else. It is
 	// collected only if wantsNext is set.
