@@ -48,17 +48,14 @@ type earlierCase struct {
 func (m applicantMatcher) earlierCases(
 	ctx context.Context, req *request, who applicant, rows []store.Row, byHandle []store.Key,
 ) ([]earlierCase, error) {
-	var own, namesakes []earlierCase
-	for i := range rows {
-		row := &rows[i]
-		if !mayHaveEndedRecently(row, req.now) {
-			continue
-		}
+	isCandidate := func(row *store.Row) bool { return mayHaveEndedRecently(row, req.now) }
+	candidates, err := m.readSound(ctx, rows, isCandidate)
+	if err != nil {
+		return nil, err
+	}
 
-		earlier, err := m.DecodeRow(ctx, row)
-		if err != nil {
-			return nil, err
-		}
+	var own, namesakes []earlierCase
+	for _, earlier := range candidates {
 		// A voided case counts whatever its procedure, because the procedure may have been the mistake.
 		if !earlier.Voided && earlier.Procedure != req.opening.Procedure {
 			continue
@@ -68,7 +65,7 @@ func (m applicantMatcher) earlierCases(
 		if err != nil {
 			return nil, err
 		}
-		key := store.Key{District: row.District, Case: row.Case}
+		key := record.CaseKey(earlier.District, earlier.ID)
 		similarity := who.compare(theirs)
 		// A handle is a hash of Opening.Applicant, so a case that it found was opened with the same id. compare can
 		// miss that, because it ignores an id that has no letter or digit.
@@ -107,6 +104,26 @@ func (m applicantMatcher) earlierCases(
 		}
 	}
 	return append(own, namesakes...), nil
+}
+
+// readSound reads the cases of the rows that isWanted selects, in order. It leaves out the damaged ones, because another
+// case's damage must not keep an applicant from filing.
+func (m applicantMatcher) readSound(
+	ctx context.Context, rows []store.Row, isWanted func(*store.Row) bool,
+) (sound []txn.StoredCase, err error) {
+	wanted := slices.DeleteFunc(slices.Clone(rows), func(row store.Row) bool { return !isWanted(&row) })
+	for keys := range slices.Chunk(record.KeysOf(wanted), txn.PageSize) {
+		page, err := m.Node.Cases.ReadCases(ctx, keys)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		for _, read := range page {
+			if read.Err == nil {
+				sound = append(sound, read.Stored())
+			}
+		}
+	}
+	return sound, nil
 }
 
 // mayHaveEndedRecently reports whether a case was withdrawn, refused or voided within resubmissionWindow, or may have
@@ -418,7 +435,7 @@ func (a applicant) is(b applicant) bool { return a.compare(b) != different }
 // applicantOf returns the applicant of a case, as entered up to entry seq and not erased.
 func (m applicantMatcher) applicantOf(ctx context.Context, stored txn.StoredCase, seq int64) (applicant, error) {
 	key := record.CaseKey(stored.District, stored.ID)
-	private, err := m.Store.Private(ctx, key.District, key.Case)
+	private, err := store.PrivateOf(ctx, m.Store, key.District, key.Case)
 	if err != nil {
 		return applicant{}, errmap.Wrap(err)
 	}
@@ -494,14 +511,12 @@ func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase
 
 	// A case that was linked by name alone does not follow the earlier one, so only its snapshot shows the link.
 	if earlier.isNamesake {
-		for i := range similar {
-			if similar[i].At.Before(earlier.Opened) {
-				break // the remaining rows are older still
-			}
-			other, err := m.DecodeRow(ctx, &similar[i])
-			if err != nil {
-				return false, err
-			}
+		mayBeLinked := func(row *store.Row) bool { return !row.At.Before(earlier.Opened) }
+		others, err := m.readSound(ctx, similar, mayBeLinked)
+		if err != nil {
+			return false, err
+		}
+		for _, other := range others {
 			if other.Predecessor.Namesake == earlier.ID {
 				return true, nil
 			}

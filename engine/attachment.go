@@ -278,7 +278,7 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 // It needs the right to read personal values. It returns ErrNotFound if
 // there is no such file, if it was erased, or if it is not stored here, as in an audit copy.
 func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentFile, error) {
-	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -407,7 +407,7 @@ func (c call) documents(ctx context.Context, described *presenter.Case) ([]view.
 	private := described.Private
 	if !described.IsReadable && !backup.ForAudit && len(described.File.Documents) > 0 {
 		key := record.CaseKey(described.File.District, described.File.ID)
-		private, err = c.Store.Private(ctx, key.District, key.Case)
+		private, err = store.PrivateOf(ctx, c.Store, key.District, key.Case)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

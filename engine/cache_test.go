@@ -34,13 +34,13 @@ func TestANodeRemembersWhatItWrote(t *testing.T) {
 		do(c, engine.Claim, "an", "Commit")
 		do(c, engine.Release, "an", "Commit")
 		do(other, engine.Claim, "an")
-		do(c, engine.Release, "an", "Rows", "Commit") // the cached row would refuse this
+		do(c, engine.Release, "an", "Load", "Commit") // the cached case would refuse this
 		do(other, engine.Claim, "an")
 		do(other, engine.Release, "an")
-		do(c, engine.Claim, "an", "Commit", "Register", "Rows", "Commit") // the first commit conflicts
-		do(c, engine.Release, "an", "Rows", "Commit")
+		do(c, engine.Claim, "an", "Commit", "Register", "Load", "Commit") // the first commit conflicts
+		do(c, engine.Release, "an", "Load", "Commit")
 		time.Sleep(time.Minute)
-		do(c, engine.Claim, "an", "Items", "Rows", "Commit") // planned files are checked from time to time
+		do(c, engine.Claim, "an", "Items", "Load", "Commit") // planned files are checked from time to time
 		do(c, engine.Release, "an", "Commit")
 	})
 }

@@ -35,7 +35,7 @@ import (
 // documents and entries that came from them. They also get the documents of a move that issued the result or a
 // refusal.
 func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err error) {
-	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
@@ -171,6 +171,9 @@ func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (na
 	}
 
 	parent, err := c.Read.Case(ctx, record.CaseKey(ref.District, ref.Case))
+	if errors.Is(err, store.ErrCorrupt) { // the child can be worked on without its parent's values
+		return name, contact, nil
+	}
 	if err != nil {
 		return "", "", err
 	}
@@ -191,7 +194,7 @@ func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (na
 
 // askingOffice returns the title of the unit that held the parent of a case when it requested the case or, if that is
 // in another district, of the district. It returns "" if there is no parent, or if the request is not found in a local
-// parent's journal. A corrupt journal is searched as far as it could be read.
+// parent's journal.
 func (c call) askingOffice(ctx context.Context, described *presenter.Case) (string, error) {
 	parent := described.File.Parent
 	switch {
@@ -205,7 +208,10 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 
 	// The title is only a label on the child, so damage to the parent's journal must not fail the child's response.
 	journal, err := c.Node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
-	if err != nil && !errors.Is(err, store.ErrCorrupt) {
+	if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrNotFound) {
+		return "", nil
+	}
+	if err != nil {
 		return "", errmap.Wrap(err)
 	}
 
@@ -332,7 +338,7 @@ func (c call) isVisible(ctx context.Context, described *presenter.Case, relative
 	if !described.Machine.Confidential {
 		return true, nil
 	}
-	isHidden, err := c.Rights.Hides(ctx, relative)
+	isHidden, err := c.Rights.HidesMention(ctx, relative)
 	if err != nil {
 		return false, err
 	}
@@ -358,6 +364,9 @@ func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) er
 	if errors.Is(err, ErrNotFound) { // the parent has requested it, but its district has not opened it yet
 		doc.Vacant = true
 		doc.IsDeferred = true
+		return nil
+	}
+	if errors.Is(err, store.ErrCorrupt) { // nobody can tell who holds it
 		return nil
 	}
 	if err != nil {
@@ -419,7 +428,7 @@ func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, key store.
 // limit by name or title ("visit" for the step). If clock is empty, Deadlines returns all active limits or, for an
 // ended case, the last run of each clock.
 func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
-	ctx, call, err := c.admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
@@ -463,7 +472,7 @@ func findClockName(m *procedure.Machine, typed string) (string, error) {
 // in for another district cannot read them, because an entry may name another case.
 func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {
-		ctx, call, err := c.begin(ctx, core.CaseQuery)
+		ctx, call, err := c.begin(ctx, core.Query)
 		if err != nil {
 			yield(casefile.Entry{}, err)
 			return
@@ -475,7 +484,7 @@ func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2
 		}
 
 		// The entries of timers that are due are included, even if they are not stored yet (law 5).
-		if err := call.ProjectCase(ctx, key); err != nil {
+		if err := call.ProjectCases(ctx, key); err != nil {
 			yield(casefile.Entry{}, err)
 			return
 		}
@@ -524,7 +533,7 @@ func (c call) addPartsWithWords(ctx context.Context, described *presenter.Case) 
 
 	operator := c.Call
 	if !c.IsOperator { // the call of Engine.Receipt is the operator's already
-		ctx, operator, err = core.Begin(ctx, c.Operator().In(c.Lang), core.CaseQuery)
+		ctx, operator, err = core.Begin(ctx, c.Operator().In(c.Lang), core.Query)
 		if err != nil {
 			return err
 		}

@@ -2,13 +2,17 @@ package engine
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/listing"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -71,7 +75,69 @@ func (c call) page(ctx context.Context, district string, query *Query) (page []l
 }
 
 // completePage adds to each case of a page what needs a right or another read.
-func (c call) completePage(ctx context.Context, query *Query, page []listing.Item) (err error) {
+func (c call) completePage(ctx context.Context, query *Query, page []listing.Item) error {
+	for part := range slices.Chunk(page, snapshot.PageSize) { // a query without a limit has one page of all its cases
+		if err := c.loadForCompletion(ctx, query, part); err != nil {
+			return err
+		}
+		if err := c.completeEach(ctx, query, part); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// loadForCompletion loads together what completeOwn reads of some cases one by one: their journals, their relatives, and
+// the private values of the cases and their parents.
+func (c call) loadForCompletion(ctx context.Context, query *Query, items []listing.Item) error {
+	var keys []store.Key
+	for _, item := range items {
+		if item.Own == nil {
+			continue
+		}
+		needsParent := showsApplicants(query) && item.Own.File.Parent.Case != ""
+		if query.Details || item.View.Overdue || needsParent {
+			keys = append(keys, record.CaseKey(item.Own.File.District, item.Own.File.ID))
+		}
+	}
+	if err := c.LoadWithRelatives(ctx, keys); err != nil {
+		return err
+	}
+
+	if !showsApplicants(query) {
+		return nil
+	}
+	return c.Read.LoadPrivate(ctx, c.withLocalParents(ctx, listing.OwnCases(items)))
+}
+
+// withLocalParents adds to some cases their parents in the same district, from which nameAndContact may take an
+// applicant. It skips a parent that cannot be read, and leaves that error to nameAndContact.
+func (c call) withLocalParents(ctx context.Context, cases []*presenter.Case) []*presenter.Case {
+	isAdded := map[string]bool{}
+	for _, own := range cases {
+		isAdded[own.File.ID] = true
+	}
+
+	all := cases
+	for _, child := range cases {
+		ref := child.File.Parent
+		if ref.District != child.File.District || isAdded[ref.Case] {
+			continue
+		}
+		isAdded[ref.Case] = true
+		if parent, err := c.LoadCase(ctx, record.CaseKey(ref.District, ref.Case)); err == nil {
+			all = append(all, &presenter.Case{File: parent.Case, Machine: parent.Machine})
+		}
+	}
+	return all
+}
+
+// showsApplicants reports whether a list has the applicants of its cases. A search shows them without being asked, so
+// that the user can tell which hit is the person they want.
+func showsApplicants(query *Query) bool { return query.Applicants || query.Text != "" }
+
+// completeEach is completePage for cases whose journals and private values are loaded.
+func (c call) completeEach(ctx context.Context, query *Query, page []listing.Item) (err error) {
 	for i := range page {
 		item := &page[i]
 		if item.External != nil {
@@ -114,8 +180,7 @@ func (c call) completeOwn(ctx context.Context, query *Query, doc *view.ListedCas
 		}
 	}
 
-	// A search shows the applicants without being asked, so that the user can tell which hit is the person they want.
-	if query.Applicants || query.Text != "" {
+	if showsApplicants(query) {
 		if err := c.Read.AddPrivate(ctx, own); err != nil {
 			return err
 		}

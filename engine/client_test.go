@@ -917,6 +917,16 @@ func (s *readCounter) Rows(ctx context.Context, keys []store.Key) ([]store.Row, 
 	return rows, err
 }
 
+func (s *readCounter) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	all, err := s.Store.Load(ctx, keys)
+	for i := range all {
+		if all[i].Seq > 0 {
+			s.journals++
+		}
+	}
+	return all, err
+}
+
 func (s *readCounter) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	s.journals++
 	return s.Store.Journal(ctx, district, id, after)
@@ -947,7 +957,12 @@ func TestACaseIsReadOnce(t *testing.T) {
 			for _, ref := range []string{opened.Case, opened.Number, "0001"} {
 				*counter = readCounter{Store: c.Store}
 				v, err := client.Case(t.Context(), ref)
-				if err != nil || len(v.Journal) != entries || counter.rows != 1 || counter.journals != 1 || counter.scans != 0 {
+				rows := 0
+				// An id does not name its district. For a caller who sees several, the bare row tells which it is.
+				if seesSeveral := who == "a delegate" || who == "the operator"; seesSeveral && ref == opened.Case {
+					rows = 1
+				}
+				if err != nil || len(v.Journal) != entries || counter.rows != rows || counter.journals != 1 || counter.scans != 0 {
 					t.Errorf("%s, %s, by %s: %d entries from %d rows, %d journals and %d scans; %v",
 						when, who, ref, len(v.Journal), counter.rows, counter.journals, counter.scans, err)
 				}

@@ -251,7 +251,7 @@ func (x executor) prepareAnswer(ctx context.Context, req *request) error {
 	if err != nil {
 		return err
 	}
-	req.questions = req.questionsIn(described)
+	req.questions = req.questionsIn(described, x.Read.OpenQuestions(described))
 	return nil
 }
 

@@ -88,7 +88,7 @@
 //     time. Every entry names the last register record strictly before it, and the
 //     commit checks that.
 //  2. Apply is the only way a case changes. A case is the fold of its entries. The case
-//     row in the store is a cache, which an audit recomputes.
+//     row is only an index, which an audit recomputes.
 //  3. Someone always holds it. Every open case has one holder, one duty, and either one
 //     due time or one stated wait.
 //  4. Owner is not actor. A case returns to its last officer, and only a claim or an
@@ -105,7 +105,8 @@
 //     personal values; the values themselves are stored outside the chain. Each district's
 //     log and register are sealed by checkpoints that somebody else keeps.
 //  9. A request costs what it asks for. A page, report or API call reads only the cases that are open,
-//     or that were active in the period asked for. Work on the whole history runs in the background.
+//     or that were active in the period asked for. Its number of statements does not grow with the cases
+//     on a page. Work on the whole history runs in the background.
 //     The exceptions cannot use summaries: a query as of a past time, and a sample of sealed entries.
 //
 // # Limits

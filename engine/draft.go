@@ -90,7 +90,7 @@ func (c call) deleteDraft(ctx context.Context, key store.Key, event string) erro
 
 // checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
 func (c *Client) checkIsNext(ctx context.Context, key store.Key, event string) error {
-	ctx, call, err := c.begin(ctx, core.CaseQuery)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ import (
 // out those whose applicant the caller may not read, and the case that o.ID or o.Key has opened
 // already. It writes nothing, and its result is only a hint. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
-	ctx, exec, err := c.admitDesks().beginCommand(ctx, core.CaseQuery)
+	ctx, exec, err := c.admitDesks().beginCommand(ctx, core.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -81,6 +81,9 @@ func (m applicantMatcher) duplicates(
 		if errors.Is(err, ErrNotFound) {
 			continue // it was opened after the client's time, and the error would reveal its number
 		}
+		if errors.Is(err, store.ErrCorrupt) {
+			continue // it cannot be compared, and must not hide the other duplicates
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -93,7 +96,7 @@ func (m applicantMatcher) duplicates(
 		if err != nil {
 			return nil, err
 		}
-		private, err := m.Store.Private(ctx, district, id)
+		private, err := store.PrivateOf(ctx, m.Store, district, id)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

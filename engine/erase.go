@@ -112,7 +112,7 @@ func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (
 // selectErased sets req.erase to the stored values that Command.Field names. It returns everything that
 // could be erased.
 func (x executor) selectErased(ctx context.Context, req *request, described *presenter.Case) (match.Candidates, error) {
-	private, err := x.Store.Private(ctx, req.key.District, req.key.Case)
+	private, err := store.PrivateOf(ctx, x.Store, req.key.District, req.key.Case)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

@@ -23,7 +23,7 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 		t.Fatal(err)
 	}
 	for district, id := range map[string]string{"ward": parent, "police": child} {
-		private, err := c.Store.Private(t.Context(), district, uuid.MustParse(id))
+		private, err := store.PrivateOf(t.Context(), c.Store, district, uuid.MustParse(id))
 		if err != nil || slices.ContainsFunc(private, func(p store.PrivateValue) bool { return (p.Name == "name" || p.Name == "about") && len(p.Value) > 0 }) {
 			t.Errorf("%s still stores %+v, %v", district, private, err)
 		}

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"math"
 
 	"github.com/google/uuid"
@@ -23,6 +24,9 @@ import (
 // ErrInvalid. The entries of confidential cases that are hidden from the caller are omitted, so
 // positions may have gaps. A position that a restore or a failover has lost is an ErrGone. If
 // reading fails midway, Feed returns the earlier events together with the error.
+//
+// The entries of a case whose journal is damaged are omitted too, so that it holds up no other. That raises an alert.
+// After a repair, read them with [Client.Journal].
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
@@ -51,12 +55,8 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		return nil, err
 	}
 
-	cases := map[uuid.UUID]*presenter.Case{} // nil for a hidden case
+	cases := map[uuid.UUID]*presenter.Case{} // nil for a hidden or damaged case
 	for rec, err := range call.Store.Log(ctx, district, after.Position) {
-		if err != nil {
-			return events, errmap.Wrap(err)
-		}
-		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return events, errmap.Wrap(err)
 		}
@@ -73,6 +73,10 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 			continue
 		}
 
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			return events, errmap.Wrap(err)
+		}
 		event := described.Event(&entry, rec.Position)
 		event.ID = view.FeedID{Epoch: state.Epoch().ID, Position: rec.Position}.String()
 		event.ParentKey, err = call.ParentKey(ctx, described.File)
@@ -88,9 +92,13 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	return events, nil
 }
 
-// describeUnlessHidden reads a case with its procedure. It returns nil if the case is hidden from the caller.
+// describeUnlessHidden reads a case with its procedure. It returns nil if the case is hidden from the caller, or
+// damaged.
 func (c call) describeUnlessHidden(ctx context.Context, key store.Key) (*presenter.Case, error) {
 	stored, err := c.LoadCase(ctx, key)
+	if errors.Is(err, ErrCorrupt) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, err
 	}

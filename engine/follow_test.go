@@ -68,7 +68,7 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	row, err := record.EncodeCase(&lie, rec.Hash)
+	row, err := record.RowOf(&lie)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -94,7 +94,7 @@ func (x executor) readCommand(
 	if err != nil {
 		return entry, nil, errmap.Wrap(err)
 	}
-	private, err := x.Store.Private(ctx, district, rec.Case)
+	private, err := store.PrivateOf(ctx, x.Store, district, rec.Case)
 	if err != nil {
 		return entry, nil, errmap.Wrap(err)
 	}

@@ -107,7 +107,7 @@ func baseAt(ctx context.Context, c *City, w modelCall) string {
 	return record.NewBase(w.expect, [32]byte{1}).String()
 }
 
-// read reads a case. An asks a client, which folds the journal. Binh reads the row in the store,
+// read reads a case. An asks a client, which projects it. Binh loads it from the store,
 // which is what the next command is decided on.
 func read(ctx context.Context, c *City, w modelCall) (modelResult, error) {
 	if w.actor == "an" {
@@ -117,11 +117,19 @@ func read(ctx context.Context, c *City, w modelCall) (modelResult, error) {
 		}
 		return modelResult{gotCase, v.Seq, Deref(Deref(v.Holder).Officer)}, err
 	}
-	row, err := store.Case(ctx, c.Store, "ward", uuid.MustParse(w.c))
+
+	stored, err := c.Store.Load(ctx, []store.Key{{District: "ward", Case: uuid.MustParse(w.c)}})
+	if err != nil {
+		return modelResult{}, err
+	}
+	folded, err := record.Fold(&stored[0])
 	if errors.Is(err, store.ErrNotFound) {
 		return modelResult{kind: gotNothing}, nil
 	}
-	return modelResult{gotCase, row.Seq, row.Officer}, err
+	if err != nil {
+		return modelResult{}, err
+	}
+	return modelResult{gotCase, stored[0].Seq, folded.Case.Holder.Officer}, nil
 }
 
 // isPastDeadline reports whether the deadline has passed. A dialer can notice that before the

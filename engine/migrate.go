@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -206,14 +207,16 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	mayList := reach > auth.ReachNothing // the right to migrate cases does not include the right to learn their numbers
 
 	for _, log := range logs {
-		for row, err := range store.All(ctx, x.Store, store.Query{District: log, Status: store.Open}) {
+		open := store.All(ctx, x.Store, store.Query{District: log, Status: store.Open})
+		for read, err := range x.Node.Cases.Each(ctx, open) {
 			if err != nil {
 				return errmap.Wrap(err)
 			}
-			stored, err := x.DecodeRow(ctx, &row)
-			if err != nil {
-				return err
+			if read.Err != nil { // it may be of the old version, so the migration would be incomplete without a word
+				return errmap.Wrap(read.Err)
 			}
+
+			stored := read.Stored()
 			if stored.Procedure != x.Procedure || stored.Version != x.From {
 				continue
 			}
@@ -285,9 +288,14 @@ func (x *migrator) newRequest(ctx context.Context, by string, key store.Key) (*r
 	if err != nil {
 		return nil, err
 	}
-	x.At, err = x.commandTime(ctx, req.cmd.At)
-	if err != nil {
-		return nil, err
+
+	// Each entry needs the time at which it is written. A dry run writes none, and reading a virtual clock would cost it
+	// a call of the store for each case.
+	if x.Apply || x.At.IsZero() {
+		x.At, err = x.commandTime(ctx, req.cmd.At)
+		if err != nil {
+			return nil, err
+		}
 	}
 
 	req.cmd.Actor = casefile.Engine
@@ -318,7 +326,8 @@ func (x *migrator) try(
 	// A decision without a command brings the case up to date: it fires the timers that are due, and applies the
 	// register's new records. The second decision then begins with the entry of the migration itself.
 	var timers casefile.Decision
-	now := directory.AfterLastRecord(state, req.now)
+	asked := calendar.Later(req.now, stored.At) // the case may have moved since a dry run began
+	now := directory.AfterLastRecord(state, asked)
 	if err := casefile.DecideIn(stored.Machine, state, state.Timeline, stored.Case, nil, now, &timers); err != nil {
 		return nil, result, errmap.Wrap(err)
 	}

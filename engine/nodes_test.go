@@ -298,7 +298,7 @@ func TestClocksTooFarApartDecideNothing(t *testing.T) {
 		claim := engine.Command{ID: "claim", Event: engine.Claim, Actor: "an"}
 		for _, ahead := range []time.Duration{time.Hour, -time.Hour, 2100 * time.Millisecond} {
 			r.ahead.Store(int64(ahead))
-			time.Sleep(2 * time.Second)
+			time.Sleep(3 * time.Second)
 			_, err := c.Do(t.Context(), id, claim)
 			var e *engine.Error
 			if !errors.Is(err, engine.ErrUnavailable) || !errors.As(err, &e) || !strings.Contains(e.Text().VI, "đồng hồ") {
@@ -306,7 +306,7 @@ func TestClocksTooFarApartDecideNothing(t *testing.T) {
 			}
 		}
 		r.ahead.Store(0)
-		time.Sleep(2 * time.Second)
+		time.Sleep(3 * time.Second)
 		if _, err := c.Do(t.Context(), id, claim); err != nil {
 			t.Errorf("clocks set right: %v", err)
 		}

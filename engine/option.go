@@ -29,7 +29,7 @@ import (
 // an officer's event if an applicant asks. For the operator without an Actor, who may act is not
 // checked. Options writes nothing, and ignores o.ID and o.At; use [Client.At] for another time.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
-	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.CaseQuery)
+	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
@@ -260,7 +260,7 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	// The form of an answer needs the case's findings, which the call above did not have, so it is built separately.
 	wantsAnswerOption := event == "" || event == AnswerFinding
 	if mayLookUp && wantsAnswerOption && !slices.Contains(req.disabled, AnswerFinding) {
-		options, err = req.addAnswerOption(subject, options)
+		options, err = req.addAnswerOption(subject, x.Read.OpenQuestions(subject), options)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
@@ -283,8 +283,10 @@ func (r *request) forms(subject *presenter.Case) ([]casefile.Option, error) {
 
 // addAnswerOption adds the option to answer, with its form, if a finding waits for the actor or
 // the request names one. It then leaves the request with the event AnswerFinding.
-func (r *request) addAnswerOption(subject *presenter.Case, options []casefile.Option) ([]casefile.Option, error) {
-	r.questions = r.questionsIn(subject)
+func (r *request) addAnswerOption(
+	subject *presenter.Case, open []casefile.Question, options []casefile.Option,
+) ([]casefile.Option, error) {
+	r.questions = r.questionsIn(subject, open)
 	// The option is offered unasked only to somebody who has a finding to answer. A request that names a finding gets
 	// it in any case, so that the caller sees the form or the refusal.
 	if r.cmd.Finding == "" {
@@ -307,12 +309,10 @@ func (r *request) addAnswerOption(subject *presenter.Case, options []casefile.Op
 	return append(options, answer...), nil
 }
 
-// questionsIn returns the open questions of a case, led by the finding that the request names or else by one that its
+// questionsIn orders the open questions of a case, led by the finding that the request names or else by one that its
 // actor may answer, because Decide requires the first to concern the actor. If the case does not show the named finding
 // there are none, so Decide refuses the command but a retry still gets its first answer.
-func (r *request) questionsIn(subject *presenter.Case) []casefile.Question {
-	open := casereader.OpenQuestions(subject)
-
+func (r *request) questionsIn(subject *presenter.Case, open []casefile.Question) []casefile.Question {
 	var first casefile.Question
 	if r.cmd.Finding != "" {
 		// A named finding need not be open: it may be answered again.

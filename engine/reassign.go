@@ -3,11 +3,17 @@ package engine
 import (
 	"context"
 	"errors"
+	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -159,22 +165,53 @@ func (c *Client) assignEach(
 	return refusals, nil
 }
 
-// tryAssignEach returns what assignEach would, and changes nothing.
+// tryAssignEach returns what assignEach would, and changes nothing. It is one query, which loads a page at a time.
 func (c *Client) tryAssignEach(
 	ctx context.Context, cases []view.ListedCase, officer string,
-) ([]*view.RefusalDetail, error) {
-	refusals := make([]*view.RefusalDetail, len(cases))
-	for i, listed := range cases {
-		assign := Command{Event: Assign, Officer: officer, Base: listed.Base}
-		doc, err := c.Options(ctx, listed.ID, Opening{Command: assign})
-		if refused, ok := errors.AsType[*RefusedError](err); ok {
-			refusals[i] = &refused.Detail
-			continue
+) (refusals []*view.RefusalDetail, err error) {
+	ctx, exec, err := c.beginCommand(ctx, core.Query)
+	if err != nil {
+		return nil, err
+	}
+
+	for page := range slices.Chunk(cases, snapshot.PageSize) {
+		keys := make([]store.Key, len(page))
+		for i := range page {
+			keys[i] = record.CaseKey(page[i].District, page[i].ID)
 		}
+		subjects, err := exec.Read.Cases(ctx, keys)
 		if err != nil {
 			return nil, err
 		}
-		refusals[i] = doc.Options[0].Refusal
+
+		for i, subject := range subjects {
+			refusal, err := exec.tryCommand(ctx, subject, Command{Event: Assign, Officer: officer, Base: page[i].Base})
+			if err != nil {
+				return nil, err
+			}
+			refusals = append(refusals, refusal)
+		}
 	}
 	return refusals, nil
+}
+
+// tryCommand returns why a case would refuse a command, as [Client.Options] does, or nil.
+func (x executor) tryCommand(ctx context.Context, subject *presenter.Case, cmd Command) (*view.RefusalDetail, error) {
+	req, err := x.draftRequest(cmd)
+	if err != nil {
+		return nil, err
+	}
+	req.now, err = x.commandTime(ctx, time.Time{})
+	if err != nil {
+		return nil, err
+	}
+
+	options, err := x.options(ctx, req, subject)
+	if refused, ok := errors.AsType[*RefusedError](err); ok {
+		return &refused.Detail, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return options[0].Refusal, nil
 }

@@ -29,7 +29,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if c.request().Who.IsApplicant() {
 		c = c.admitOutsiders()
 	}
-	ctx, call, err := c.admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
@@ -56,7 +56,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 //
 // The status includes what a current descendant of the case needs from the applicant; see [view.Progress].
 func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lang) (view.Progress, error) {
-	ctx, call, err := e.Operator().In(lang).begin(ctx, core.CaseQuery)
+	ctx, call, err := e.Operator().In(lang).begin(ctx, core.Query)
 	if err != nil {
 		return view.Progress{}, err
 	}

@@ -116,6 +116,14 @@ func (s forgetful) Cursors(ctx context.Context, districts ...string) (map[string
 	return all, err
 }
 
+func (s forgetful) Districts(ctx context.Context, names ...string) ([]store.District, error) {
+	heads, err := s.Store.Districts(ctx, names...)
+	for i := range heads {
+		heads[i].Delivered = 0
+	}
+	return heads, err
+}
+
 func (s forgetful) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
 	if reader == deliveryCursor {
 		return nil

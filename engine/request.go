@@ -267,10 +267,7 @@ func (c *Command) separateAmounts(machine *procedure.Machine) error {
 
 // target tells the node which case to load.
 func (r *request) target() txn.Request {
-	// These events may undo a move, for which the case's row does not hold enough.
-	needsJournal := slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)
-
-	target := txn.Request{Key: r.key, At: r.now, InTx: r.cmd.InTx, Refold: needsJournal}
+	target := txn.Request{Key: r.key, At: r.now, InTx: r.cmd.InTx}
 	if r.newCase != nil {
 		target.Open = r.newCase
 		target.Procedure = r.opening.Procedure

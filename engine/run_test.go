@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -123,14 +124,15 @@ type corruptCaseStore struct {
 	id string
 }
 
-func (w *corruptCaseStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	rows, err := w.Store.Rows(ctx, keys)
-	for i := range rows {
-		if rows[i].Case.String() == w.id {
-			rows[i].Doc = rows[i].Doc[:40]
+func (w *corruptCaseStore) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	all, err := w.Store.Load(ctx, keys)
+	for i := range all {
+		if all[i].Case.String() == w.id {
+			all[i].Journal = slices.Clone(all[i].Journal)
+			all[i].Journal[0].Bytes = all[i].Journal[0].Bytes[:40]
 		}
 	}
-	return rows, err
+	return all, err
 }
 
 func (w *corruptCaseStore) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {

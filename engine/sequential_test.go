@@ -136,18 +136,18 @@ var desks = porcupine.Model{
 // lossyStore is a store that can be made faulty between two calls.
 type lossyStore struct {
 	store.Store
-	old   map[store.Key]store.Row // reads of these rows get this stale copy
-	drops bool                    // changes are acknowledged, but not stored
+	old   map[store.Key]store.Loaded // loads of these cases get this stale copy
+	drops bool                       // changes are acknowledged, but not stored
 }
 
-func (l *lossyStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	rows, err := l.Store.Rows(ctx, keys)
-	for i := range rows {
+func (l *lossyStore) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	all, err := l.Store.Load(ctx, keys)
+	for i := range all {
 		if old, ok := l.old[keys[i]]; ok {
-			rows[i] = old
+			all[i] = old
 		}
 	}
-	return rows, err
+	return all, err
 }
 
 func (l *lossyStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
@@ -171,12 +171,13 @@ func TestNoOrderExplainsAFaultyStore(t *testing.T) {
 			err := checkLinearizable(t, l, func(h *callHistory, ctx context.Context) {
 				id := h.cases[0]
 				h.call(ctx, 0, modelCall{c: id, event: wantOpen, command: id, actor: "an"})
-				opened, err := store.Case(ctx, l, "ward", uuid.MustParse(id))
+				key := store.Key{District: "ward", Case: uuid.MustParse(id)}
+				opened, err := l.Load(ctx, []store.Key{key})
 				Must(t, err)
 				l.drops = fault.drops
 				h.call(ctx, 0, modelCall{c: id, event: engine.Claim, command: "claim", actor: "an"})
 				if fault.lags {
-					l.old = map[store.Key]store.Row{{District: "ward", Case: opened.Case}: opened}
+					l.old = map[store.Key]store.Loaded{key: opened[0]}
 				}
 				h.call(ctx, 1, modelCall{c: id, event: wantCase, actor: "binh"})
 			})

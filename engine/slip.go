@@ -46,7 +46,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 		return c.registerSlip(ctx, &sq)
 	}
 
-	ctx, call, err := c.admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return view.Slip{}, err
 	}
@@ -196,5 +196,6 @@ func (c *Client) registerSlip(ctx context.Context, query *SlipQuery) (slip view.
 		slip.Cases = append(slip.Cases, item.Own.RegisterRow())
 	}
 	slip.Next = next
+	slip.Damaged, _ = call.DamagedCases() // an audit gives the causes
 	return slip, nil
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
@@ -277,6 +278,7 @@ func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 		t.Fatalf("%+v", want)
 	}
 	old := store.Summary{Case: id, Seq: c.Row("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: Monday, Changed: Monday}
+	old.Edition = record.LowestSummaryEdition - 1
 	if err := c.Store.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{old}); err != nil {
 		t.Fatal(err)
 	}
@@ -353,7 +355,9 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	if err := c.Store.Advance(t.Context(), o.At.Add(16*time.Minute)); err != nil {
 		t.Fatal(err)
 	}
-	next("a quarter of an hour later", "police", "ward")
+	next("a quarter of an hour later")
+	Must(t, c.Store.Advance(t.Context(), o.At.Add(17*time.Hour)))
+	next("after midnight", "police", "ward")
 	next("at that instant")
 }
 
@@ -362,7 +366,7 @@ func TestAFailedSummaryIsTriedAgain(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, s, nil)
 	c.Open("")
-	s.Inject(storetest.Fault{Op: "Journals", Call: 1})
+	s.Inject(storetest.Fault{Op: "Load", Call: 1})
 	if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
 	}
@@ -380,11 +384,15 @@ type corruptJournalStore struct {
 	id uuid.UUID
 }
 
-func (s *corruptJournalStore) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
-	if slices.Contains(ids, s.id) {
-		return nil, &store.CorruptError{District: district, Case: s.id, Seq: 1}
+func (s *corruptJournalStore) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	all, err := s.Store.Load(ctx, keys)
+	for i := range all {
+		if keys[i].Case == s.id {
+			all[i].Journal = nil
+			all[i].Damage = &store.CorruptError{District: keys[i].District, Case: s.id, Seq: 1}
+		}
 	}
-	return s.Store.Journals(ctx, district, ids)
+	return all, err
 }
 
 // A case with a corrupt journal is counted without findings, and tried again at the next

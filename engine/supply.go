@@ -125,7 +125,7 @@ func (e *Engine) receiveDocuments(
 func (e *Engine) findSupplied(
 	ctx context.Context, number, code, base string, lang i18n.Lang,
 ) (root, supplied *presenter.Case, err error) {
-	ctx, call, err := e.Operator().In(lang).begin(ctx, core.CaseQuery)
+	ctx, call, err := e.Operator().In(lang).begin(ctx, core.Query)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -110,7 +110,7 @@ func concernsTask(entry *casefile.Entry) bool {
 	}
 }
 
-// awaitsTask reports whether the case of a delivery waits for a task now. It reads only the row.
+// awaitsTask reports whether the case of a delivery waits for a task now.
 func (e *Engine) awaitsTask(ctx context.Context, delivery subscription.Delivery, task string) (bool, error) {
 	stored, err := e.core.LoadCase(ctx, store.Key{District: delivery.District, Case: delivery.Case})
 	if err != nil {

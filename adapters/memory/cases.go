@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -21,7 +22,7 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 		rows := make([]store.Row, len(keys))
 		for i, key := range keys {
 			if stored := s.districtOrEmpty(key.District).cases[key.Case]; stored != nil {
-				rows[i] = copyRow(stored.row)
+				rows[i] = stored.row
 			}
 		}
 		return rows, nil
@@ -39,7 +40,7 @@ func (s *Store) List(ctx context.Context, query store.Query) ([]store.Row, error
 			return compareIDs(row.Case, query.After) > 0 && hasStatus(query.Status, row.Outcome)
 		})
 		for _, id := range truncate(ids, query.Limit) {
-			rows = append(rows, copyRow(d.cases[id].row))
+			rows = append(rows, d.cases[id].row)
 		}
 		return rows, nil
 	})
@@ -109,20 +110,23 @@ func (s *Store) Journal(ctx context.Context, name string, id uuid.UUID, after in
 	})
 }
 
-// Journals implements [store.Cases].
-func (s *Store) Journals(ctx context.Context, name string, ids []uuid.UUID) ([][]store.Record, error) {
-	return readDistrict(ctx, s, name, func(d *district) ([][]store.Record, error) {
-		journals := make([][]store.Record, len(ids))
-		for i, id := range ids {
-			stored := d.cases[id]
+// Load implements [store.Cases].
+func (s *Store) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	return read(ctx, s, func() ([]store.Loaded, error) {
+		all := make([]store.Loaded, len(keys))
+		for i, key := range keys {
+			stored := s.districtOrEmpty(key.District).cases[key.Case]
 			if stored == nil {
 				continue
 			}
-			for _, entry := range stored.entries {
-				journals[i] = append(journals[i], copyRecord(*entry))
+
+			journal := make([]store.Record, len(stored.entries))
+			for j, entry := range stored.entries {
+				journal[j] = copyRecord(*entry)
 			}
+			all[i] = store.Loaded{Row: stored.row, Journal: journal}
 		}
-		return journals, nil
+		return all, nil
 	})
 }
 
@@ -199,7 +203,7 @@ func (s *Store) Due(
 
 		more = len(keys) > limit
 		for _, key := range truncate(keys, limit) {
-			rows = append(rows, copyRow(d.cases[key.Case].row))
+			rows = append(rows, d.cases[key.Case].row)
 			next = key
 		}
 		return rows, nil
@@ -207,38 +211,28 @@ func (s *Store) Due(
 	return due, next, more, err
 }
 
-// NextSweeps implements [store.Timers].
-func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	return read(ctx, s, func() ([]time.Time, error) {
-		next := make([]time.Time, len(sweeps))
-		for i, sweep := range sweeps {
-			keys := s.districtOrEmpty(sweep.District).sweepKeys(sweep.After)
-			if len(keys) > 0 {
-				next[i] = slices.MinFunc(keys, store.PageKey.Compare).At
-			}
-		}
-		return next, nil
-	})
-}
-
-// sweepKeys returns the keys after the given one of all cases with a wake time, in no order. The
-// sweep bound in this store is the wake time itself, or the last entry's instant if that is later.
+// sweepKeys returns the keys after the given one of all cases with a wake time, in no order.
 func (d *district) sweepKeys(after store.PageKey) (keys []store.PageKey) {
 	isFirstPage := after.At.IsZero() // Compare would sort this key last
 	for id, stored := range d.cases {
-		if stored.row.Wake.IsZero() {
+		key := store.PageKey{At: stored.sweepBound(), Case: id}
+		if key.At.IsZero() {
 			continue
-		}
-
-		key := store.PageKey{At: stored.row.Wake, Case: id}
-		if key.At.Before(stored.row.At) {
-			key.At = stored.row.At
 		}
 		if isFirstPage || after.Compare(key) < 0 {
 			keys = append(keys, key)
 		}
 	}
 	return keys
+}
+
+// sweepBound returns the wake time of a case, or the instant of its last entry if that is later. It returns zero for a
+// case without a wake time.
+func (c *storedCase) sweepBound() time.Time {
+	if c.row.Wake.IsZero() {
+		return time.Time{}
+	}
+	return calendar.Later(c.row.Wake, c.row.At)
 }
 
 func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
@@ -257,13 +251,7 @@ func hasStatus(status store.Status, outcome string) bool {
 
 func truncate[T any](s []T, limit int) []T { return s[:min(len(s), max(limit, 0))] }
 
-// The store and its callers never share bytes.
-
-func copyRow(r store.Row) store.Row {
-	r.Doc = bytes.Clone(r.Doc)
-	return r
-}
-
+// copyRecord returns a record with bytes of its own, because the store and its callers must share none.
 func copyRecord(r store.Record) store.Record {
 	r.Bytes = bytes.Clone(r.Bytes)
 	return r

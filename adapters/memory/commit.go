@@ -133,7 +133,7 @@ func (d *district) write(change *store.Change, number store.Number) int64 {
 		stored = &storedCase{}
 		d.cases[id] = stored
 	}
-	stored.row = copyRow(change.Row)
+	stored.row = change.Row
 	stored.row.Number = number
 
 	firstPosition := int64(len(d.log)) + 1

@@ -19,6 +19,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -184,16 +185,47 @@ func (s *Store) Directory(ctx context.Context) ([]store.Listing, error) {
 func (s *Store) Districts(ctx context.Context, names ...string) ([]store.District, error) {
 	return read(ctx, s, func() (all []store.District, _ error) {
 		for _, name := range s.existing(names) {
-			d := s.districts[name]
-			all = append(all, store.District{
-				Name:     name,
-				Log:      int64(len(d.log)),
-				Register: int64(len(d.register)),
-				Last:     d.last,
-			})
+			head := s.districts[name].head(name)
+			for key := range s.items[name] {
+				head.HasDeferredChildren = head.HasDeferredChildren || key.kind == store.DeferredChildKind
+			}
+			all = append(all, head)
 		}
 		return all, nil
 	})
+}
+
+// head returns the head of a district, apart from what its items show. It looks at every case and every summary.
+func (d *district) head(name string) store.District {
+	head := store.District{
+		Name:       name,
+		Log:        int64(len(d.log)),
+		Register:   int64(len(d.register)),
+		Last:       d.last,
+		Delivered:  d.cursors[store.DeliveryCursor],
+		Summarised: d.cursors[store.SummaryCursor],
+		Corrected:  d.cursors[store.CorrectionCursor],
+		Renewed:    d.cursors[store.RenewalCursor],
+	}
+	for _, stored := range d.cases {
+		head.NextSweep = calendar.Sooner(head.NextSweep, stored.sweepBound())
+	}
+
+	isFirst := true
+	for _, summary := range d.summaries {
+		switch {
+		case isFirst || summary.Edition < head.Edition:
+			head.Edition = summary.Edition
+			head.NextRenewal = summary.RefreshAt
+		case summary.Edition == head.Edition:
+			head.NextRenewal = calendar.Sooner(head.NextRenewal, summary.RefreshAt)
+		}
+		isFirst = false
+	}
+	if len(d.summaries) > 0 && head.Edition == 0 {
+		head.Edition = -1 // see [store.District]
+	}
+	return head
 }
 
 // existing returns those of the named districts that exist, or all if none is named, sorted.

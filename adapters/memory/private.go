@@ -14,8 +14,14 @@ import (
 )
 
 // Private implements [store.PrivateValues].
-func (s *Store) Private(ctx context.Context, name string, id uuid.UUID) ([]store.PrivateValue, error) {
-	return readDistrict(ctx, s, name, func(d *district) ([]store.PrivateValue, error) { return d.private(id), nil })
+func (s *Store) Private(ctx context.Context, name string, ids []uuid.UUID) ([][]store.PrivateValue, error) {
+	return readDistrict(ctx, s, name, func(d *district) ([][]store.PrivateValue, error) {
+		values := make([][]store.PrivateValue, len(ids))
+		for i, id := range ids {
+			values[i] = d.private(id)
+		}
+		return values, nil
+	})
 }
 
 // private returns sorted copies of the private values of a case.

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
-	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -88,9 +87,6 @@ func elementText(elem oid.Oid, value []byte) string {
 		return strconv.FormatInt(int64(binary.BigEndian.Uint64(value)), 10)
 	case oid.T_timestamptz:
 		micros := int64(binary.BigEndian.Uint64(value))
-		if micros == math.MinInt64 { // array.lowerBound writes the zero time so
-			return "-infinity"
-		}
 		return time.UnixMicro(micros + epoch).UTC().Format(time.RFC3339Nano)
 	default: // text is the same in both formats
 		return string(value)
@@ -146,15 +142,6 @@ func (a *array) id(u uuid.UUID) {
 
 // epoch is the origin of PostgreSQL's timestamps, in microseconds since 1970.
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
-
-// lowerBound adds an instant; the zero time sorts before all others.
-func (a *array) lowerBound(t time.Time) {
-	if t.IsZero() {
-		a.int(math.MinInt64) // -infinity
-		return
-	}
-	a.instant(t)
-}
 
 // instant adds an instant; the zero time is NULL.
 func (a *array) instant(t time.Time) {

@@ -98,7 +98,7 @@ func (c *contender) run(b *testing.B, batches int) {
 		}
 		for i := range batch {
 			m := move(batch[i].Row.District, batch[i].Row.Case, batch[i].Row.Seq)
-			m.Row.Doc, m.Entries[0].Bytes, m.Entries[0].Command = make([]byte, 480), make([]byte, 300), c.id()
+			m.Entries[0].Bytes, m.Entries[0].Command = make([]byte, 300), c.id()
 			batch[i] = m
 		}
 		c.moved += 64

@@ -31,7 +31,6 @@ func BenchmarkCommit(b *testing.B) {
 				}
 				for i := range batch {
 					batch[i] = move(batch[i].Row.District, batch[i].Row.Case, batch[i].Row.Seq)
-					batch[i].Row.Doc = make([]byte, 480)
 					batch[i].Entries[0].Bytes = make([]byte, 300)
 				}
 			}

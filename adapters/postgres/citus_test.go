@@ -247,6 +247,7 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 	query := store.SummaryQuery{District: d, Limit: 5}
 	open, search := query, query
 	open.Status, search.Search.Prefixes[0] = store.Open, "v"
+	both := []uuid.UUID{id, second.Row.Case}
 	reads := map[string]func() error{
 		"Districts":        func() error { return failure(s.Districts(ctx, d)) },
 		"Rows":             func() error { return failure(s.Rows(ctx, []store.Key{{District: d, Case: id}, {District: d}})) },
@@ -255,12 +256,11 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 		"CaseByNumber":     func() error { return failure(s.CaseByNumber(ctx, d, store.Number{Series: "s-", Count: 1})) },
 		"CasesByNumberEnd": func() error { return failure(s.CasesByNumberEnd(ctx, d, store.Number{Count: 1}, 5)) },
 		"Journal":          func() error { return firstError(s.Journal(ctx, d, id, 0)) },
-		"Journals":         func() error { return failure(s.Journals(ctx, d, []uuid.UUID{id})) },
+		"Load":             func() error { return failure(s.Load(ctx, store.Keys(d, both))) },
 		"Log":              func() error { return firstError(s.Log(ctx, d, 0)) },
 		"Register":         func() error { return firstError(s.Register(ctx, d, 0)) },
 		"Due":              func() error { _, _, _, err := s.Due(ctx, d, store.PageKey{}, start, 5); return err },
-		"NextSweeps":       func() error { return failure(s.NextSweeps(ctx, []store.Sweep{{District: d}})) },
-		"Private":          func() error { return failure(s.Private(ctx, d, id)) },
+		"Private":          func() error { return failure(s.Private(ctx, d, both)) },
 		"Search":           func() error { return failure(s.Search(ctx, d, "v", 5)) },
 		"CasesByHandle":    func() error { return failure(s.CasesByHandle(ctx, d, []byte("h"), 5)) },
 		"Secret":           func() error { return failure(s.Secret(ctx, d)) },
@@ -299,19 +299,27 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 func TestCitusAsksOnlyTheWorkersOfTheDistrictsNamed(t *testing.T) {
 	c := pgtest.OwnCitus(t)
 	s := connectTo(t, c.Address("motcua"), false)
+	rows := map[string]store.Row{}
 	for i := range 24 {
-		enrol(t, s, fmt.Sprint("d", i))
-		win(t, s, opening(fmt.Sprint("d", i)))
-		must(t, s.SetCursor(ctx, fmt.Sprint("d", i), "r", 0, 1))
+		name := fmt.Sprint("d", i)
+		enrol(t, s, name)
+		first := opening(name)
+		win(t, s, first)
+		rows[name] = first.Row
+
+		summary := store.Summary{Case: first.Row.Case, Seq: 1, Edition: 3, Opened: start, Changed: start}
+		must(t, s.Summarise(ctx, name, store.SummaryCursor, 0, 1, []store.Summary{summary}))
+		must(t, s.PutItems(ctx, name, []store.Item{{Kind: store.DeferredChildKind, Name: "c", Value: []byte("v")}}))
 	}
 	must(t, c.Workers[0].Crash())
 	listed, err := s.Directory(ctx)
 	must(t, err)
 	var names []string
-	var sweeps []store.Sweep
+	var keys []store.Key
 	for _, l := range listed {
 		if l.Host == c.Workers[1].Host() {
-			names, sweeps = append(names, l.Name), append(sweeps, store.Sweep{District: l.Name})
+			names = append(names, l.Name)
+			keys = append(keys, store.Key{District: l.Name, Case: rows[l.Name].Case})
 		} else if _, err := s.Commit(ctx, []store.Change{opening(l.Name)}); !errors.Is(err, store.ErrUnavailable) {
 			t.Errorf("%s, on the worker that is down: %v, want unavailable", l.Name, err)
 		}
@@ -319,14 +327,24 @@ func TestCitusAsksOnlyTheWorkersOfTheDistrictsNamed(t *testing.T) {
 	if len(listed) != 24 || len(names) < 5 || len(names) == 24 {
 		t.Fatalf("the directory: %v", listed)
 	}
-	if found, err := s.Districts(ctx, names...); len(found) != len(names) {
-		t.Errorf("Districts: %v, %v", found, err)
+	isIncomplete := func(head store.District) bool {
+		return head.Summarised != 1 || head.Edition != 3 || head.NextSweep.IsZero() || !head.HasDeferredChildren
+	}
+	for _, some := range [][]string{names, names[:1]} {
+		if found, err := s.Districts(ctx, some...); len(found) != len(some) || slices.ContainsFunc(found, isIncomplete) {
+			t.Errorf("Districts: %v, %v", found, err)
+		}
 	}
 	if found, err := s.Cursors(ctx, names...); len(found) != len(names) {
 		t.Errorf("Cursors: %v, %v", found, err)
 	}
-	if found, err := s.NextSweeps(ctx, sweeps); err != nil || slices.ContainsFunc(found, time.Time.IsZero) {
-		t.Errorf("NextSweeps: %v, %v", found, err)
+
+	loaded, err := s.Load(ctx, keys)
+	must(t, err)
+	for i, key := range keys {
+		if loaded[i].Case != key.Case || len(loaded[i].Journal) != 1 {
+			t.Errorf("Load of %v: %+v", key, loaded[i])
+		}
 	}
 	must(t, failure(s.Count(ctx, names, start, store.Grouping{})))
 }

@@ -1,10 +1,8 @@
 package postgres
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/lib/pq/oid"
@@ -102,53 +100,6 @@ func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore
 		return nil
 	}
 	return err
-}
-
-// NextSweeps implements [store.Timers].
-func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	if len(sweeps) == 0 { // no query is needed, but a closed store or an ended context still fails the call
-		return nil, s.checkUsable(ctx)
-	}
-
-	// The statement finds a district in its parameters by bisection, so they must be sorted by id. order maps their
-	// places back to those in sweeps.
-	ids := make([]int64, len(sweeps))
-	order := make([]int, len(sweeps))
-	for i, sweep := range sweeps {
-		ids[i] = sqlstore.DistrictID(sweep.District)
-		order[i] = i
-	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(ids[a], ids[b]) })
-
-	districts := array{elem: oid.T_int8}
-	afterTimes := array{elem: oid.T_timestamptz}
-	afterCases := array{elem: oid.T_uuid}
-	for _, i := range order {
-		districts.int(ids[i])
-		afterTimes.lowerBound(sweeps[i].After.At)
-		afterCases.blob(sweeps[i].After.Case[:]) // the method id would turn uuid.Nil into NULL
-	}
-
-	var found []struct {
-		Ordinal int64            `db:"n"` // the place in the parameters, from 1
-		SweepAt sqlstore.Instant `db:"sweep_at"`
-	}
-	// On Citus, first selects the worker whose share of the pool the query uses. Any of the ids will do, because the
-	// engine asks about the districts of one host at a time.
-	sortedIDs := districtIDs{first: ids[0], encoded: districts.bytes()}
-	if err := s.all(ctx, &found, sqlNextSweep, sortedIDs, afterTimes.bytes(), afterCases.bytes()); err != nil {
-		return nil, err
-	}
-
-	next := make([]time.Time, len(sweeps))
-	for _, row := range found {
-		i := order[row.Ordinal-1]
-		if row.SweepAt.Invalid {
-			return nil, &store.CorruptError{District: sweeps[i].District, Why: sqlstore.InvalidColumn("cases.sweep_at")}
-		}
-		next[i] = row.SweepAt.Time
-	}
-	return next, nil
 }
 
 // sortableInstant converts an instant to a parameter; the zero time sorts before all others.

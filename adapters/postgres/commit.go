@@ -309,9 +309,8 @@ func commitArgs(batch []pending) []any {
 		columns[i] = array{elem: elem, sizeHint: typicalElement * len(batch)}
 	}
 
-	// Documents and entries are large, so reserve their actual sizes.
+	// Entries are large, so reserve their actual sizes.
 	for _, change := range batch {
-		columns[docColumn].sizeHint += len(change.Row.Doc)
 		for i := range change.Entries {
 			columns[entryBytesColumn].sizeHint += typicalElement + len(change.Entries[i].Bytes)
 		}
@@ -339,10 +338,8 @@ const typicalElement = 4 + 32
 var commitTypes = []oid.Oid{
 	// putCase: district, case, expect, since, register, epoch, command, fence
 	oid.T_int8, oid.T_uuid, oid.T_int8, oid.T_timestamptz, oid.T_int8, oid.T_timestamptz, oid.T_uuid, oid.T_int8,
-	// putCase: seq, at, outcome, unit, officer, follows, wake
-	oid.T_int8, oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_text, oid.T_uuid, oid.T_timestamptz,
-	// putCase: doc, series, number
-	oid.T_bytea, oid.T_text, oid.T_int8,
+	// putCase: seq, at, outcome, follows, wake, series, number
+	oid.T_int8, oid.T_timestamptz, oid.T_text, oid.T_uuid, oid.T_timestamptz, oid.T_text, oid.T_int8,
 	// putEntries: change, seq, command, hash, bytes
 	oid.T_int8, oid.T_int8, oid.T_uuid, oid.T_bytea, oid.T_bytea,
 	// putPrivate: change, seq, name, salt, value
@@ -351,10 +348,9 @@ var commitTypes = []oid.Oid{
 
 // Indexes into commitTypes.
 const (
-	docColumn          = 15
-	firstEntryColumn   = 18
-	entryBytesColumn   = 22
-	firstPrivateColumn = 23
+	firstEntryColumn   = 15
+	entryBytesColumn   = 19
+	firstPrivateColumn = 20
 )
 
 // putCase appends one element for a change to each column of the case rows.
@@ -375,13 +371,10 @@ func putCase(columns []array, change pending) {
 	columns[8].int(row.Seq)
 	columns[9].instant(row.At)
 	columns[10].text(row.Outcome)
-	columns[11].text(row.Unit)
-	columns[12].text(row.Officer)
-	columns[13].id(row.Follows)
-	columns[14].instant(row.Wake)
-	columns[15].blob(row.Doc)
-	columns[16].text(row.Number.Series)
-	columns[17].int(row.Number.Count)
+	columns[11].id(row.Follows)
+	columns[12].instant(row.Wake)
+	columns[13].text(row.Number.Series)
+	columns[14].int(row.Number.Count)
 }
 
 // putEntries appends the entries of a change to their columns. ordinal is the change's place in the batch.

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // lockDistrict holds a district's row until the test ends.
@@ -75,5 +76,35 @@ func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 	due, _, _, err := s.Due(ctx, "d1", store.PageKey{}, start.Add(9*time.Hour), 10)
 	if err != nil || len(due) != 2 || due[0].Case != ids[0] || due[0].Seq != 0 || due[1].Seq != 1 {
 		t.Errorf("due: %+v, %v", due, err)
+	}
+}
+
+func TestADamagedColumnFailsNeitherLoadNorDistricts(t *testing.T) {
+	const zeroID = "'00000000-0000-0000-0000-000000000000'"
+	isReported := map[string]bool{
+		"cases set at = 'infinity'":          true,
+		"cases set wake_at = '-infinity'":    true,
+		"cases set follows = " + zeroID:      true,
+		"journal set hash = 'x'":             true,
+		"journal set command_id = " + zeroID: true,
+		"cases set sweep_at = '-infinity'":   false,
+		"cases set sweep_at = 'infinity'":    false,
+		"summary set again_at = '-infinity'": false,
+		"summary set edition = 0":            false,
+		"summary set edition = -7":           false,
+	}
+	s := fresh(t, false)
+	for change, want := range isReported {
+		t.Run(change, func(t *testing.T) {
+			empty(t, address(s))
+			loaded := storetest.DamageIsContained(t, connectTo(t, address(s), false), func(id uuid.UUID) {
+				if err := pgtest.Exec(address(s), "update motcua."+change+" where case_id = $1", id); err != nil {
+					t.Fatal(err)
+				}
+			})
+			if errors.Is(loaded.Damage, store.ErrCorrupt) != want {
+				t.Errorf("damage %v, want some: %v", loaded.Damage, want)
+			}
+		})
 	}
 }

@@ -256,6 +256,8 @@ func (s *Store) dialect() sqlstore.Dialect {
 		CaseIDs:          caseArray,
 		MoveSweeps:       s.moveSweeps,
 		Summaries:        summariesStatement,
+		AllDistricts:     sqlAllDistricts,
+		OneDistrict:      sqlOneDistrict,
 		CasesByNumberEnd: sqlCasesByNumberEnd,
 		SearchSummaries:  sqlSearchSummaries,
 		AwaitingAnswer:   sqlAwaitingAnswer,

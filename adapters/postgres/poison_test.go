@@ -32,7 +32,7 @@ func move(district string, c uuid.UUID, expect int64) store.Change {
 	}
 	return store.Change{
 		Expect: expect, Since: since, Register: 1,
-		Row:     store.Row{District: district, Case: c, Seq: expect + 1, At: at, Doc: []byte("doc")},
+		Row:     store.Row{District: district, Case: c, Seq: expect + 1, At: at},
 		Entries: []store.Record{{Seq: expect + 1, Bytes: []byte(fmt.Sprint(district, c, expect)), Command: uuid.Must(uuid.NewV7())}},
 	}
 }

@@ -27,7 +27,7 @@ func mayPrepare(statement string) bool {
 	return strings.HasPrefix(statement, "select motcua.") || slices.Contains(lookups, statement)
 }
 
-var lookups = append([]string{sqlRows, sqlMixedRows, sqlItemAndTables}, sqlstore.Lookups...)
+var lookups = append([]string{sqlRows, sqlMixedRows, sqlItemAndTables, sqlOneDistrict}, sqlstore.Lookups...)
 
 // preparingConn is a connection that prepares the statements which it sends often, so that the server
 // need not parse and plan each call.

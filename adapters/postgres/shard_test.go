@@ -17,18 +17,17 @@ var districtTables = strings.Fields("district register reader cases journal priv
 // crossing are the statements that may ask more than one shard, and why. None of them serves a
 // request about one district.
 var crossing = map[string]string{
-	"SQLDistricts":       "all districts",
+	"sqlAllDistricts":    "all districts",
 	"sqlCursors":         "all districts",
 	"sqlAllItems":        "all districts",
 	"sqlSomeDistricts":   "the shards of the districts named",
 	"sqlSomeCursors":     "the shards of the districts named",
-	"sqlNextSweep":       "the shards of the districts named",
 	"sqlCount":           "the shards of the districts named",
 	"sqlStray":           "an audit",
 	"sqlCheckDistricts":  "an audit",
 	"sqlLatest":          "only with a virtual clock",
 	"sqlFillDirectory":   "a migration",
-	"sqlDirectory":       "never sent to Citus",
+	"SQLDirectory":       "never sent to Citus",
 	"sqlMixedRows":       "never sent to Citus",
 	"sqlLockedDistricts": "never sent to Citus",
 }

@@ -1,6 +1,9 @@
 package postgres
 
-import "github.com/motcua/motcua/adapters/internal/sqlstore"
+import (
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
+	"github.com/motcua/motcua/engine/store"
+)
 
 // The statements of this store, apart from the shared ones and the migrations. $1 is the district
 // wherever there is one. Tests check that every statement filters by district first, unless its
@@ -83,37 +86,32 @@ const (
 
 	sqlAppend = `select motcua.append_v1($1, $2, $3, $4, $5, $6, $7)`
 
-	sqlSomeDistricts = `select name, log_size, register_size, last_at from motcua.district
-		where district_id = any ($1::bigint[])`
+	// The heads of districts. Citus skips a shard only if the parameter excludes it from each table, so all five are
+	// filtered by it.
+	sqlAllDistricts = headStart + headOfCursors + isJoined + headOfCases + isJoined +
+		headOfSummaries + isJoined + headOfItems + isJoined + headEnd
+	sqlOneDistrict = headStart + ` where district_id = $1` + headOfCursors + isTheDistrict +
+		headOfCases + isTheDistrict + headOfSummaries + isTheDistrict + headOfItems + isTheDistrict + headEnd
+	sqlSomeDistricts = headStart + ` where district_id = any ($1::bigint[])` + headOfCursors + isListed +
+		headOfCases + isListed + headOfSummaries + isListed + headOfItems + isListed + headEnd
 	sqlSomeCursors = `select name, reader, position from motcua.reader r join motcua.district d using (district_id)
 		where r.district_id = any ($1::bigint[]) and d.district_id = any ($1::bigint[])`
 
 	sqlRows = `select ` + sqlstore.CaseColumns + `
 		from motcua.cases where district_id = $1 and case_id = any ($2::uuid[])`
-	sqlMixedRows = `select u.n, c.case_id, c.seq, c.at, c.outcome, c.unit, c.officer, c.follows, c.wake_at, c.doc, c.series, c.number
+	sqlMixedRows = `select u.n, c.case_id, c.seq, c.at, c.outcome, c.follows, c.wake_at, c.series, c.number
 		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, case_id, n) cross join lateral (
-			select k.case_id, k.seq, k.at, k.outcome, k.unit, k.officer, k.follows, k.wake_at, k.doc, k.series, k.number
+			select k.case_id, k.seq, k.at, k.outcome, k.follows, k.wake_at, k.series, k.number
 			from motcua.cases k where k.district_id = u.district_id and k.case_id = u.case_id limit 1) c`
 	sqlCasesByNumberEnd = `select case_id from motcua.numbers where district_id = $1
 		and lpad(number::text, 4, '0') = $2 and right(series, length($3)) = $3 order by series desc limit $4`
 
-	// $1 is sorted, so that width_bucket finds a district's places in it by bisection. The statement
-	// begins with the table district, because Citus refuses a lateral join on an array. Citus skips a
-	// shard only if the list excludes it from each table; the "or" keeps that test out of the index.
-	sqlNextSweep = `select d.n, c.sweep_at from (
-			select district_id, generate_series(width_bucket(district_id - 1, $1::bigint[]) + 1, width_bucket(district_id, $1::bigint[])) as n
-			from motcua.district where district_id = any ($1::bigint[])) d
-		cross join lateral (
-			select k.sweep_at from motcua.cases k where k.district_id = d.district_id and k.sweep_at >= ($2::timestamptz[])[d.n]
-				and (k.sweep_at, k.case_id) > (($2::timestamptz[])[d.n], ($3::uuid[])[d.n])
-				and (k.district_id = any ($1::bigint[]) or k.district_id = ($1::bigint[])[1])
-			order by k.sweep_at, k.case_id limit 1) c`
 	sqlMoveSweep = `select motcua.sweep_v1($1, $2, $3)`
 
 	sqlCommit = `select motcua.commit_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
-		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27, $28, $29)`
+		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26)`
 	sqlBatch = `select motcua.batch_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
-		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27, $28)`
+		$17, $18, $19, $20, $21, $22, $23, $24, $25)`
 	// A suffix by which neither is called, and no row returned, if the tables were made anew. Its lock
 	// lasts until the commit, so they cannot be meanwhile. The format argument is from sqlTables.
 	sqlIfSameTables = ` from motcua.server where one = 1 and tableoid = %d`
@@ -201,6 +199,33 @@ const (
 	sqlCheckDefinitions = `select abs(c.size - d.most) + abs(c.size - d.number) + case when d.least = 1 then 0 else d.number end
 		from (select coalesce(sum(size), -1)::bigint as size from motcua.catalogue) c,
 			(select coalesce(max(number), 0) as most, coalesce(min(number), 0) as least, count(number) as number from motcua.definition) d`
+)
+
+// The parts of the statements that read the heads of districts. The condition that chooses the districts of a table
+// goes between each two of them.
+const (
+	headStart = `select d.name, d.log_size, d.register_size, d.last_at, r.delivered, r.summarised, r.corrected, r.renewed,
+			c.sweep_at, coalesce(s.edition, 0) as edition, s.again_at, i.kind is not null as has_deferred
+		from (select district_id, name, log_size, register_size, last_at from motcua.district`
+	headOfCursors = `) d
+		left join lateral (
+			select coalesce(max(position) filter (where reader = '` + store.DeliveryCursor + `'), 0) as delivered,
+				coalesce(max(position) filter (where reader = '` + store.SummaryCursor + `'), 0) as summarised,
+				coalesce(max(position) filter (where reader = '` + store.CorrectionCursor + `'), 0) as corrected,
+				coalesce(max(position) filter (where reader = '` + store.RenewalCursor + `'), 0) as renewed
+			from motcua.reader k where `
+	headOfCases = `) r on true
+		left join lateral (select k.sweep_at from motcua.cases k where `
+	headOfSummaries = ` and k.sweep_at is not null order by k.sweep_at limit 1) c on true
+		left join lateral (select k.edition, k.again_at from motcua.summary k where `
+	headOfItems = ` order by k.edition, k.again_at limit 1) s on true
+		left join lateral (select k.kind from motcua.item k where `
+	headEnd = ` and k.kind = '` + store.DeferredChildKind + `' limit 1) i on true`
+
+	isJoined      = `k.district_id = d.district_id`
+	isTheDistrict = `k.district_id = $1`
+	// The "or" keeps the list out of the index.
+	isListed = isJoined + ` and (k.district_id = any ($1::bigint[]) or k.district_id = ($1::bigint[])[1])`
 )
 
 // The statements that only a server with Citus gets.

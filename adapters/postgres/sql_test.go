@@ -31,7 +31,7 @@ func isReference(statement string) bool {
 
 // statements returns the statements of this store, including the shared ones.
 func statements(t *testing.T) map[string]string {
-	return storetest.Statements(t, "../internal/sqlstore/sql.go", "sql.go")
+	return storetest.Statements(t, "../../engine/store/value.go", "../internal/sqlstore/sql.go", "sql.go")
 }
 
 // migrated is the text of all migrations, without comments.
@@ -108,7 +108,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 	var batch []store.Change
 	for i := range 600 {
 		c := move([]string{"d1", "d2"}[i%2], uuid.Must(uuid.NewV7()), 0)
-		c.Row.Unit, c.Row.Follows = fmt.Sprint("u", i%9), uuid.New()
+		c.Row.Follows = uuid.New()
 		c.Row.Wake = c.Row.At.Add(time.Duration(i) * time.Hour)
 		c.Row.Number.Series = fmt.Sprint("s", i%20, "-")
 		c.Private = []store.PrivateValue{{Seq: 1, Name: "n"}, {Seq: 1, Name: store.HandleName, Value: []byte{byte(i)}}}
@@ -121,7 +121,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		var rows []store.Summary
 		for ; i < len(batch); i += 2 {
 			r := &batch[i].Row
-			rows = append(rows, store.Summary{Case: r.Case, Seq: 1, Edition: 1, RefreshAt: r.Wake, Opened: r.Wake, Changed: r.Wake, Procedure: r.Unit})
+			rows = append(rows, store.Summary{Case: r.Case, Seq: 1, Edition: 1, RefreshAt: r.Wake, Opened: r.Wake, Changed: r.Wake, Procedure: fmt.Sprint("p", i%9)})
 		}
 		if err := s.Summarise(ctx, district, "", 0, 0, rows); err != nil {
 			t.Fatal(err)
@@ -131,31 +131,32 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		t.Fatal(err)
 	}
 	district, id, at := sqlstore.DistrictID("d1"), batch[0].Row.Case, start
-	districts, cases, marks := array{elem: oid.T_int8}, array{elem: oid.T_uuid}, array{elem: oid.T_timestamptz}
+	districts, cases := array{elem: oid.T_int8}, array{elem: oid.T_uuid}
 	districts.int(district)
 	cases.id(id)
-	marks.lowerBound(time.Time{})
+	const head = "reader_pkey cases_sweep summary_again item_pkey"
 	for name, c := range map[string]struct {
-		index string
-		args  []any
+		indexes string
+		args    []any
 	}{
 		"sqlRegisterPage":     {"register_pkey", []any{district, 0, 5}},
 		"sqlRows":             {"cases_pkey", []any{district, cases.bytes()}},
 		"sqlCases":            {"cases_pkey", []any{district, id, 5, 1}},
-		"sqlPrivateOfMany":    {"private_pkey", []any{district, cases.bytes()}},
 		"sqlSummaryOfMany":    {"summary_pkey", []any{district, cases.bytes()}},
 		"sqlNumberedCases":    {"cases_pkey", []any{district, cases.bytes()}},
-		"sqlJournals":         {"journal_pkey", []any{district, cases.bytes()}},
+		"sqlLoad":             {"cases_pkey journal_pkey", []any{district, cases.bytes()}},
 		"sqlCaseByNumber":     {"numbers_pkey", []any{district, "s", 5}},
 		"sqlFollowers":        {"cases_follows", []any{district, id}},
 		"sqlDue":              {"cases_sweep", []any{district, at, id, at.Add(time.Hour), 5}},
 		"sqlMixedRows":        {"cases_pkey", []any{districts.bytes(), cases.bytes()}},
-		"sqlNextSweep":        {"cases_sweep", []any{districts.bytes(), marks.bytes(), cases.bytes()}},
+		"sqlAllDistricts":     {head, nil},
+		"sqlOneDistrict":      {"district_pkey " + head, []any{district}},
+		"sqlSomeDistricts":    {"district_pkey " + head, []any{districts.bytes()}},
 		"sqlJournal":          {"journal_pkey", []any{district, id, 0, 5}},
 		"sqlLog":              {"journal_position", []any{district, 0, 5}},
 		"SQLCommand":          {"journal_command", []any{district, id}},
 		"sqlReplays":          {"journal_command", []any{district, cases.bytes()}},
-		"sqlPrivate":          {"private_pkey", []any{district, id}},
+		"sqlPrivate":          {"private_pkey", []any{district, cases.bytes()}},
 		"sqlSearch":           {"private_found", []any{district, []byte("h"), []byte("i"), 5}},
 		"sqlCasesByNumberEnd": {"numbers_end", []any{district, "0001", "s", 5}},
 		"sqlCasesByHandle":    {"private_handle", []any{district, []byte("h"), 5}},
@@ -180,10 +181,16 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		text := strings.Join(plan, "\n")
-		if !json.Valid([]byte(text)) || !strings.Contains(text, `"Index Name": "`+c.index+`"`) {
-			t.Errorf("%s does not use %s:\n%s", name, c.index, text)
+		for index := range strings.FieldsSeq(c.indexes) {
+			if !json.Valid([]byte(text)) || !strings.Contains(text, `"Index Name": "`+index+`"`) {
+				t.Errorf("%s does not use %s:\n%s", name, index, text)
+			}
 		}
-		if strings.Contains(text, `"Seq Scan"`) || strings.Contains(text, `"Sort"`) && name != "sqlCount" && name != "sqlCasesByNumberEnd" || strings.Contains(text, "One-Time Filter") ||
+		allowedScans := 0
+		if name == "sqlAllDistricts" {
+			allowedScans = 1 // of the table district; the others have an index each, as checked above
+		}
+		if strings.Count(text, `"Seq Scan"`) > allowedScans || strings.Contains(text, `"Sort"`) && name != "sqlCount" && name != "sqlCasesByNumberEnd" || strings.Contains(text, "One-Time Filter") ||
 			!regexp.MustCompile(`"Index Cond": "\(*district_id = `).MatchString(text) {
 			t.Errorf("%s:\n%s", name, text)
 		}

@@ -15,7 +15,7 @@ const maxOverdue = 20
 // cityText returns the results, the worst loop and the overdue cases with their holders.
 func cityText(city report.City, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.WriteString(missingText(city.Missing, lang))
+	p.WriteString(missingText(city.Missing, lang) + damagedText(city.Damaged, lang))
 	p.writeCityTotals(&city)
 	p.writeResults(&city)
 	p.writeFamilies(&city)

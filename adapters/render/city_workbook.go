@@ -81,6 +81,9 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 	if len(city.Missing) > 0 {
 		notes = append(notes, strings.TrimSpace(missingText(city.Missing, p.Lang)))
 	}
+	if len(city.Damaged) > 0 {
+		notes = append(notes, strings.TrimSpace(damagedText(city.Damaged, p.Lang)))
+	}
 	for _, note := range notes {
 		totals.rows = append(totals.rows, []any{note})
 	}

@@ -12,6 +12,7 @@ import (
 // inspectionText prints a line for each case.
 func inspectionText(d report.Inspection, lang i18n.Lang) string {
 	p := NewPrinter(lang)
+	p.WriteString(incompleteText(d.AsOf, lang))
 	p.Line("%s", d.Heading().In(lang))
 	rows := [][]string{{p.Say("CASE"), p.Say("ENTRIES"), p.Say("WHAT WAS FOUND")}}
 	for _, c := range d.Cases {

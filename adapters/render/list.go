@@ -13,7 +13,7 @@ import (
 // casesText returns the page as a table with notes below it, or says that it is empty.
 func casesText(l view.Cases, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.WriteString(missingText(l.AsOf.Missing, lang))
+	p.WriteString(incompleteText(l.AsOf, lang))
 	var rows [][]string
 	switch {
 	case len(l.Cases) == 0 && l.IsWorklist:

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -26,4 +27,37 @@ func missingText(m view.Missing, lang i18n.Lang) string {
 	}
 	p.Line("%s", p.Say("Incomplete: the data of %s cannot be read right now.", named))
 	return p.String()
+}
+
+// damagedText returns one line, or "" if no case is damaged. It names as many cases as missingText names districts, and
+// counts the rest.
+func damagedText(damaged view.Damaged, lang i18n.Lang) string {
+	if len(damaged) == 0 {
+		return ""
+	}
+
+	var numbers []string
+	for _, c := range damaged {
+		if c.Number != "" {
+			numbers = append(numbers, c.Number)
+		}
+	}
+
+	p := NewPrinter(lang)
+	items := slices.Clone(numbers[:min(len(numbers), maxMissingNamed)])
+	if more := len(numbers) - len(items); more > 0 {
+		items = append(items, p.Say("%d other {case|cases}", more))
+	}
+	if unnamed := len(damaged) - len(numbers); unnamed > 0 {
+		items = append(items, p.Say("%d {case|cases} that cannot be named", unnamed))
+	}
+
+	list := strings.Join(items, ", ")
+	p.Line("%s", p.Say("Incomplete: the data of %s is damaged and cannot be shown. Tell an administrator.", list))
+	return p.String()
+}
+
+// incompleteText says which districts and cases a response lacks, or is "".
+func incompleteText(asOf view.AsOf, lang i18n.Lang) string {
+	return missingText(asOf.Missing, lang) + damagedText(asOf.Damaged, lang)
 }

@@ -31,7 +31,7 @@ func IsAbridged(r report.Report) bool { return printReport(&r, i18n.EN).isAbridg
 
 func printReport(r *report.Report, lang i18n.Lang) *reportPrinter {
 	p := &reportPrinter{Printer: NewPrinter(lang), ReportQuery: r.Query}
-	p.WriteString(asOfText(r.AsOf, lang) + missingText(r.AsOf.Missing, lang))
+	p.WriteString(asOfText(r.AsOf, lang) + incompleteText(r.AsOf, lang))
 	if len(r.Districts) == 0 {
 		p.Line("%s", p.Say("There are no districts."))
 	}

@@ -12,6 +12,7 @@ import (
 // workLogText returns the totals, then each piece of work with its dates.
 func workLogText(log report.WorkLog, lang i18n.Lang) string {
 	p := NewPrinter(lang)
+	p.WriteString(incompleteText(log.AsOf, lang))
 	month := p.Say("month %s-%s", log.Month[:4], log.Month[5:])
 	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), month, p.Say("%d {work item|work items}", log.Count))
 	if log.Count == 0 { // the rest would be zeros and empty tables

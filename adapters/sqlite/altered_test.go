@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // everything is what an audit can read. Any change to a case or journal row must show up in it, as
@@ -89,5 +90,35 @@ func TestEveryAlteredColumnIsSeen(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestADamagedColumnFailsNeitherLoadNorDistricts(t *testing.T) {
+	const zeroTime = "-62135596800000000"
+	isReported := map[string]bool{
+		"cases set at = " + zeroTime:         true,
+		"cases set wake_at = " + zeroTime:    true,
+		"cases set follows = x'00'":          true,
+		"journal set hash = x'00'":           true,
+		"journal set command_id = x'00'":     true,
+		"cases set sweep_at = " + zeroTime:   false,
+		"summary set again_at = " + zeroTime: false,
+		"summary set edition = 0":            false,
+		"summary set edition = -7":           false,
+	}
+	for change, want := range isReported {
+		t.Run(change, func(t *testing.T) {
+			s := create(t, false)
+			defer s.Close()
+
+			loaded := storetest.DamageIsContained(t, s, func(id uuid.UUID) {
+				if _, err := s.conn.ExecContext(ctx, "update "+change+" where case_id = ?", id[:]); err != nil {
+					t.Fatal(err)
+				}
+			})
+			if errors.Is(loaded.Damage, store.ErrCorrupt) != want {
+				t.Errorf("damage %v, want some: %v", loaded.Damage, want)
+			}
+		})
 	}
 }

@@ -3,7 +3,6 @@ package sqlite
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"time"
 
@@ -60,7 +59,7 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 
 		// Districts have records in real time, and a clock that can be set by hand would let their deadlines be faked.
 		var first districtRow
-		hasDistricts, err := t.get(&first, sqlstore.SQLDistricts)
+		hasDistricts, err := t.get(&first, sqlstore.SQLDirectory)
 		if err != nil {
 			return err
 		}
@@ -91,23 +90,4 @@ func (s *Store) moveSweeps(ctx context.Context, name string, cases []sqlstore.Sw
 		}
 		return nil
 	})
-}
-
-// NextSweeps implements [store.Timers].
-func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	next := make([]time.Time, len(sweeps))
-	for i, sweep := range sweeps {
-		districtID := sqlstore.DistrictID(sweep.District)
-
-		var bound int64
-		err := s.get(ctx, &bound, sqlNextSweep, districtID, sortableInstant(sweep.After.At), sweep.After.Case[:])
-		if errors.Is(err, store.ErrNotFound) { // no case is waiting
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		next[i] = time.UnixMicro(bound).UTC()
-	}
-	return next, nil
 }

@@ -258,7 +258,7 @@ func caseArgs(row *store.Row, district *districtRow) []any {
 
 	return []any{
 		district.ID, row.Case[:], row.Seq, row.At.UnixMicro(), row.Outcome,
-		row.Unit, row.Officer, nullableID(row.Follows), micros(row.Wake), sweepBound, notNull(row.Doc),
+		nullableID(row.Follows), micros(row.Wake), sweepBound,
 	}
 }
 

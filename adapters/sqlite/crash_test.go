@@ -220,7 +220,7 @@ func crashed(t *testing.T, path string, acked map[uuid.UUID]int64) {
 		if err != nil || row.Seq != seq || seq%2 != 0 {
 			t.Errorf("case %s: row at %d (%v), journal at %d, of changes of two entries", id, row.Seq, err, seq)
 		}
-		private, err := s.Private(ctx, "d1", id)
+		private, err := store.PrivateOf(ctx, s, "d1", id)
 		if err != nil || int64(len(private)) != seq/2 {
 			t.Errorf("case %s: %d private values of %d changes (%v)", id, len(private), seq/2, err)
 		}

@@ -153,6 +153,8 @@ func newStore(path string, wall func() time.Time) *Store {
 		CaseIDs:          caseArray,
 		MoveSweeps:       s.moveSweeps,
 		Summaries:        summariesStatement,
+		AllDistricts:     sqlAllDistricts,
+		OneDistrict:      sqlOneDistrict,
 		CasesByNumberEnd: sqlCasesByNumberEnd,
 		SearchSummaries:  sqlSearchSummaries,
 		AwaitingAnswer:   sqlAwaitingAnswer,

@@ -40,8 +40,7 @@ func change(c uuid.UUID, expect int64, command uuid.UUID) store.Change {
 	}
 	return store.Change{
 		Expect: expect, Since: since, Register: 1,
-		Row: store.Row{District: "d1", Case: c, Seq: expect + 1, At: at, Unit: "desk",
-			Wake: at.Add(time.Hour), Doc: make([]byte, 480)},
+		Row:     store.Row{District: "d1", Case: c, Seq: expect + 1, At: at, Wake: at.Add(time.Hour)},
 		Entries: []store.Record{{Seq: expect + 1, Bytes: bytes.Repeat([]byte{7}, 300), Command: command}},
 	}
 }

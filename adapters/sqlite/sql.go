@@ -1,14 +1,27 @@
 package sqlite
 
-import "github.com/motcua/motcua/adapters/internal/sqlstore"
+import (
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
+	"github.com/motcua/motcua/engine/store"
+)
 
 // The statements of this store, apart from the shared ones, pragmas and migrations. ?1 is the
 // district wherever there is one. Tests check that every statement filters by district first,
 // unless its table has none, and uses an index.
 const (
-	sqlSomeDistricts = `select name, log_size, register_size, last_at from district
-		where district_id in (select value from json_each(?1))`
-	sqlSomeCursors = `select name, reader, position from reader join district using (district_id)
+	sqlAllDistricts = `select name, log_size, register_size, last_at,
+			coalesce((select position from reader r where r.district_id = d.district_id and reader = '` + store.DeliveryCursor + `'), 0) as delivered,
+			coalesce((select position from reader r where r.district_id = d.district_id and reader = '` + store.SummaryCursor + `'), 0) as summarised,
+			coalesce((select position from reader r where r.district_id = d.district_id and reader = '` + store.CorrectionCursor + `'), 0) as corrected,
+			coalesce((select position from reader r where r.district_id = d.district_id and reader = '` + store.RenewalCursor + `'), 0) as renewed,
+			(select sweep_at from cases c where c.district_id = d.district_id and sweep_at is not null order by sweep_at limit 1) as sweep_at,
+			coalesce((select edition from summary s where s.district_id = d.district_id order by edition limit 1), 0) as edition,
+			(select again_at from summary s where s.district_id = d.district_id order by edition, again_at limit 1) as again_at,
+			exists (select 1 from item i where i.district_id = d.district_id and kind = '` + store.DeferredChildKind + `') as has_deferred
+		from district d`
+	sqlOneDistrict   = sqlAllDistricts + ` where district_id = ?1`
+	sqlSomeDistricts = sqlAllDistricts + ` where district_id in (select value from json_each(?1))`
+	sqlSomeCursors   = `select name, reader, position from reader join district using (district_id)
 		where district_id in (select value from json_each(?1))`
 
 	sqlTables  = `select name from sqlite_schema where type = 'table' order by name`
@@ -29,16 +42,14 @@ const (
 		from cases where district_id = ?1 and case_id in (select unhex(value) from json_each(?2))`
 	sqlCasesByNumberEnd = `select case_id from numbers indexed by numbers_end
 		where district_id = ?1 and number = ?2 and substr(series, length(series) - length(?3) + 1) = ?3 order by series desc limit ?4`
-	sqlUpdateCase = `update cases set seq = ?3, at = ?4, outcome = ?5, unit = ?6, officer = ?7, follows = ?8, wake_at = ?9,
-		sweep_at = case when sweep_at > ?4 then coalesce(min(sweep_at, ?10), sweep_at) else ?10 end, doc = ?11
-		where district_id = ?1 and case_id = ?2 and seq = ?12 and at = ?13`
-	sqlNewCase = `insert into cases (district_id, case_id, seq, at, outcome, unit, officer, follows, wake_at, sweep_at, doc, series, number)
-		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13) on conflict do nothing`
+	sqlUpdateCase = `update cases set seq = ?3, at = ?4, outcome = ?5, follows = ?6, wake_at = ?7,
+		sweep_at = case when sweep_at > ?4 then coalesce(min(sweep_at, ?8), sweep_at) else ?8 end
+		where district_id = ?1 and case_id = ?2 and seq = ?9 and at = ?10`
+	sqlNewCase = `insert into cases (district_id, case_id, seq, at, outcome, follows, wake_at, sweep_at, series, number)
+		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10) on conflict do nothing`
 	sqlLastNumber = `select number from numbers where district_id = ?1 and series = ?2 order by number desc limit 1`
 	sqlNewNumber  = `insert into numbers (district_id, series, number, case_id) values (?1, ?2, ?3, ?4)`
 
-	sqlNextSweep = `select sweep_at from cases where district_id = ?1 and sweep_at >= ?2 and (sweep_at, case_id) > (?2, ?3)
-		order by sweep_at, case_id limit 1`
 	sqlMoveSweep = `update cases set sweep_at = max(wake_at, at) where district_id = ?1 and case_id = ?2 and seq = ?3`
 
 	sqlNewEntry = `insert into journal (district_id, case_id, seq, position, command_id, hash, bytes)

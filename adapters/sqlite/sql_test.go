@@ -19,7 +19,7 @@ var reference = []string{"compatibility", "definition", "clock", "copy", "goose_
 
 // statements returns the statements of this store, including the shared ones, as SQLite gets them.
 func statements(t *testing.T) map[string]string {
-	all := storetest.Statements(t, "../internal/sqlstore/sql.go", "sql.go")
+	all := storetest.Statements(t, "../../engine/store/value.go", "../internal/sqlstore/sql.go", "sql.go")
 	all["SQLSummaries"] = summariesStatement(&store.SummaryQuery{})
 	for name, s := range all {
 		all[name] = fromPostgres.Replace(s)
@@ -47,7 +47,7 @@ func TestEveryStatementLeadsWithItsDistrict(t *testing.T) {
 		into := regexp.MustCompile(`^insert into \w+ \((district_id|name)\b`).MatchString(s)
 		by := strings.Contains(s, "where district_id = ?1") || strings.Contains(s, "where district_id in (select value from json_each(?1))")
 		named := strings.Contains(s, "from district where name = ?1")
-		if !into && !by && !named && name != "SQLDistricts" && name != "sqlDirectory" && name != "sqlCursors" && name != "sqlAllItems" && !isStray(name) {
+		if !into && !by && !named && name != "sqlAllDistricts" && name != "SQLDirectory" && name != "sqlCursors" && name != "sqlAllItems" && !isStray(name) {
 			t.Errorf("%s does not lead with the district: %s", name, s)
 		}
 	}
@@ -94,7 +94,7 @@ func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
 func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
 // scans are the statements that may scan or sort: they read few rows, count a whole district, or use virtual tables.
-var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true, "sqlAllItems": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
+var scans = map[string]bool{"sqlCount": true, "sqlAllDistricts": true, "SQLDirectory": true, "sqlCursors": true, "sqlAllItems": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
 
 // explain returns the query plan of a statement.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {
@@ -134,13 +134,48 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 			}
 		}
 		for table, index := range map[string]string{
-			"sqlDue": "cases_sweep", "sqlNextSweep": "cases_sweep", "sqlFollowers": "cases_follows",
+			"sqlDue": "cases_sweep", "sqlFollowers": "cases_follows",
 			"sqlLog": "journal_position", "sqlAwaitingAnswer": "summary_asked", "sqlOutdated": "summary_again", "SQLCommand": "journal_command", "sqlCasesByHandle": "private_handle",
 		} {
 			if name == table && !strings.Contains(fmt.Sprint(plan), index) {
 				t.Errorf("%s does not use %s: %v", name, index, plan)
 			}
 		}
+	}
+}
+
+// The cost of a head does not grow with the cases of its district. The statement for all districts may scan only them.
+func TestAHeadIsReadFromIndexes(t *testing.T) {
+	s := create(t, false)
+	defer s.Close()
+
+	lookups := []string{
+		"r USING PRIMARY KEY (district_id=? AND reader=?)",
+		"cases_sweep (district_id=?",
+		"summary_again (district_id=?)",
+		"(district_id=? AND kind=?)",
+	}
+	wasteful := regexp.MustCompile(`SCAN [rcsi]\b|TEMP B-TREE`)
+	for _, name := range []string{"sqlAllDistricts", "sqlOneDistrict", "sqlSomeDistricts"} {
+		plan := strings.Join(explain(t, s, statements(t)[name]), "\n")
+		for _, lookup := range lookups {
+			if !strings.Contains(plan, lookup) {
+				t.Errorf("%s does not search %s:\n%s", name, lookup, plan)
+			}
+		}
+		if wasteful.MatchString(plan) {
+			t.Errorf("%s scans or sorts:\n%s", name, plan)
+		}
+	}
+}
+
+func TestLoadLooksUpEachCaseInBothTables(t *testing.T) {
+	s := create(t, false)
+	defer s.Close()
+
+	plan := strings.Join(explain(t, s, statements(t)["sqlLoad"]), "\n")
+	if n := strings.Count(plan, "(district_id=? AND case_id=?)"); n != 2 {
+		t.Errorf("%d lookups by case, want 2:\n%s", n, plan)
 	}
 }
 

@@ -65,6 +65,7 @@ func (req *request) showInspection() error {
 	if err != nil {
 		return err
 	}
+	req.noteDamaged(doc.AsOf.Damaged)
 
 	if params.Get("format") == "csv" {
 		req.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
@@ -123,7 +124,7 @@ func (req *request) showSample() error {
 		return err
 	}
 
-	found, err := req.client.Within(district).Cases(req.ctx(), query)
+	found, err := req.findCases(req.client.Within(district), query)
 	if err != nil {
 		return err
 	}

@@ -51,8 +51,9 @@ func (req *request) search() error {
 			req.countDownToResult(&page.Rows[i], &found.Cases[i])
 		}
 
-		// An earlier page, or a district that did not answer, may have more matches.
-		isOnlyMatch := len(page.Rows) == 1 && !params.Has("after") && req.missing == nil
+		// An earlier page, a district that did not answer or a damaged case may have more matches.
+		isComplete := req.missing == nil && req.damaged == nil
+		isOnlyMatch := len(page.Rows) == 1 && !params.Has("after") && isComplete
 		if isOnlyMatch {
 			return req.redirect(page.Rows[0].URL)
 		}
@@ -189,7 +190,7 @@ func (req *request) showCasesOf(officer string) error {
 // first.
 func (req *request) showFollowUps() error {
 	query := engine.Query{FollowUp: true, Order: view.ByUrgency, Applicants: true}
-	found, err := req.client.Within(req.home.District).Cases(req.ctx(), query)
+	found, err := req.findCases(req.client.Within(req.home.District), query)
 	if err != nil {
 		return err
 	}
@@ -209,9 +210,29 @@ func (req *request) listCases(district string, q engine.Query) (view.Cases, erro
 	q.After = req.r.URL.Query().Get("after")
 	q.Limit = listPageSize
 	q.Applicants = true
-	found, err := req.client.Within(district).Cases(req.ctx(), q)
+	found, err := req.findCases(req.client.Within(district), q)
 	req.missing = found.AsOf.Missing
 	return found, err
+}
+
+// findCases is [engine.Client.Cases] that has the page say which damaged cases it lacks.
+func (req *request) findCases(client *engine.Client, q engine.Query) (view.Cases, error) {
+	found, err := client.Cases(req.ctx(), q)
+	req.noteDamaged(found.AsOf.Damaged)
+	return found, err
+}
+
+// noteDamaged adds to the damaged cases that the page lacks. Several queries of a page may meet the same case. Those
+// without a number cannot be told apart, so a district gets as many of them as any one query has met.
+func (req *request) noteDamaged(damaged view.Damaged) {
+	unmatched := slices.Clone(req.damaged)
+	for _, c := range damaged {
+		if i := slices.Index(unmatched, c); i >= 0 {
+			unmatched = slices.Delete(unmatched, i, i+1)
+		} else {
+			req.damaged = append(req.damaged, c)
+		}
+	}
 }
 
 // newListPage returns the rows of what listCases found, and the link to the next page.

@@ -25,6 +25,7 @@ import (
 type countingStore struct {
 	*memory.Store
 	rows, journals, private atomic.Int64
+	lost                    string // the id of a case whose journal Load loses
 }
 
 func (s *countingStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
@@ -32,14 +33,26 @@ func (s *countingStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row
 	return s.Store.Rows(ctx, keys)
 }
 
+func (s *countingStore) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	s.rows.Add(int64(len(keys)))
+	s.journals.Add(int64(len(keys)))
+	all, err := s.Store.Load(ctx, keys)
+	for i := range all {
+		if keys[i].Case.String() == s.lost {
+			all[i].Journal = nil
+		}
+	}
+	return all, err
+}
+
 func (s *countingStore) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	s.journals.Add(1)
 	return s.Store.Journal(ctx, district, id, after)
 }
 
-func (s *countingStore) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
-	s.private.Add(1)
-	return s.Store.Private(ctx, district, id)
+func (s *countingStore) Private(ctx context.Context, district string, ids []uuid.UUID) ([][]store.PrivateValue, error) {
+	s.private.Add(int64(len(ids)))
+	return s.Store.Private(ctx, district, ids)
 }
 
 // reads returns the three counts since it was last called.

@@ -87,6 +87,7 @@ const maxLateRows = 5
 func (req *request) overview(district string, q report.OverviewQuery) (report.City, error) {
 	doc, err := report.For(req.client.Within(district)).Overview(req.ctx(), q)
 	req.missing = doc.Missing
+	req.noteDamaged(doc.Damaged)
 	return doc, err
 }
 

@@ -110,7 +110,7 @@ func (req *request) readCases(keys []report.CaseKey, q engine.Query) (view.Cases
 	var all view.Cases
 	for _, district := range slices.Sorted(maps.Keys(ids)) {
 		q.IDs = ids[district]
-		found, err := req.client.Within(district).Cases(req.ctx(), q)
+		found, err := req.findCases(req.client.Within(district), q)
 		if err != nil {
 			return all, err
 		}

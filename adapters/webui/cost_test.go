@@ -24,6 +24,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -64,14 +65,10 @@ func TestARequestCostsWhatItAsksFor(t *testing.T) {
 		if slices.Contains(unmeteredRoutes, route) {
 			continue
 		}
-		queries := costQueries[route]
-		if queries == nil {
-			queries = []string{""}
-		}
-		for _, query := range queries {
+		for _, query := range queriesOf(route, costQueries) {
 			address := route + "?" + query
 			isAnswered := false
-			for _, officer := range agedWardOfficers {
+			for _, officer := range short.officers {
 				want, wantStatus := short.cost(officer, address)
 				got, status := long.cost(officer, address)
 				if status != wantStatus || max(got, want)*10 > min(got, want)*11 {
@@ -86,62 +83,288 @@ func TestARequestCostsWhatItAsksFor(t *testing.T) {
 	}
 }
 
-// agedWard serves the API and the web UI of a ward that has worked for some quarters, until December 2026.
-type agedWard struct {
-	*fixture
-	api      http.Handler
-	meter    *meteredStore
-	tokens   map[string]string // by officer
-	lastCase string
+// streamingRoutes yield the whole history, and so may call the store more often as it grows. The feed never ends.
+var streamingRoutes = []string{"/audit/export/{as}", "/api/v1/feed"}
+
+// pageQueries replace those of costQueries where calls are counted. They add the past. Their samples draw every case,
+// because a small one would draw cases with children in one ward and not in the other.
+var pageQueries = map[string][]string{
+	"/{$}": {"", "tab=waiting"},
+	"/api/v1/cases": {
+		"", "limit=20", "open=true", "overdue=true", "sample=50&seed=a&opened_from=2026-12-01", "at=2026-12-16T02:00:00Z",
+	},
+	"/api/v1/mine":     {"", "at=2026-12-16T02:00:00Z"},
+	"/api/v1/overview": {"", "period=2026-11", "at=2026-12-16T02:00:00Z"},
+	"/audit/sample":    {"sample=50&seed=a"},
 }
 
-// agedWardOfficers are a clerk, a leader, and an auditor who also administers the ward.
-var agedWardOfficers = []string{"an", "chi", "dung"}
+// Law 9: no GET route of the API or the web UI calls the store for each case that it shows or counts.
+func TestAPageCostsTheSameForFiveCasesAsForForty(t *testing.T) {
+	few := newWardWithCases(t, 5)
+	many := newWardWithCases(t, 40)
+	stages := []struct {
+		name  string
+		reach func(*costWard)
+	}{
+		{"before the summaries are written", func(*costWard) {}},
+		{"after the summaries are written", func(w *costWard) { w.check(w.RunOnce(t.Context())) }},
+		{"when the summaries are outdated", func(w *costWard) { w.setClock(december(28)) }},
+		{"while the parents do not know that children have ended", (*costWard).answerRequests},
+	}
 
-func newAgedWard(t *testing.T, quarters int) *agedWard {
-	ctx := t.Context()
-	meter := &meteredStore{Store: memory.New(memory.Config{Virtual: true})}
-	eng, err := engine.Open(ctx, engine.Config{
-		Store: meter, Calendars: procedures.Calendar, Attachments: &memory.Attachments{}, Plugins: []engine.Plugin{audit.New()},
-		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
+	for _, stage := range stages {
+		stage.reach(few)
+		stage.reach(many)
+		for _, route := range few.routes() {
+			if slices.Contains(streamingRoutes, route) {
+				continue
+			}
+			for _, query := range queriesOf(route, pageQueries, costQueries) {
+				compareCalls(t, few, many, stage.name, route, query)
+			}
+		}
+	}
+}
+
+// compareCalls requests a route in both wards as each officer, and fails if the larger ward calls the store more often.
+func compareCalls(t *testing.T, few, many *costWard, stage, route, query string) {
+	t.Helper()
+	const allowedGrowth = 2
+
+	address := route + "?" + query
+	isAnswered := false
+	for _, officer := range few.officers {
+		want, wantStatus := few.calls(officer, address)
+		got, status := many.calls(officer, address)
+		where := fmt.Sprintf("%s as %s, %s", address, officer, stage)
+		if status != wantStatus || status >= http.StatusInternalServerError {
+			t.Errorf("%s: status %d for 5 cases, %d for 40", where, wantStatus, status)
+		}
+		if len(got) > len(want)+allowedGrowth {
+			t.Errorf("%s:\n 5 cases: %v\n40 cases: %v", where, tally(want), tally(got))
+		}
+		isAnswered = isAnswered || status < http.StatusBadRequest
+	}
+
+	// Only those who administer every district may confirm the clock, and nobody here does that for the police.
+	isRefused := slices.Contains(refusedRoutes, route) || route == "/clock"
+	if isAnswered == isRefused {
+		t.Errorf("%s, %s: answered is %t, contrary to refusedRoutes", address, stage, isAnswered)
+	}
+}
+
+// tally returns how often each method was called.
+func tally(calls []string) map[string]int {
+	counts := map[string]int{}
+	for _, method := range calls {
+		counts[method]++
+	}
+	return counts
+}
+
+// queriesOf returns the queries with which a route is requested, from the first table that has any.
+func queriesOf(route string, tables ...map[string][]string) []string {
+	for _, table := range tables {
+		if queries := table[route]; queries != nil {
+			return queries
+		}
+	}
+	return []string{""}
+}
+
+// costWard serves the API and the web UI of a ward, and measures what they ask of the store.
+type costWard struct {
+	*fixture
+	api        http.Handler
+	meter      *meteredStore
+	proxy      *storetest.Faulty // injects no fault, and only lists the calls
+	officers   []string          // who makes the requests, as [fixture.get] names them
+	tokens     map[string]string // by officer
+	lastCase   string
+	consulting []string // the cases that have children
+}
+
+// newCostWard loads district files in November 2025. The officers are a clerk, a leader, and an auditor who also
+// administers the ward.
+func newCostWard(t *testing.T, permitText string, districts ...string) *costWard {
+	w := &costWard{
+		meter:    &meteredStore{Store: memory.New(memory.Config{Virtual: true})},
+		officers: []string{"an", "chi", "dung"},
+		tokens:   map[string]string{},
+	}
+	w.proxy = storetest.NewFaulty(w.meter)
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store: w.proxy, Calendars: procedures.Calendar, Attachments: &memory.Attachments{},
+		Plugins:    []engine.Plugin{audit.New()},
+		Procedures: func(string) ([]byte, error) { return []byte(permitText), nil },
 	})
-	w := &agedWard{fixture: &fixture{Engine: eng, t: t}, meter: meter, tokens: map[string]string{}}
+	w.fixture = &fixture{Engine: eng, t: t}
 	w.check(err)
-	w.check(eng.Advance(ctx, monday.AddDate(-1, 0, 0)))
-	w.load(strings.Replace(wardFile, "roles: {desk", `  van-phong: {title: Văn phòng | Office, officers: {dung: [auditor, administrator]}}
-roles: {auditor: [van-phong], administrator: [van-phong], desk`, 1))
-	for month := time.Month(13 - 3*quarters); month <= time.December; month++ {
-		w.work(month)
-	}
-	amended := strings.Replace(permit, "version: 1", "version: 2", 1)
-	_, err = admin.For(eng.Operator()).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(amended)})
-	w.check(err)
-	_, err = admin.For(w.in("xa-a")).Adopt(ctx, admin.Adoption{Procedure: "permit", Version: 2})
-	w.check(err)
-	w.check(eng.Advance(ctx, time.Date(2026, time.December, 28, 2, 0, 0, 0, time.UTC)))
-	_, err = audit.For(w.in("xa-a")).Request(ctx)
-	w.check(err)
-	w.check(eng.RunOnce(ctx))
 
-	people, err := signin.New(eng, signin.Config{})
-	w.check(err)
-	for _, officer := range agedWardOfficers {
-		token, err := people.Operator(i18n.EN).NewToken(ctx, "xa-a", officer, time.Hour)
-		w.check(err)
-		w.tokens[officer] = token.Secret
+	w.check(eng.Advance(t.Context(), monday.AddDate(-1, 0, 0)))
+	for _, file := range districts {
+		w.load(file)
 	}
-	w.api, err = httpapi.New(eng, httpapi.Config{Access: people})
-	w.check(err)
-	w.Handler, err = webui.New(eng, webui.Config{Access: people, Caller: func(ctx context.Context) (engine.Identity, bool) {
-		officer, isKnown := ctx.Value(userKey{}).(string)
-		return engine.Identity{District: "xa-a", Officer: officer}, isKnown
-	}})
-	w.check(err)
 	return w
 }
 
+// auditedWard is [wardFile] with an auditor.
+var auditedWard = strings.Replace(wardFile, "roles: {desk",
+	`  van-phong: {title: Văn phòng | Office, officers: {dung: [auditor, administrator]}}
+roles: {auditor: [van-phong], administrator: [van-phong], desk`, 1)
+
+// adoptSecondVersion gives the open cases a version to which they can migrate.
+func (w *costWard) adoptSecondVersion(permitText string) {
+	amended := strings.Replace(permitText, "version: 1", "version: 2", 1)
+	_, err := admin.For(w.Operator()).Publish(w.t.Context(), engine.File{Name: "permit.yaml", Text: []byte(amended)})
+	w.check(err)
+	_, err = admin.For(w.in("xa-a")).Adopt(w.t.Context(), admin.Adoption{Procedure: "permit", Version: 2})
+	w.check(err)
+}
+
+// serve starts the API and the web UI, and gives each officer a token.
+func (w *costWard) serve() {
+	identityOf := func(name string) engine.Identity {
+		if district, officer, isElsewhere := strings.Cut(name, ":"); isElsewhere {
+			return engine.Identity{District: district, Officer: officer}
+		}
+		return engine.Identity{District: "xa-a", Officer: name}
+	}
+
+	people, err := signin.New(w.Engine, signin.Config{})
+	w.check(err)
+	for _, name := range w.officers {
+		who := identityOf(name)
+		token, err := people.Operator(i18n.EN).NewToken(w.t.Context(), who.District, who.Officer, 30*24*time.Hour)
+		w.check(err)
+		w.tokens[name] = token.Secret
+	}
+
+	w.api, err = httpapi.New(w.Engine, httpapi.Config{Access: people})
+	w.check(err)
+	caller := func(ctx context.Context) (engine.Identity, bool) {
+		name, isKnown := ctx.Value(userKey{}).(string)
+		return identityOf(name), isKnown
+	}
+	w.Handler, err = webui.New(w.Engine, webui.Config{Access: people, Caller: caller})
+	w.check(err)
+}
+
+// newAgedWard returns a ward that has worked for some quarters, until December 2026.
+func newAgedWard(t *testing.T, quarters int) *costWard {
+	ctx := t.Context()
+	w := newCostWard(t, permit, auditedWard)
+	for month := time.Month(13 - 3*quarters); month <= time.December; month++ {
+		w.work(month)
+	}
+	w.adoptSecondVersion(permit)
+
+	w.check(w.Advance(ctx, december(28)))
+	_, err := audit.For(w.in("xa-a")).Request(ctx)
+	w.check(err)
+	w.check(w.RunOnce(ctx))
+
+	w.serve()
+	return w
+}
+
+// december returns 9:00 in the ward on a day of December 2026.
+func december(day int) time.Time { return time.Date(2026, time.December, day, 2, 0, 0, 0, time.UTC) }
+
+// consultingPermit is [permit] with a step that opens two children: one in the ward, and one at the police.
+var consultingPermit = strings.NewReplacer(
+	"roles: {", "roles: {police: Công an | Police, ",
+	"starts: [sign]", "starts: [examine]",
+	"      measure:", "      consult: {title: Hỏi | Consult, to: consulting}\n      measure:",
+	"  supplement:\n", `  consulting:
+    owner: desk
+    duty: Chờ ý kiến | Await the opinions
+    waits_for: child
+    within: 4 working days
+    opens:
+      leaders: {at: signer, within: 3 working days}
+      police: {at: police, within: 3 working days}
+    moves:
+      answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
+  supplement:
+`).Replace(permit)
+
+const policeFile = `language: 1
+district: cong-an
+title: Công an | Police
+calendar: vietnam
+units:
+  truc-ban: {title: Trực ban | Duty office, head: em, officers: {em: [auditor]}}
+roles: {auditor: [truc-ban]}
+procedures: {}
+`
+
+// newWardWithCases returns a ward on 17 December 2026 with a number of cases, of five kinds in equal shares, and their
+// children. The scheduler has not seen the moves of that month. An officer of the police makes requests too, because
+// the parents of that district's cases are elsewhere.
+func newWardWithCases(t *testing.T, cases int) *costWard {
+	ward := strings.Replace(auditedWard, "roles: {auditor", `roles: {police: ["cong-an:truc-ban"], auditor`, 1)
+	w := newCostWard(t, consultingPermit, policeFile, ward)
+	w.officers = append(w.officers, "cong-an:em")
+	w.setClock(december(1))
+	_, err := audit.For(w.in("xa-a")).Request(t.Context())
+	w.check(err)
+	w.check(w.RunOnce(t.Context()))
+
+	// file opens one share of the cases, and makes the same moves in each. The applicants differ, because an opening
+	// may fire the timers of its namesakes.
+	filed := 0
+	file := func(moves ...string) (numbers []string) {
+		for range cases / 5 {
+			filed++
+			number := w.fileCase(fmt.Sprint("Newcomer ", filed))
+			w.moveAll(number, moves...)
+			numbers = append(numbers, number)
+		}
+		return numbers
+	}
+	signedLate := file("submit")
+	file("submit", "send_back", "submit", "send_back", "submit")          // overdue, and in a loop
+	w.consulting = file("ask", "bring", "submit", "send_back", "consult") // overdue, like its children
+	w.lastCase = w.consulting[0]                                          // it has a document and a receipt
+	w.adoptSecondVersion(consultingPermit)
+
+	w.setClock(december(15))
+	for _, number := range signedLate {
+		w.moveAll(number, "sign")
+		w.answerFinding(number)
+	}
+	file("ask", "bring", engine.Claim) // on time, and with the clerk
+	file("ask")                        // waits for the applicant
+
+	w.setClock(december(17))
+	w.serve()
+	return w
+}
+
+// answerRequests has the leader agree to each request for an opinion in the ward.
+func (w *costWard) answerRequests() {
+	for _, parent := range w.consulting {
+		w.move(parent+".1", "chi", "agree")
+	}
+}
+
+// setClock advances only the clock, so no timer fires and no summary is written.
+func (w *costWard) setClock(to time.Time) { w.check(w.meter.Advance(w.t.Context(), to)) }
+
+// moveAll makes moves in a case, each as the officer who may.
+func (w *costWard) moveAll(number string, events ...string) {
+	for _, event := range events {
+		officer := "an"
+		if event == "sign" || event == "send_back" {
+			officer = "chi"
+		}
+		w.move(number, officer, event)
+	}
+}
+
 // work opens the cases of a month, and signs one in ten of them late. In the last quarter, one case a month stays open.
-func (w *agedWard) work(month time.Month) {
+func (w *costWard) work(month time.Month) {
 	ctx := w.t.Context()
 	day := time.Date(2026, month, 6, 2, 0, 0, 0, time.UTC)
 	var late []string
@@ -165,14 +388,21 @@ func (w *agedWard) work(month time.Month) {
 	for _, number := range late {
 		w.move(number, "chi", "sign")
 		// Until its findings are answered, even an ended case is on a work list.
-		_, err := w.in("xa-a").Do(ctx, number, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Values: map[string]string{"reason": "Đi công tác"}})
-		w.check(err)
+		w.answerFinding(number)
 	}
 	w.check(w.RunOnce(ctx))
 }
 
+// answerFinding has the leader explain a case.
+func (w *costWard) answerFinding(number string) {
+	values := map[string]string{"reason": "Đi công tác"}
+	answer := engine.Command{Event: engine.AnswerFinding, Actor: "chi", Values: values}
+	_, err := w.in("xa-a").Do(w.t.Context(), number, answer)
+	w.check(err)
+}
+
 // routes returns the paths of all GET routes.
-func (w *agedWard) routes() (paths []string) {
+func (w *costWard) routes() (paths []string) {
 	var description struct{ Paths map[string]map[string]any }
 	w.check(json.Unmarshal(w.request("an", "/api/v1/openapi.json").Body.Bytes(), &description))
 	if len(description.Paths) == 0 {
@@ -193,7 +423,7 @@ func (w *agedWard) routes() (paths []string) {
 }
 
 // cost fills in the wildcards of an address, requests it, and returns how many rows that has read.
-func (w *agedWard) cost(officer, address string) (rows int64, status int) {
+func (w *costWard) cost(officer, address string) (rows int64, status int) {
 	address = strings.NewReplacer(
 		"{$}", "", "{district}", "xa-a", "{case}", w.lastCase, "{procedure}", "permit", "documents/{name}", "documents/drawing",
 		"{name}", "permit", "{slip}", "receipt", "{change}", "closure",
@@ -203,7 +433,14 @@ func (w *agedWard) cost(officer, address string) (rows int64, status int) {
 	return w.meter.rows.Load(), status
 }
 
-func (w *agedWard) request(officer, address string) *httptest.ResponseRecorder {
+// calls is like cost, but returns the methods of the store that were called.
+func (w *costWard) calls(officer, address string) (methods []string, status int) {
+	w.proxy.Inject(storetest.Fault{})
+	_, status = w.cost(officer, address)
+	return w.proxy.Calls(), status
+}
+
+func (w *costWard) request(officer, address string) *httptest.ResponseRecorder {
 	if !strings.HasPrefix(address, "/api/") {
 		return w.get(officer, address).ResponseRecorder
 	}
@@ -243,12 +480,12 @@ func (s *meteredStore) Items(ctx context.Context, kind, district string) ([]stor
 	return items, err
 }
 
-func (s *meteredStore) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
-	journals, err := s.Store.Journals(ctx, district, ids)
-	for _, journal := range journals {
-		s.rows.Add(int64(len(journal)))
+func (s *meteredStore) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	cases, err := s.Store.Load(ctx, keys)
+	for i := range cases {
+		s.rows.Add(1 + int64(len(cases[i].Journal)))
 	}
-	return journals, err
+	return cases, err
 }
 
 func (s *meteredStore) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {

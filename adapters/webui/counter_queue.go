@@ -108,7 +108,7 @@ func (req *request) newQueuedRows(cases []*view.ListedCase, from string) ([]case
 
 // counterCases lists cases of the user's district. There are none for a post that does not handle cases.
 func (req *request) counterCases(q engine.Query) ([]*view.ListedCase, error) {
-	found, err := req.client.Cases(req.ctx(), q)
+	found, err := req.findCases(req.client, q)
 	if errors.Is(err, engine.ErrDenied) {
 		return nil, nil
 	}

@@ -139,14 +139,14 @@ type deskBuilder struct {
 // renderPage reads the user's work and renders the desk with one page of the current tab.
 func (b *deskBuilder) renderPage(status int, notice *banner) error {
 	// Some posts, such as an administrator's, have no work list. They still get the page.
-	work, err := b.client.Cases(b.ctx(), engine.Query{Mine: b.user.Officer})
+	work, err := b.findCases(b.client, engine.Query{Mine: b.user.Officer})
 	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return err
 	}
 	hasNoWork := errors.Is(err, engine.ErrDenied)
 
 	// The count of findings to follow up is an extra. A user who may not list the district's cases goes without it.
-	followUp, err := b.client.Within(b.home.District).Cases(b.ctx(), engine.Query{FollowUp: true})
+	followUp, err := b.findCases(b.client.Within(b.home.District), engine.Query{FollowUp: true})
 	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return err
 	}
@@ -348,7 +348,7 @@ func (req *request) complete(cases []*view.ListedCase, details bool) error {
 	for _, c := range cases {
 		query.IDs = append(query.IDs, c.ID)
 	}
-	doc, err := req.client.Cases(req.ctx(), query)
+	doc, err := req.findCases(req.client, query)
 	if err != nil {
 		return err
 	}
@@ -411,7 +411,7 @@ func (req *request) officerWorkload(unit *view.Unit, officer string) (colleague,
 		member.Away = req.say("away until %s", view.ShortDate(leave.To).In(req.lang))
 	}
 
-	held, err := req.client.Cases(req.ctx(), engine.Query{Unit: unit.ID, Officer: officer, Open: true})
+	held, err := req.findCases(req.client, engine.Query{Unit: unit.ID, Officer: officer, Open: true})
 	if err != nil {
 		return colleague{}, err
 	}

@@ -162,7 +162,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 func (req *request) loadSelection(
 	selection []selectedCase,
 ) (cases []*view.ListedCase, changed []selectedCase, err error) {
-	work, err := req.client.Cases(req.ctx(), engine.Query{Mine: req.user.Officer})
+	work, err := req.findCases(req.client, engine.Query{Mine: req.user.Officer})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -25,10 +25,13 @@ type layout struct {
 	OtherLanguages  []languageLink
 	UntrustedClock  string // says that the clock is in doubt
 	MayConfirmClock bool
-	Epoch           string    // says that work was lost lately, or that the district has moved away
-	AwaitsApproval  bool      // the user's district sends nothing until an administrator approves it
-	Missing         string    // names the districts that the page lacks
-	ClockBar        *clockBar // nil outside a demo
+	Epoch           string // says that work was lost lately, or that the district has moved away
+	AwaitsApproval  bool   // the user's district sends nothing until an administrator approves it
+	Missing         string // names the districts that the page lacks
+	// Damaged names the cases that the page lacks. It is a function, because a page may list cases after it has its
+	// layout. It is nil on a page that belongs to no request.
+	Damaged  func() string
+	ClockBar *clockBar // nil outside a demo
 }
 
 // navTab is a link in the navigation bar.
@@ -94,6 +97,7 @@ func (req *request) newLayout(title, tab string) layout {
 		Title:     title,
 		ClockBar:  req.newClockBar(),
 		Missing:   render.Text(req.missing, req.lang),
+		Damaged:   func() string { return render.Text(req.damaged, req.lang) },
 		District:  cmp.Or(req.home.Title, req.user.District),
 		User:      req.home.OfficerName(req.user.Officer),
 		HasSearch: tab != "/reception",

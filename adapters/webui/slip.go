@@ -156,6 +156,7 @@ func (req *request) showRegister() error {
 	if err != nil {
 		return err
 	}
+	req.noteDamaged(page.Slip.Damaged)
 
 	if cursor := page.Slip.Next; cursor != "" {
 		nextFirst := strconv.Itoa(page.First + len(page.Slip.Cases))

@@ -84,7 +84,7 @@ func readJournals(t *testing.T, db string) (c circulation, secrets [][]byte) {
 				journal = append(journal, e)
 			}
 			c.count(d.Name, journal)
-			private, err := st.Private(ctx, d.Name, row.Case)
+			private, err := store.PrivateOf(ctx, st, d.Name, row.Case)
 			must(t, err)
 			for _, p := range private {
 				if len(p.Value) > 3 {

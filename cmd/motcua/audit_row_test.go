@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/motcua/motcua/engine/casefile"
 )
 
 // unchecked lists, by table, the columns that an audit cannot check: lazy bounds, leases, and the state of readers.
@@ -120,27 +118,13 @@ func (d *desk) expectFound(change string) (why string) {
 	return bad["why"].(string)
 }
 
-// A case row of an older edition is rebuilt from the journal and passes the audit. A row of a newer edition fails it.
-func TestAuditOfAnOlderEditionsRows(t *testing.T) {
-	d, id := newBusyDesk(t)
-	d.query("update cases set doc = ? returning seq", []byte{casefile.CaseCodecVersion - 1})
-	if status, v := d.audit(); status != 0 || v["ok"] != true {
-		t.Errorf("exit %d, %v", status, v)
-	}
-	d.ok("case", "do", id, "submit", "--as", "em", "--at", "2026-12-17T10:40")
-	if status, v := d.audit(); status != 0 || v["ok"] != true {
-		t.Errorf("after a move: exit %d, %v", status, v)
-	}
-	d.expectFound(fmt.Sprintf("update cases set doc = cast(x'%02x' || substr(doc, 2) as blob)", casefile.CaseCodecVersion+1))
-}
-
 func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 	d, id := newBusyDesk(t)
 	hex := "hex(case_id) = upper(replace('" + id + "', '-', ''))"
 	for _, c := range []struct{ change, why string }{
 		{"delete from district", ".district_id"},
 		{"insert into journal select 99, case_id, seq, position, command_id, hash, bytes from journal limit 1", "journal.district_id"},
-		{"insert into cases select 99, case_id, seq, at, outcome, unit, officer, follows, wake_at, sweep_at, doc, series, number from cases limit 1", "cases.district_id"},
+		{"insert into cases select 99, case_id, seq, at, outcome, follows, wake_at, sweep_at, series, number from cases limit 1", "cases.district_id"},
 		{"insert into register select 99, position, at, kind, hash, bytes from register limit 1", "register.district_id"},
 		{"insert into private select 99, case_id, seq, name, salt, value from private limit 1", "private.seq"},
 		{"insert into private select district_id, x'01', seq, name, salt, value from private limit 1", "private.seq"},

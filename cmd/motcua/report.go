@@ -100,11 +100,11 @@ func (r *reportFindings) run(ctx context.Context, sess *session, _ []string) err
 	if err != nil {
 		return err
 	}
-	defer sess.warnUnsettled(doc.AsOf.Unsettled)
+	defer sess.warnUnprojected(doc.AsOf)
 
 	if r.format == "csv" {
-		// Districts that could not be read are named on standard error, so that the output stays pure CSV.
-		fmt.Fprint(app.Err, render.Text(doc.AsOf.Missing, app.Lang))
+		// What could not be read is named on standard error, so that the output stays pure CSV.
+		fmt.Fprint(app.Err, render.Text(doc.AsOf.Missing, app.Lang), render.Text(doc.AsOf.Damaged, app.Lang))
 		err = render.ReportCSV(app.Out, doc)
 	} else {
 		err = app.Print(doc)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -36,8 +37,9 @@ func reportCasesCmd(app *app) *cobra.Command {
 			case err != nil:
 				return err
 			case format == "csv":
-				// The heading of printAsOf would spoil the CSV. Its warning does not, because it goes to standard error.
-				defer s.warnUnsettled(doc.AsOf.Unsettled)
+				// The heading of printAsOf would spoil the CSV. Warnings do not, because they go to standard error.
+				defer s.warnUnprojected(doc.AsOf)
+				fmt.Fprint(app.Err, render.Text(doc.AsOf.Damaged, app.Lang))
 				return render.InspectionCSV(app.Out, doc, app.Lang)
 			}
 			return s.printAsOf(doc, doc.AsOf)

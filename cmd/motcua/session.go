@@ -3,8 +3,10 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -256,7 +258,7 @@ func (s *session) close() {
 
 // printAsOf prints a document. For a query about the past, the text begins with the instant.
 func (s *session) printAsOf(doc any, at view.AsOf) error {
-	defer s.warnUnsettled(at.Unsettled)
+	defer s.warnUnprojected(at)
 	if s.isPast && !s.app.JSON {
 		if err := s.app.Print(at); err != nil {
 			return err
@@ -267,9 +269,27 @@ func (s *session) printAsOf(doc any, at view.AsOf) error {
 
 // warnUnsettled prints a failure of background work. The command goes on, because its own case may be unaffected.
 func (s *session) warnUnsettled(err error) {
-	if err != nil {
-		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("some work that is due could not be done"), err)
+	if err == nil {
+		return
 	}
+
+	// The error for damaged data names cases by their ids, which tell a clerk nothing. An audit names them by number.
+	cause := err.Error()
+	if errors.Is(err, engine.ErrCorrupt) {
+		cause = s.app.Say("some stored data is damaged; run «motcua audit» to find it")
+	}
+	fmt.Fprintf(s.app.Err, "motcua: %s: %s\n", s.app.Say("some work that is due could not be done"), cause)
+}
+
+// warnUnprojected is warnUnsettled for a query. It omits damage if the response itself names damaged cases.
+func (s *session) warnUnprojected(at view.AsOf) {
+	causes := []error{at.Unsettled}
+	if joined, isJoined := at.Unsettled.(interface{ Unwrap() []error }); isJoined {
+		causes = slices.Clone(joined.Unwrap())
+	}
+
+	isNamed := func(cause error) bool { return len(at.Damaged) > 0 && errors.Is(cause, engine.ErrCorrupt) }
+	s.warnUnsettled(errors.Join(slices.DeleteFunc(causes, isNamed)...))
 }
 
 // warnIfPast tells the user that a command took effect later than its --at, because records stay in order.

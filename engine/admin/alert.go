@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/health"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -102,8 +103,8 @@ var stallAlerts = map[health.Work]view.Alert{
 	},
 }
 
-// storedAlerts returns the alerts about the clock, the registers and failed deliveries, and those of the plugins.
-// An error comes with the alerts that could be read, which Alerts still lists.
+// storedAlerts returns the alerts about the clock, the registers, damaged journals and failed deliveries, and those of
+// the plugins. An error comes with the alerts that could be read, which Alerts still lists.
 func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []view.Alert, err error) {
 	untrusted, err := host.Districts.UntrustedClock(ctx)
 	if err != nil {
@@ -128,12 +129,30 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 	for _, meta := range metadata {
 		all = append(all, registerAlerts(meta, now)...)
 	}
+	all = append(all, damageAlerts(logs, metadata)...)
 	undelivered, deliveryErr := deliveryAlerts(ctx, host, now)
 	ofPlugins, pluginErr := host.Hooks.Alerts(ctx, now)
 	_, pluginErr = directory.Missing(pluginErr)
 
 	err = errors.Join(errmap.Wrap(metadataErr), deliveryErr, errmap.Wrap(pluginErr))
 	return slices.Concat(all, undelivered, ofPlugins), err
+}
+
+// damageAlerts returns an alert for each district whose head shows the provisional summary of a damaged case. A
+// district that has moved away gets none, because its summaries are no longer renewed here.
+func damageAlerts(heads []store.District, metadata []*register.Metadata) (all []view.Alert) {
+	for _, head := range heads {
+		hasLeft := func(meta *register.Metadata) bool { return meta.District == head.Name && meta.HasLeft }
+		if head.Edition != record.ProvisionalEdition || slices.ContainsFunc(metadata, hasLeft) {
+			continue
+		}
+		all = append(all, view.Alert{
+			What: "damage", District: head.Name, Left: view.AtOnce,
+			Cause:  i18n.T("The journal of a case is damaged. That case cannot be shown or moved, and lists leave it out."),
+			Remedy: i18n.T("Run an audit, which names the damaged entry. Then ask the server's operator to restore a backup from before the damage."),
+		})
+	}
+	return all
 }
 
 // registerAlerts returns the alerts that follow from one register. A district that has moved away or was merged into

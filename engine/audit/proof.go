@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/logtree"
-	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -53,13 +52,14 @@ func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc v
 	if err != nil {
 		return doc, err
 	}
-	found, err := call.LoadCase(ctx, key)
+	// The journal is not folded, so that a proof can show others a sealed entry that should never have been written.
+	row, err := call.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
-		return doc, err
+		return doc, errmap.Wrap(err)
 	}
 
-	doc = view.CaseProof{Format: view.ProofFormat, Number: found.Number}
-	if doc.Values, err = call.disclose(ctx, key, found, opts.Values); err != nil {
+	doc = view.CaseProof{Format: view.ProofFormat, Number: row.Number.String()}
+	if doc.Values, err = call.disclose(ctx, key, opts.Values); err != nil {
 		return view.CaseProof{}, err
 	}
 
@@ -68,7 +68,7 @@ func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc v
 	if err != nil {
 		return view.CaseProof{}, errmap.Wrap(err)
 	}
-	// This is a safeguard: the case was loaded above, so its journal has at least the opening.
+	// A case has at least its opening, unless its journal is lost.
 	if len(entries) == 0 {
 		return view.CaseProof{}, errmap.NoCase(ref)
 	}
@@ -152,14 +152,16 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 
 // disclose returns the personal values of a case that have one of the names, if the caller may read them. If there are
 // no names, it returns an empty slice, so that the proof's JSON has a list and not null.
-func (c *call) disclose(
-	ctx context.Context, key store.Key, found txn.StoredCase, names []string,
-) ([]view.ProvedValue, error) {
+func (c *call) disclose(ctx context.Context, key store.Key, names []string) ([]view.ProvedValue, error) {
 	values := []view.ProvedValue{}
 	if len(names) == 0 {
 		return values, nil
 	}
 
+	found, err := c.LoadCase(ctx, key)
+	if err != nil {
+		return nil, err
+	}
 	mayRead, err := c.Rights.MayRead(ctx, found.Machine, found.Case)
 	if err != nil {
 		return nil, err
@@ -168,7 +170,7 @@ func (c *call) disclose(
 		return nil, c.Rights.Denied(auth.OpCasePersonal)
 	}
 
-	private, err := c.Store.Private(ctx, key.District, key.Case)
+	private, err := store.PrivateOf(ctx, c.Store, key.District, key.Case)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

@@ -22,7 +22,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/node/summary"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -144,7 +143,7 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	if err != nil {
 		return nil, err
 	}
-	journals, err := s.store.Journals(s.ctx, district, ids)
+	loaded, err := s.store.Load(s.ctx, store.Keys(district, ids))
 	if err != nil {
 		return nil, err
 	}
@@ -153,7 +152,12 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	// than what is left, and HasMovedOn keeps the audit from reporting that as a discrepancy.
 	end := s.end(district).Log
 	all := make([]replay.StoredCase, len(rows))
-	for i, journal := range journals {
+	for i := range loaded {
+		if loaded[i].Damage != nil {
+			return nil, loaded[i].Damage
+		}
+
+		journal := loaded[i].Journal
 		all[i] = replay.StoredCase{Row: rows[i], Journal: journal, Dependents: dependents[i]}
 		if n := slices.IndexFunc(journal, func(r store.Record) bool { return r.Position > end }); n >= 0 {
 			all[i].Journal = journal[:n]
@@ -170,11 +174,11 @@ func (s *storeSource) Cases(district string) iter.Seq2[store.Row, error] {
 func (s *storeSource) Rows(keys []store.Key) ([]store.Row, error) { return s.store.Rows(s.ctx, keys) }
 
 func (s *storeSource) Summarised(district string) (c replay.Summarised, err error) {
-	c.Log, c.Register, err = summary.Cursors(s.ctx, s.store, district)
-	if err != nil {
-		return c, err
+	heads, err := s.store.Districts(s.ctx, district)
+	if len(heads) > 0 {
+		head := &heads[0]
+		c = replay.Summarised{Log: head.Summarised, Register: summary.RenewedUpTo(head), Corrected: head.Corrected}
 	}
-	c.Corrected, err = scheduler.CorrectedUpTo(s.ctx, s.store, district)
 	return c, err
 }
 

@@ -105,11 +105,11 @@ type meddlingStore struct {
 	happen func()
 }
 
-func (s *meddlingStore) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
+func (s *meddlingStore) Private(ctx context.Context, district string, ids []uuid.UUID) ([][]store.PrivateValue, error) {
 	if s.asked++; s.asked == 2 {
 		s.happen()
 	}
-	return s.Store.Private(ctx, district, id)
+	return s.Store.Private(ctx, district, ids)
 }
 
 // A value that is erased during a backup is not in it, whether it was read already or
@@ -177,7 +177,7 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	is := c.MustBackUp(backup.Options{ForAudit: true})
-	if v, err := is.Store.Private(t.Context(), "ward", uuid.MustParse(id)); err != nil || len(v) > 0 {
+	if v, err := store.PrivateOf(t.Context(), is.Store, "ward", uuid.MustParse(id)); err != nil || len(v) > 0 {
 		t.Errorf("it knows %v, %v", v, err)
 	}
 	ours, _ := c.Store.Secret(t.Context(), "ward")

@@ -237,23 +237,6 @@ func (c *codec) correction(correction *Correction) {
 	str(c, 9, &correction.TextsHash)
 }
 
-func (c *codec) pending(field **PendingCorrection) {
-	if c.isReading {
-		*field = new(PendingCorrection)
-	}
-	pending := *field
-
-	if c.begin(1) {
-		c.correction(&pending.Correction)
-		c.endOptional()
-	}
-	c.instant(2, &pending.At)
-	c.data(3, &pending.Data)
-	c.documents(4, &pending.Documents)
-	str(c, 5, &pending.Child)
-	str(c, 6, &pending.unit)
-}
-
 func (c *codec) opening(field **Opening) {
 	// The pointer is nil in an entry that is being decoded. When writing, the caller has checked that it is set.
 	if c.isReading {
@@ -311,7 +294,7 @@ func (c *codec) timerChange(change *TimerChange) {
 	num(c, 19, &change.Past)
 }
 
-// timer is hashed in the opening of a case that replaces a voided one, and cached in every case.
+// timer is hashed in the opening of a case that replaces a voided one.
 func (c *codec) timer(t *Timer) {
 	str(c, 1, &t.Name)
 	c.boolean(2, &t.Active)
@@ -539,4 +522,18 @@ func (c *codec) deadline(tag uint64, m *DeadlineEvent) {
 		num(c, 7, &m.Lifts)
 		c.endOptional()
 	}
+}
+
+func (c *codec) tallies(tag uint64, list *[]Tally) {
+	for i := 0; each(c, tag, list, i); i++ {
+		str(c, 1, &(*list)[i].Name)
+		num(c, 2, &(*list)[i].N)
+		c.end()
+	}
+}
+
+func (c *codec) namedReader(r *Reader) {
+	str(c, 1, &r.Officer)
+	str(c, 2, &r.Role)
+	str(c, 3, &r.Unit)
 }

@@ -19,7 +19,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite golden files")
 
-// fill sets every field of a value to a distinct value, so that a field the encoding
+// fill sets every field of a value to a distinct value, so that a field that an encoding or a copy
 // forgets is noticed.
 func fill(v reflect.Value, n *int) {
 	*n++
@@ -41,7 +41,7 @@ func fill(v reflect.Value, n *int) {
 		v.SetString(string(Files("").With(Commitment{1, byte(*n)}).With(Commitment{2, byte(*n)})))
 		return
 	case *Case:
-		return // the snapshot is not encoded
+		return // a snapshot would contain another without end
 	}
 	switch v.Kind() {
 	case reflect.String:
@@ -84,29 +84,10 @@ func TestEveryFieldOfAnEntryIsEncoded(t *testing.T) {
 	}
 }
 
-func TestEveryFieldOfACaseIsEncoded(t *testing.T) {
-	var c Case
-	n := 0
-	fill(reflect.ValueOf(&c).Elem(), &n)
-	got, err := DecodeCase(EncodeCase(nil, &c))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !reflect.DeepEqual(got, &c) {
-		t.Errorf("%+v\nread back as %+v", c, got)
-	}
-	if clone := c.Clone(); !reflect.DeepEqual(clone, &c) {
-		t.Errorf("%+v\ncloned as %+v", c, clone)
-	}
-}
-
-func TestAnEmptyEntryAndCaseHaveBytesToo(t *testing.T) {
+func TestAnEmptyEntryHasBytesToo(t *testing.T) {
 	e := Entry{Kind: Noted}
 	if _, got, err := DecodeEntry(EncodeEntry(nil, [32]byte{}, &e)); err != nil || !reflect.DeepEqual(got, e) {
 		t.Errorf("%+v %v", got, err)
-	}
-	if _, err := DecodeCase(EncodeCase(nil, &Case{})); err != nil {
-		t.Error(err)
 	}
 }
 
@@ -162,7 +143,7 @@ func newScenario(tb testing.TB) *world {
 
 func TestTheSameArgumentsDecideTheSame(t *testing.T) {
 	w := opened(t, "floors=13")
-	before := EncodeCase(nil, w.c)
+	before := contentOf(w.c)
 	cmd := w.cmd("han checked unit.fire=fire")
 	var first [][]byte
 	for i := range 100 {
@@ -184,7 +165,7 @@ func TestTheSameArgumentsDecideTheSame(t *testing.T) {
 			t.Fatalf("decided otherwise at time %d", i)
 		}
 	}
-	if !bytes.Equal(before, EncodeCase(nil, w.c)) {
+	if contentOf(w.c) != before {
 		t.Error("Decide changed the case")
 	}
 	if want := w.cmd("han checked unit.fire=fire"); !reflect.DeepEqual(cmd, want) {
@@ -203,6 +184,7 @@ func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
 		"a second open":   func(e *Entry) { e.Kind = Opened },
 		"no destination":  func(e *Entry) { e.To = "" },
 		"no such timer":   func(e *Entry) { e.TimerChanges[0].Timer = "nothing" },
+		"no ending":       func(e *Entry) { e.Kind, e.Correction = Reopened, &Correction{Event: EventReopen} },
 		"a resumption":    func(e *Entry) { e.Kind = Resumed },
 		"a strange child": func(e *Entry) { e.Kind = ChildEnded },
 		"a strange told":  func(e *Entry) { e.Kind, e.Child.ID = Notified, "x" },
@@ -255,28 +237,5 @@ func FuzzDecodeEntry(f *testing.F) {
 			t.Fatalf("%x is read, and written as %x", b, again)
 		}
 		_ = Apply(new(Case), &e) // whatever it says, it must not panic
-	})
-}
-
-func FuzzDecodeCase(f *testing.F) {
-	w := newScenario(f)
-	c := new(Case)
-	for i := range w.journal {
-		if err := Apply(c, &w.journal[i]); err != nil {
-			f.Fatal(err)
-		}
-		f.Add(EncodeCase(nil, c))
-	}
-	f.Fuzz(func(t *testing.T, b []byte) {
-		c, err := DecodeCase(b)
-		if err != nil {
-			if !errors.Is(err, journal.ErrNotCanonical) {
-				t.Fatal(err)
-			}
-			return
-		}
-		if again := EncodeCase(nil, c); !bytes.Equal(again, b) {
-			t.Fatalf("%x is read, and written as %x", b, again)
-		}
 	})
 }

@@ -23,12 +23,12 @@ func (o fixedCalendar) Calendar(string) *calendar.Calendar { return o.cal }
 // forms asks what can be done, which must not change the case.
 func (w *world) forms(tb testing.TB, cmd *Command, now time.Time) []Option {
 	tb.Helper()
-	before := EncodeCase(nil, w.c)
+	before := contentOf(w.c)
 	list, err := Forms(w.m, fixedCalendar{w.cal}, w.org, w.c, cmd, now)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	if !slices.Equal(before, EncodeCase(nil, w.c)) {
+	if contentOf(w.c) != before {
 		tb.Fatal("asking changed the case")
 	}
 	return list

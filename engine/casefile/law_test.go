@@ -18,8 +18,7 @@ import (
 
 type fold func(*Case, *Entry) error
 
-// foldsToState: the journal folds to the case that Decide worked on, and the
-// case survives its bytes.
+// foldsToState: the journal folds to the case that Decide worked on.
 func foldsToState(h *history, apply fold) error {
 	var c Case
 	for i := range h.journal {
@@ -27,8 +26,7 @@ func foldsToState(h *history, apply fold) error {
 			return err
 		}
 	}
-	want := EncodeCase(nil, h.buf.After())
-	if got := EncodeCase(nil, &c); !bytes.Equal(got, want) {
+	if contentOf(&c) != contentOf(h.buf.After()) {
 		return fmt.Errorf("the journal folds to %+v, not to %+v", c, *h.buf.After())
 	}
 	return nil
@@ -36,28 +34,22 @@ func foldsToState(h *history, apply fold) error {
 
 // prefixPlusRest: folding a prefix, keeping the case and folding the rest is
 // folding the whole.
-func prefixPlusRest(h *history, cut int, keep func(*Case) (*Case, error)) error {
+func prefixPlusRest(h *history, cut int, keep func(*Case) *Case) error {
 	var whole Case
 	prefix := &Case{}
 	for i := range h.journal {
-		if i == cut && !slices.ContainsFunc(h.journal[i:], func(e Entry) bool { return e.Kind == TakenBack && e.TakesBack <= int64(i) }) { // an encoded case cannot take a move back
-			kept, err := keep(prefix)
-			if err != nil {
-				return err
-			}
-			prefix = kept
+		if i == cut {
+			prefix = keep(prefix)
 		}
 		if err := errors.Join(Apply(&whole, &h.journal[i]), Apply(prefix, &h.journal[i])); err != nil {
 			return err
 		}
 	}
-	if a, b := EncodeCase(nil, &whole), EncodeCase(nil, prefix); !bytes.Equal(a, b) {
+	if contentOf(&whole) != contentOf(prefix) {
 		return fmt.Errorf("kept after %d entries: %+v, whole %+v", cut, *prefix, whole)
 	}
 	return nil
 }
-
-func throughBytes(c *Case) (*Case, error) { return DecodeCase(EncodeCase(nil, c)) }
 
 // oneHolder: after every entry an open case has one unit and role that hold it,
 // a duty, and a due instant or a stated wait; an ended one has none.
@@ -191,7 +183,7 @@ func (h *history) checkLaws(r *rapid.T, tb testing.TB) {
 		err  error
 	}{
 		{"fold", foldsToState(h, Apply)},
-		{"prefix", prefixPlusRest(h, rapid.IntRange(0, len(h.journal)-1).Draw(r, "cut"), throughBytes)},
+		{"prefix", prefixPlusRest(h, rapid.IntRange(0, len(h.journal)-1).Draw(r, "cut"), (*Case).Clone)},
 		{"holder", oneHolder(h)},
 		{"charge", chargeAddsUp(h, h.journal, until)},
 		{"sweeps", sameWithSweeps(tb, h, sweeps, func(w *world, at time.Time) { _ = w.send(tb, nil, at) })},
@@ -240,10 +232,10 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 		}
 		return err
 	}
-	lossy := func(c *Case) (*Case, error) {
-		c, err := throughBytes(c)
+	lossy := func(c *Case) *Case {
+		c = c.Clone()
 		c.fold.actions = nil
-		return c, err
+		return c
 	}
 	headless, shortened, altered := slices.Clone(h.journal), slices.Clone(h.journal), slices.Clone(h.journal)
 	headless[1].Holder = Holder{}
@@ -284,7 +276,7 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 	}
 	for name, err := range map[string]error{
 		"fold":   foldsToState(h, Apply),
-		"prefix": prefixPlusRest(h, len(h.journal)-1, throughBytes),
+		"prefix": prefixPlusRest(h, len(h.journal)-1, (*Case).Clone),
 		"holder": oneHolder(h),
 		"charge": chargeAddsUp(h, h.journal, at("2026-03-20 10:00")),
 		"sweeps": sameWithSweeps(t, h, []time.Time{at("2026-03-05 12:00")}, func(w *world, at time.Time) { _ = w.send(t, nil, at) }),

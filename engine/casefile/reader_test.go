@@ -71,14 +71,10 @@ func (w *world) follow(tb testing.TB, when, line string) {
 	w.applyEntries(tb)
 }
 
-// readersAre checks who may read the case at an instant, also after its row has been stored and read.
+// readersAre checks who may read the case at an instant, and that a copy of the case says the same.
 func (w *world) readersAre(tb testing.TB, when, want string) {
 	tb.Helper()
-	stored, err := DecodeCase(EncodeCase(nil, w.c))
-	if err != nil {
-		tb.Fatal(err)
-	}
-	for _, c := range []*Case{w.c, stored} {
+	for _, c := range []*Case{w.c, w.c.Clone()} {
 		hasAccess := slices.DeleteFunc(slices.Clone(w.org.At(at(when)).People()), func(p string) bool { return AccessOf(w.m, w.org, c, p, at(when)) == NoAccess })
 		if got := Readers(w.m, w.org, c, at(when)); strings.Join(got, " ") != want || !slices.Equal(got, hasAccess) {
 			tb.Fatalf("%s: the readers are %q and %q have access, want %q", when, got, hasAccess, want)

@@ -163,7 +163,7 @@ func (c *Case) correctWaits(e *Entry) {
 			continue
 		}
 		if preventsReturn {
-			child.wait = new(Case) // an unstarted case, since nil would mean that the journal is needed
+			child.wait = nil
 			continue
 		}
 
@@ -220,9 +220,7 @@ func (d *decider) returnToWait(e *Entry) error {
 		return d.refuse(CodeFinal, textReopenParent)
 	case d.cmd.IsFollowed: // a later case has taken the application up, and returning would make two cases of it
 		return d.refuse(CodeFinal, textFollowed)
-	case wait == nil:
-		return errNeedsJournal
-	case !wait.Started(): // correctWaits has discarded the snapshot, because its due dates no longer hold
+	case wait == nil: // correctWaits has discarded the snapshot, because its due dates no longer hold
 		return d.refuse(CodeFinal, textRecountedSince)
 	}
 
@@ -376,10 +374,6 @@ func (d *decider) parentReopened(now time.Time) error {
 	if !d.c.Notified || isOutdated || hasEndedByItself {
 		return nil
 	}
-	before := d.c.beforeEnding()
-	if d.c.Ended() && before == nil {
-		return errNeedsJournal
-	}
 
 	// A child that is still open only has its notice withdrawn.
 	draft := d.draft(now, Notified)
@@ -389,6 +383,7 @@ func (d *decider) parentReopened(now time.Time) error {
 		return d.emit(draft)
 	}
 
+	before := d.c.beforeEnding()
 	draft.Kind = Reopened
 	draft.Actor = Parent
 	draft.Correction = &Correction{Event: EventReopen, By: Parent}

@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"errors"
 	"slices"
 	"time"
 
@@ -12,11 +11,6 @@ import (
 // TakeBackWithin is how long after a move its author may take it back, inclusive.
 const TakeBackWithin = 10 * time.Minute
 
-// errNeedsJournal means that a case decoded from bytes lacks the snapshot from before
-// its last move. Fold the case from its journal to take that move back, to reopen the case
-// or to call [Forms].
-var errNeedsJournal = errors.New("casefile: the journal is needed to restore the case to before its last move")
-
 // lastMove is a person's latest move, as long as nobody has acted since. The zero value
 // means none.
 type lastMove struct {
@@ -25,8 +19,7 @@ type lastMove struct {
 	actor     string
 	principal string // as in Entry.For
 	isFinal   bool   // others rely on it
-	// before is the case before the move, unless the move is final, or the case before its
-	// ending. It is not encoded, because few moves are undone; see errNeedsJournal.
+	// before is the case before the move, unless the move is final, or the case before its ending.
 	before *Case
 }
 
@@ -109,7 +102,7 @@ func (c *Case) mayTakeBack(now time.Time) bool {
 }
 
 // checkTakeBack refuses to take back the last move if the case has ended, the caller is stale, there is no such move,
-// it is final at now, or the case cannot be restored. It returns errNeedsJournal if it needs a missing snapshot.
+// it is final at now, or the case cannot be restored.
 func (d *decider) checkTakeBack(now time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(CodeClosed, textEndingIsFinal)
@@ -126,8 +119,6 @@ func (d *decider) checkTakeBack(now time.Time) error {
 		return d.refuse(CodeFinal, textFinal(d.m))
 	case !d.c.mayTakeBack(now):
 		return withUntil(d.refuse(CodeFinal, textTooLate), last.at.Add(TakeBackWithin))
-	case last.before == nil || !last.before.Started():
-		return errNeedsJournal
 	}
 
 	return d.checkRestorable(last.before, now)

@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"testing"
@@ -31,7 +30,7 @@ func leavesNoTrace(journal []Entry, apply fold) error {
 		was, is := taken[e.TakesBack], c.Clone()
 		is.Seq, is.At, is.fold.minExpect, is.fold.notBefore = was.Seq, was.At, was.fold.minExpect, was.fold.notBefore
 		is.fold.lastMove, was.fold.lastMove = lastMove{}, lastMove{}
-		if !bytes.Equal(EncodeCase(nil, is), EncodeCase(nil, was)) {
+		if contentOf(is) != contentOf(was) {
 			return fmt.Errorf("entry %d leaves %+v, not %+v", e.Seq, is, was)
 		}
 	}
@@ -105,5 +104,16 @@ func TestWhatCannotBeTakenBack(t *testing.T) {
 		if errors.As(err, &r); (r == nil) != (x.code == "") || r != nil && r.Code != x.code {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+}
+
+// Only a forged journal has such an entry. The case has no snapshot that it could restore.
+func TestApplyRefusesToTakeBackNothing(t *testing.T) {
+	w := newWorld(t, lean)
+	w.do(t, "2026-03-02 09:00", "dao open")
+
+	var fault *FoldError
+	if err := Apply(w.c, &Entry{Seq: w.c.Seq + 1, At: w.c.At, Kind: TakenBack}); !errors.As(err, &fault) {
+		t.Error(err)
 	}
 }

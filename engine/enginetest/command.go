@@ -268,8 +268,7 @@ func (r *runner) caseByID(id string) *namedCase {
 	return nil
 }
 
-// audit checks that folding each journal gives the case that the engine lists, which it
-// takes from the case's row.
+// audit checks that folding each journal gives the case that the engine lists.
 func (r *runner) audit(ctx context.Context) error {
 	for _, named := range r.cases {
 		if !named.isOpened {

@@ -9,14 +9,10 @@ import (
 
 // CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store quickly. original holds
 // the row and the whole journal of a case that was only opened: a clone is one change, and a store accepts only one
-// entry with a command id in a change. A row or an entry that cannot be decoded gives a *store.CorruptError.
+// entry with a command id in a change. An entry that cannot be decoded gives a *store.CorruptError.
 func CloneCase(original *store.Change) (store.Change, error) {
 	var clone store.Change
 	id, err := uuid.NewV7()
-	if err != nil {
-		return clone, err
-	}
-	folded, _, err := record.DecodeCase(&original.Row)
 	if err != nil {
 		return clone, err
 	}
@@ -41,10 +37,8 @@ func CloneCase(original *store.Change) (store.Change, error) {
 		clone.Entries = append(clone.Entries, rec)
 	}
 
-	folded.ID = id.String()
-	if clone.Row, err = record.EncodeCase(folded, head); err != nil {
-		return clone, err
-	}
-	clone.Row.Wake = original.Row.Wake // EncodeCase does not set it, and the clone's timers fall due with the original's
+	clone.Row = original.Row
+	clone.Row.Case = id
+	clone.Row.Number = store.Number{} // a number names one case
 	return clone, nil
 }

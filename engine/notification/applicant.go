@@ -95,7 +95,7 @@ func (a *applicant) isInDoubt() bool {
 
 // addPrivate adds the personal values to a case.
 func (nf *notifier) addPrivate(ctx context.Context, d *presenter.Case) (err error) {
-	d.Private, err = nf.Store.Private(ctx, d.File.District, record.CaseKey(d.File.District, d.File.ID).Case)
+	d.Private, err = store.PrivateOf(ctx, nf.Store, d.File.District, record.CaseKey(d.File.District, d.File.ID).Case)
 	return errmap.Wrap(err)
 }
 
@@ -163,7 +163,7 @@ func mayConcernRoot(l txn.StoredCase) bool {
 // requeueRoot has the subscription look at the root of a child case again, if the root is open and its applicant may be
 // owed a message. Only the root's own district sends that message, so that two parts cannot both send it.
 func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Delivery, child *casefile.Case) error {
-	ctx, call, err := core.Begin(ctx, nf.Operator(), core.CaseQuery)
+	ctx, call, err := core.Begin(ctx, nf.Operator(), core.Query)
 	if err != nil {
 		return err
 	}
@@ -211,7 +211,7 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Deliv
 
 // readWithParts is readNow with the descendants that need something from the applicant.
 func (nf *notifier) readWithParts(ctx context.Context, key store.Key, lang i18n.Lang) (*presenter.Case, error) {
-	ctx, call, err := core.Begin(ctx, nf.Operator().In(lang), core.CaseQuery)
+	ctx, call, err := core.Begin(ctx, nf.Operator().In(lang), core.Query)
 	if err != nil {
 		return nil, err
 	}

@@ -461,20 +461,21 @@ func TestARequestIsNotCalledOffBecauseItsDistrictIsDown(t *testing.T) {
 	})
 }
 
-// damagedRow is a store in which the row of one case cannot be decoded.
-type damagedRow struct {
+// damagedJournal is a store in which the journal of one case cannot be decoded.
+type damagedJournal struct {
 	store.Store
 	id string
 }
 
-func (s damagedRow) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	rows, err := s.Store.Rows(ctx, keys)
-	for i := range rows {
+func (s damagedJournal) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	cases, err := s.Store.Load(ctx, keys)
+	for i := range cases {
 		if keys[i].Case.String() == s.id {
-			rows[i].Doc = []byte{0xff}
+			cases[i].Journal = slices.Clone(cases[i].Journal)
+			cases[i].Journal[0].Bytes = []byte{0xff}
 		}
 	}
-	return rows, err
+	return cases, err
 }
 
 func TestADamagedCaseDoesNotPreventTheApproval(t *testing.T) {
@@ -485,7 +486,7 @@ func TestADamagedCaseDoesNotPreventTheApproval(t *testing.T) {
 		c.Act(id, "pass", "an")
 		c.Act(id, "grant", "chi")
 	}
-	copied := damagedRow{Store: c.MustBackUp(backup.Options{}).Store, id: damaged}
+	copied := damagedJournal{Store: c.MustBackUp(backup.Options{}).Store, id: damaged}
 	if preview, err := admin.For(withoutSender(t, copied).Operator()).Approval(t.Context()); err != nil || preview.Messages != 1 {
 		t.Errorf("the approval announces %+v, %v", preview, err)
 	}

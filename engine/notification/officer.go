@@ -521,7 +521,7 @@ func isDueInForce(c *casefile.Case, due time.Time) bool {
 
 // readNow reads a case with its journal and with everything that has fallen due, but without personal values.
 func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*presenter.Case, error) {
-	ctx, q, err := core.Begin(ctx, nf.Operator().In(lang), core.CaseQuery)
+	ctx, q, err := core.Begin(ctx, nf.Operator().In(lang), core.Query)
 	if err != nil {
 		return nil, err
 	}

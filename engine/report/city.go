@@ -29,6 +29,9 @@ type City struct {
 	Systems []view.SystemCount `json:"systems,omitempty"`
 	// Missing are the districts that could not be read. No figure or list includes them.
 	Missing view.Missing `json:"missing,omitempty"`
+	// Damaged are the cases whose journals cannot be read. No list includes them, and the figures count them as they
+	// were last known, if at all.
+	Damaged view.Damaged `json:"damaged,omitempty"`
 	// Trend has the results of the six months up to the end of the period, or up to this month if
 	// that is earlier. The oldest comes first.
 	Trend []MonthCount `json:"trend"`

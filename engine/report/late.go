@@ -62,7 +62,7 @@ func (o *overview) readLate(ctx context.Context, district string) (keys lateKeys
 	return divideLate(district, cases), len(cases), nil
 }
 
-// lateCases returns the late cases of a district, the most urgent first. It reads no journal.
+// lateCases returns the late cases of a district, the most urgent first. It builds no history.
 func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
 	var cases []*lateCase
 	query := engine.Query{Overdue: true, Open: true, Own: o.doc.OmitsExternal, Order: view.ByDue}
@@ -113,7 +113,7 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 			o.doc.Overdue = append(o.doc.Overdue, c.external.Overdue(o.At))
 			continue
 		}
-		// lateCases has read no journal, and describing an overdue case needs it.
+		// lateCases has built no history, and describing an overdue case needs it.
 		if err := o.Read.AddJournal(ctx, c.own); err != nil {
 			return err
 		}

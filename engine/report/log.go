@@ -31,7 +31,7 @@ type logQuery struct {
 }
 
 // readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. It leaves
-// out confidential cases, unless the query asks for them.
+// out confidential cases, unless the query asks for them, and damaged ones, which the response then names.
 func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID, *casefile.Entry) error) error {
 	// Bring the cases up to the time of the call, so that the figures include timers that are due but have not fired.
 	if err := c.ProjectDistrict(ctx, query.district); err != nil {
@@ -72,10 +72,10 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 		return err
 	}
 	if query.from.IsZero() || !hasSummaries {
-		return reader.stream(ctx, 1, endOfLog, visit)
+		return c.streamSound(ctx, &reader)
 	}
 
-	// The summaries of these cases are missing or behind, so their rows must decide.
+	// The summaries of these cases are missing or behind, so their journals must decide.
 	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, query.district)
 	if err != nil {
 		return err
@@ -84,7 +84,10 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 	if err != nil {
 		return err
 	}
-	if err := reader.selectByRows(ctx, append(unsummarised, later...)); err != nil {
+	if err := reader.selectByJournals(ctx, append(unsummarised, later...)); err != nil {
+		return err
+	}
+	if err := c.deselectDamaged(ctx, &reader); err != nil {
 		return err
 	}
 
@@ -148,7 +151,7 @@ func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID
 			if err != nil {
 				return nil, err
 			}
-			// A case that was opened after the period may count from a receipt within it, which only its row shows. An
+			// A case that was opened after the period may count from a receipt within it, which only its journal shows. An
 			// open one is selected whatever its receipt, because a report also counts the cases that are late now.
 			hasEnded := summary.Outcome != ""
 			if hasEnded && summary.Opened.After(r.to) {
@@ -164,24 +167,21 @@ func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID
 	return later, nil
 }
 
-// selectByRows selects among the cases that their summaries cannot decide.
-func (r *periodReader) selectByRows(ctx context.Context, ids []uuid.UUID) error {
+// selectByJournals selects among the cases that their summaries cannot decide.
+func (r *periodReader) selectByJournals(ctx context.Context, ids []uuid.UUID) error {
 	for page := range slices.Chunk(ids, rowPage) {
-		keys := make([]store.Key, len(page))
-		for i, id := range page {
-			keys[i] = store.Key{District: r.district, Case: id}
-		}
-		rows, err := r.store.Rows(ctx, keys)
+		stored, err := r.store.Load(ctx, store.Keys(r.district, page))
 		if err != nil {
 			return err
 		}
 
 		for i, id := range page {
-			c, _, err := record.DecodeCase(&rows[i])
-			switch {
-			case err != nil: // the row is only a cache, so the journal decides
+			folded, err := record.Fold(&stored[i])
+			if err != nil { // it is selected, so that deselectDamaged reports it
 				r.cases[id] = &selectedCase{length: math.MaxInt64}
-			case r.selects(c):
+				continue
+			}
+			if c := folded.Case; r.selects(c) {
 				r.cases[id] = &selectedCase{opened: c.Opened, isFiled: c.Parent.Case == "", length: c.Seq}
 			}
 		}
@@ -294,26 +294,26 @@ func (r *periodReader) visitIfNext(rec store.Record) error {
 
 // readJournals visits the remaining records of some selected cases before a position, in the order of the log.
 func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted func(*selectedCase) bool) error {
-	var records []store.Record
+	var wanted []uuid.UUID
 	for id, c := range r.cases {
-		if !isWanted(c) {
-			continue
+		if isWanted(c) {
+			wanted = append(wanted, id)
+		}
+	}
+
+	var records []store.Record
+	for page := range slices.Chunk(wanted, rowPage) {
+		stored, err := r.store.Load(ctx, store.Keys(r.district, page))
+		if err != nil {
+			return err
 		}
 
-		var position int64
-		for rec, err := range r.store.Journal(ctx, r.district, id, c.visited) {
+		for i, id := range page {
+			taken, err := r.cases[id].takeRecords(&stored[i], end)
 			if err != nil {
 				return err
 			}
-			// A projected timer may have a lower position than an entry that was committed during the call.
-			position = max(position, rec.Position)
-			if position >= end {
-				break
-			}
-
-			rec.Position = position
-			records = append(records, rec)
-			c.visited = rec.Seq
+			records = append(records, taken...)
 		}
 	}
 
@@ -324,4 +324,24 @@ func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted fun
 		}
 	}
 	return nil
+}
+
+// takeRecords returns the records of a case before a position that are not visited yet, and counts them as visited.
+func (c *selectedCase) takeRecords(stored *store.Loaded, end int64) (records []store.Record, err error) {
+	var position int64
+	for _, rec := range stored.Journal {
+		if rec.Seq <= c.visited {
+			continue
+		}
+		// A projected timer may have a lower position than an entry that was committed during the call.
+		position = max(position, rec.Position)
+		if position >= end {
+			return records, nil
+		}
+
+		rec.Position = position
+		records = append(records, rec)
+		c.visited = rec.Seq
+	}
+	return records, stored.Damage
 }

@@ -52,7 +52,7 @@ type OverviewQuery struct {
 // behind each figure. External cases count like the engine's own, as Result of package externallist defines, unless
 // there are more than four districts.
 //
-// The figures of own cases come from stored summaries, and from the rows of the cases that are late now, so their cost
+// The figures of own cases come from stored summaries, and from the journals of the cases that are late, so their cost
 // does not grow with the history. Before a unit is praised, the findings of the period are read too. Short logs, of up
 // to 1000 entries together, are counted exactly, and so is the past, for which every journal is read. Otherwise the
 // figures can lag:
@@ -99,6 +99,7 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 	}
 
 	o.doc.Missing = call.MissingDistricts()
+	o.doc.Damaged, _ = call.DamagedCases() // an audit gives the causes
 	return o.doc, nil
 }
 

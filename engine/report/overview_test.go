@@ -281,9 +281,9 @@ func (s *journalCounter) Journal(ctx context.Context, district string, id uuid.U
 	return s.Store.Journal(ctx, district, id, after)
 }
 
-func (s *journalCounter) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
-	s.journals += len(ids)
-	return s.Store.Journals(ctx, district, ids)
+func (s *journalCounter) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	s.journals += len(keys)
+	return s.Store.Load(ctx, keys)
 }
 
 func (s *journalCounter) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
@@ -324,28 +324,39 @@ func TestTheFindingsOfAnOverviewDoNotReadEarlierQuarters(t *testing.T) {
 	}
 }
 
-// A long log is not read for its figures, even if they are behind. The overview then says so.
+// A long log is not read for its figures, even if they are behind. The overview then says so. It reads only the late
+// cases, each once, because a summary does not say whether the result or just a step is late.
 func TestOverviewOfALongLog(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short writes no long log")
 	}
 	c := VirtualCity(t)
-	const cases = 1100
-	for range cases {
+	const late, punctual, behind = 1100, 100, 1
+	for range late {
 		c.Open("")
 	}
-	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
+	thursday := Monday.AddDate(0, 0, 3)
+	Must(t, c.Advance(t.Context(), thursday))
+	openOnThursday := func(cases int) {
+		for range cases {
+			opening := PermitOpening("")
+			opening.At = thursday
+			_, err := c.OpenCase(t.Context(), opening)
+			Must(t, err)
+		}
+	}
+	openOnThursday(punctual)
 	Must(t, c.RunOnce(t.Context()))
-	late := PermitOpening("")
-	late.At = Monday.AddDate(0, 0, 3)
-	_, err := c.OpenCase(t.Context(), late)
-	Must(t, err)
+	openOnThursday(behind)
 
 	counter := &journalCounter{Store: c.Store}
 	an := AnotherNode(t, counter, nil).AsOfficer("ward", "an")
 	doc := overviewOf(t, an)
-	if doc.Cases != cases || doc.Total().Overdue != cases || len(doc.Overdue) != 10 || doc.Behind != 1 || counter.journals > 10 {
-		t.Errorf("%+v, %d listed as overdue, %d entries behind, %d journals read", doc.Total(), len(doc.Overdue), doc.Behind, counter.journals)
+	if doc.Cases != late+punctual || doc.Total().Overdue != late || len(doc.Overdue) != 10 || doc.Behind != behind {
+		t.Errorf("%+v, %d listed as overdue, %d entries behind", doc.Total(), len(doc.Overdue), doc.Behind)
+	}
+	if counter.journals > late+behind || counter.logRecords > 10 {
+		t.Errorf("%d journals and %d records of the log were read", counter.journals, counter.logRecords)
 	}
 	if text := render.Text(doc, "en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1090 more") {
 		t.Error(text)

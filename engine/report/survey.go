@@ -172,25 +172,19 @@ func logQueryOf(s *survey, district string) logQuery {
 // answered finding.
 func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err error) {
 	named := map[store.Key]bool{}
-	surveyed.journals = map[string][]view.Entry{}
+	answered := map[store.Key]bool{}
 	for i := range surveyed.Cases {
 		found := &surveyed.Cases[i]
 		key := record.CaseKey(found.District, found.Case)
 		named[key] = true
-		// A case may have several answered findings, but its journal is read once.
-		if len(found.Answers) == 0 || surveyed.journals[found.Case] != nil {
-			continue
+		if len(found.Answers) > 0 {
+			answered[key] = true
 		}
+	}
 
-		answered, err := c.Read.Case(ctx, key)
-		if err != nil {
-			return err
-		}
-		// The text of an answer is private, and is added only if the caller may read it.
-		if err := c.Read.AddPrivate(ctx, answered); err != nil {
-			return err
-		}
-		surveyed.journals[found.Case] = answered.Journal()
+	surveyed.journals, err = c.journalsWithAnswers(ctx, slices.Collect(maps.Keys(answered)))
+	if err != nil {
+		return err
 	}
 
 	// Of the findings about offices, only those about one act list their cases by number.
@@ -210,6 +204,29 @@ func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err erro
 
 	surveyed.numbers, err = c.Numbers(ctx, slices.Collect(maps.Keys(named)))
 	return err
+}
+
+// journalsWithAnswers returns the journals of some distinct cases, by id. The text of an answer is private, and is in
+// them only if the caller may read it.
+func (c *call) journalsWithAnswers(ctx context.Context, keys []store.Key) (map[string][]view.Entry, error) {
+	journals := map[string][]view.Entry{}
+	for page := range slices.Chunk(keys, rowPage) {
+		cases, err := c.Read.Cases(ctx, page)
+		if err != nil {
+			return nil, err
+		}
+		if err := c.Read.LoadPrivate(ctx, cases); err != nil {
+			return nil, err
+		}
+
+		for _, answered := range cases {
+			if err := c.Read.AddPrivate(ctx, answered); err != nil {
+				return nil, err
+			}
+			journals[answered.File.ID] = answered.Journal()
+		}
+	}
+	return journals, nil
 }
 
 // surveyedRegister is a district's register with the indicators that a survey applies.

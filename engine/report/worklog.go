@@ -3,6 +3,8 @@ package report
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -157,16 +159,20 @@ func (c *call) completedWork(
 		return nil, errmap.Wrap(err)
 	}
 
-	for id := range workedOn {
-		loaded, err := c.Read.Case(ctx, store.Key{District: district, Case: id})
+	keys := store.Keys(district, slices.Collect(maps.Keys(workedOn)))
+	for page := range slices.Chunk(keys, rowPage) {
+		cases, err := c.Read.Cases(ctx, page)
 		if err != nil {
 			return nil, err
 		}
-		items, err := completedWorkIn(loaded, officer, from, to)
-		if err != nil {
-			return nil, errmap.Wrap(err)
+
+		for _, loaded := range cases {
+			items, err := completedWorkIn(loaded, officer, from, to)
+			if err != nil {
+				return nil, errmap.Wrap(err)
+			}
+			all = append(all, items...)
 		}
-		all = append(all, items...)
 	}
 	return all, nil
 }

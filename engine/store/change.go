@@ -19,7 +19,7 @@ type Change struct {
 	// Epoch is the time of the last register record of [EpochKind] that the decision knew, or
 	// zero. The change conflicts unless that is the district's last one.
 	Epoch time.Time
-	// Row is the case after the change. Row.Seq is Expect + len(Entries).
+	// Row is the case row after the change. Row.Seq is Expect + len(Entries).
 	Row Row
 	// Entries have seq Expect+1, Expect+2, and so on. There is at least one, and at most one has a
 	// command id.
@@ -40,8 +40,8 @@ func (c *Change) Command() uuid.UUID {
 	return uuid.Nil
 }
 
-// Row is a case as the store keeps it. It caches the fold of the journal, and an audit recomputes
-// it.
+// Row is what a store needs to lock and find a case. The case itself is stored only as its journal, from which an
+// audit recomputes the row.
 type Row struct {
 	// District is the name of the district that owns the case.
 	District string
@@ -53,10 +53,6 @@ type Row struct {
 	At time.Time
 	// Outcome is "" while the case is open.
 	Outcome string
-	// Unit is the unit that holds the case, or "" once the case has ended.
-	Unit string
-	// Officer is the officer who holds the case, or "" while it is unclaimed and once it has ended.
-	Officer string
 	// Follows is the case of the same district that this one follows, or uuid.Nil.
 	Follows uuid.UUID
 	// Number is the case number. An opening gives either a series, in which the store assigns the
@@ -64,8 +60,18 @@ type Row struct {
 	Number Number
 	// Wake is the next time at which a timer fires, or zero.
 	Wake time.Time
-	// Doc is the encoded case.
-	Doc []byte
+}
+
+// Loaded is a case as [Cases.Load] returns it.
+type Loaded struct {
+	// Row is zero if there is no such case.
+	Row
+	// Journal has the entries in order of seq. It was read together with Row, so in an undamaged case it has Row.Seq
+	// of them.
+	Journal []Record
+	// Damage is a *CorruptError if the row or a record holds a value that no store writes, and otherwise nil. Journal
+	// then ends before that record. The store does not look into Record.Bytes.
+	Damage error
 }
 
 // Record is a journal entry as the store keeps it. Bytes is exactly what was hashed; Seq and

@@ -31,7 +31,7 @@ func (c *Change) Check() error {
 		return invalid("a change at sequence %d has an invalid time range, %v to %v", c.Expect, c.Since, row.At)
 	}
 
-	if err := checkText(row.District, row.Outcome, row.Unit, row.Officer); err != nil {
+	if err := checkText(row.District, row.Outcome); err != nil {
 		return err
 	}
 	if err := checkTime(row.At, row.Wake, c.Since); err != nil {

@@ -7,6 +7,10 @@
 // failed. Correctness rests on a unique (district, case, seq) and compare-and-set, never on
 // isolation levels.
 //
+// A case is stored only as its journal. Its [Row] is an index for locking and finding it, and
+// [Cases.Load] reads both at one moment. The head of a district, a [District], says in one read
+// whether the district has work left to do.
+//
 // Four counters give order. Each starts at 1, so 0 means "nothing yet" and reads take "after n":
 //
 //   - seq: the index of an entry in its case;

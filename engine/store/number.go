@@ -54,6 +54,17 @@ func (n Number) Parent() (parent Number, nth int, ok bool) {
 // includes the mark of the epoch, as in "H29.12-261201-0001.R482913.2".
 var childSeparator = regexp.MustCompile(`(\.R\d{6})?\.$`)
 
+// confidentialSeriesEnd ends the series in which a district numbers its confidential cases.
+const confidentialSeriesEnd = "M-"
+
+// IsConfidential reports whether the number is that of a confidential case, or of a child of one.
+func (n Number) IsConfidential() bool {
+	if parent, _, isChild := n.Parent(); isChild {
+		return parent.IsConfidential()
+	}
+	return strings.HasSuffix(n.Series, confidentialSeriesEnd)
+}
+
 // Part returns the number of the nth child case, or the zero Number if n is zero.
 func (n Number) Part(nth int) Number {
 	if n.Count == 0 {

@@ -31,7 +31,7 @@ type Store interface {
 	// Directory lists all districts, sorted by name. It works even while some of their hosts are
 	// unreachable. It may list a district whose first record was never stored.
 	Directory(ctx context.Context) ([]Listing, error)
-	// Districts returns those of the named districts that exist, sorted by name, and asks only
+	// Districts returns the heads of those of the named districts that exist, sorted by name, in one read. It asks only
 	// their hosts. Without names it returns all.
 	Districts(ctx context.Context, names ...string) ([]District, error)
 	// Close releases the store's resources. Later calls fail with ErrUnavailable.
@@ -60,6 +60,9 @@ type Committer interface {
 type Cases interface {
 	// Rows returns row i for key i, or a zero Row if there is no such case.
 	Rows(ctx context.Context, keys []Key) ([]Row, error)
+	// Load returns case i for key i, with its whole journal, in one read for each district. The results of equal keys
+	// may share their journal. Damage to one case does not fail the call; see [Loaded].
+	Load(ctx context.Context, keys []Key) ([]Loaded, error)
 	// List returns at most q.Limit rows that match q, in ascending order of case id.
 	List(ctx context.Context, q Query) ([]Row, error)
 	// Followers returns the ids of the district's cases that follow case id, in ascending order.
@@ -73,11 +76,8 @@ type Cases interface {
 	// case yields nothing. The sequence ends at the first error, and holds no lock while the caller
 	// works.
 	Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[Record, error]
-	// Journals returns the whole journal of case ids[i] at index i, in one read. The ids must be
-	// distinct. An unknown case has no entries.
-	Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]Record, error)
 	// Dependents returns the other stored data of case ids[i] at index i, in a few reads. The ids
-	// must be distinct. Only an audit needs it.
+	// must be distinct.
 	Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]Dependents, error)
 	// Log is like Journal for the entries of a district whose position is greater than after. The
 	// log is the outbox: each reader keeps a cursor in it.
@@ -103,10 +103,6 @@ type Timers interface {
 	Due(
 		ctx context.Context, district string, after PageKey, now time.Time, limit int,
 	) (due []Row, next PageKey, more bool, err error)
-	// NextSweeps returns, for each sweep, the earliest sweep bound after its key, or the zero time
-	// if no case is waiting. No timer is due before that bound. If none is due at the bound either,
-	// calling Due at that time then moves the bound.
-	NextSweeps(ctx context.Context, sweeps []Sweep) ([]time.Time, error)
 }
 
 // Registers keeps one append-only register per district: organisation, bindings and calendar
@@ -137,8 +133,9 @@ type Definitions interface {
 // PrivateValues keeps salts and personal values outside the hash chain; the journal holds only
 // commitments to them. They arrive with a Change and can be erased.
 type PrivateValues interface {
-	// Private returns the values of a case that have not been erased, sorted by seq and name.
-	Private(ctx context.Context, district string, id uuid.UUID) ([]PrivateValue, error)
+	// Private returns the values of case ids[i] that have not been erased at index i, sorted by seq and name, in one
+	// read. The ids must be distinct.
+	Private(ctx context.Context, district string, ids []uuid.UUID) ([][]PrivateValue, error)
 	// Erase removes a case's values with the given names, under any seq, or all its values if no
 	// name is given. It returns how many it removed. Search values go with the value they were
 	// derived from, and are not counted. As far as the store can ensure it, the bytes have left its
@@ -280,6 +277,24 @@ func Case(ctx context.Context, s Cases, district string, id uuid.UUID) (Row, err
 		return Row{}, fmt.Errorf("case %s of district %q: %w", id, district, ErrNotFound)
 	}
 	return rows[0], nil
+}
+
+// PrivateOf returns the private values of one case.
+func PrivateOf(ctx context.Context, s PrivateValues, district string, id uuid.UUID) ([]PrivateValue, error) {
+	values, err := s.Private(ctx, district, []uuid.UUID{id})
+	if err != nil {
+		return nil, err
+	}
+	return values[0], nil
+}
+
+// Keys returns the keys of some cases of a district.
+func Keys(district string, ids []uuid.UUID) []Key {
+	keys := make([]Key, len(ids))
+	for i, id := range ids {
+		keys[i] = Key{District: district, Case: id}
+	}
+	return keys
 }
 
 // All yields every row that matches a query. It reads query.Limit rows at a time, or 500 if that is 0. The

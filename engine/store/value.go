@@ -6,7 +6,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// District describes a tenant, which owns cases and a register.
+// District is the head of a tenant, which owns cases and a register. It says where the district's log and register end,
+// and whether any background work is left to do. All fields are read at one moment.
 type District struct {
 	Name string
 	// Log and Register are the positions of the last entry and the last record.
@@ -14,6 +15,48 @@ type District struct {
 	Register int64
 	// Last is the latest time of any entry or record.
 	Last time.Time
+
+	// Delivered, Summarised, Corrected and Renewed are the values of [DeliveryCursor], [SummaryCursor],
+	// [CorrectionCursor] and [RenewalCursor].
+	Delivered, Summarised, Corrected, Renewed int64
+	// NextSweep is the earliest sweep bound, or zero if no case has one; see [Timers]. No timer is due before it. If
+	// none is due at the bound either, calling Due at that time moves the bound.
+	NextSweep time.Time
+	// Edition is the lowest edition of any summary, or 0 if there is none. So that a summary of edition 0 does not hide
+	// the others, it counts as -1. NextRenewal is the earliest RefreshAt among the summaries of the lowest edition, or
+	// zero if none of them has one.
+	Edition     int64
+	NextRenewal time.Time
+	// HasDeferredChildren reports whether the district has an item of [DeferredChildKind].
+	HasDeferredChildren bool
+}
+
+// The names of the engine's own cursors, which are part of a district's head.
+const (
+	// DeliveryCursor is the position of the log up to which the messages between cases are delivered.
+	DeliveryCursor = "deliver"
+	// SummaryCursor is the position of the log up to which summaries are written.
+	SummaryCursor = "summary"
+	// CorrectionCursor is the position of the register that has reached all cases.
+	CorrectionCursor = "correct"
+	// RenewalCursor is the edition under which all summaries were last up to date.
+	RenewalCursor = "renewal-edition"
+)
+
+// DeferredChildKind is the kind of the items that name child cases which a district cannot open yet.
+const DeferredChildKind = "child"
+
+// MayHaveDue reports whether [Timers.Due] could find a case at a time.
+func (d *District) MayHaveDue(now time.Time) bool {
+	return !d.NextSweep.IsZero() && !d.NextSweep.After(now)
+}
+
+// HasOutdated reports whether [Summaries.Outdated] would find a case for an edition and a time.
+func (d *District) HasOutdated(edition int64, now time.Time) bool {
+	if d.Edition != edition {
+		return d.Edition != 0 && d.Edition < edition
+	}
+	return !d.NextRenewal.IsZero() && !d.NextRenewal.After(now)
 }
 
 // Listing says where a district is kept.
@@ -35,7 +78,7 @@ type Query struct {
 
 // Dependents is what a store keeps of a case besides its row and its journal.
 type Dependents struct {
-	// Private is the result of [PrivateValues.Private].
+	// Private is what [PrivateValues.Private] returns for the case.
 	Private []PrivateValue
 	// Summary is zero if the case has none.
 	Summary Summary
@@ -59,12 +102,6 @@ const (
 type Key struct {
 	District string
 	Case     uuid.UUID
-}
-
-// Sweep is a district to sweep and the key after which to start.
-type Sweep struct {
-	District string
-	After    PageKey
 }
 
 // PageKey is a position in a list sorted by time and case id. In a sweep the time is the

@@ -17,10 +17,24 @@ type AsOf struct {
 	UntrustedClock *UntrustedClock `json:"untrusted_clock,omitempty"`
 	// Missing are the districts that the response covers or mentions, but that could not be read.
 	Missing Missing `json:"missing,omitempty"`
-	// Unsettled is the error of the cases that could not be brought up to At, or nil. The
-	// document shows them as they were written.
+	// Damaged are the cases that the response leaves out because their journals are damaged. They may or may not match
+	// the query.
+	Damaged Damaged `json:"damaged,omitempty"`
+	// Unsettled is the error of the cases that could not be brought up to At, or nil. The document shows them as they
+	// were written, except those in Damaged.
 	Unsettled error `json:"-"`
 
 	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
+}
+
+// Damaged lists cases whose journals cannot be read.
+type Damaged []DamagedCase
+
+// DamagedCase is a case whose journal cannot be read. It refuses all commands until it is restored from a backup, and an
+// audit names the damaged entry.
+type DamagedCase struct {
+	District string `json:"district"` // the id of the district whose log has the case
+	// Number is omitted for a confidential case, and whenever the caller may not learn which case it is.
+	Number string `json:"number,omitempty"`
 }

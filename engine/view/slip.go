@@ -67,6 +67,8 @@ type Slip struct {
 	// Cases are the rows of the register. Next is the cursor of its next page, or "" on the last.
 	Cases []SlipCase `json:"-"`
 	Next  string     `json:"-"`
+	// Damaged are the cases that the register may lack because their journals are damaged.
+	Damaged Damaged `json:"-"`
 }
 
 // Rows returns a label and a value for the main fields of the slip that are filled in, and for each of its Values.

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/hex"
+	"errors"
 	"net/url"
 	"slices"
 	"strings"
@@ -538,6 +539,9 @@ func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (count 
 	// The entries of a case are posted in order, so all from the first undelivered one are still to come.
 	for key, seq := range first {
 		loaded, err := c.LoadCase(ctx, key)
+		if errors.Is(err, errs.ErrCorrupt) { // a damaged case cannot be posted
+			continue
+		}
 		if err != nil {
 			return 0, err
 		}

@@ -16,7 +16,7 @@ import (
 // an edition to the next.
 const (
 	// edition rises with each edit of an existing migration, in either store. Such edits stop with the release.
-	edition = 15
+	edition = 16
 	// lastIncompatibleEdition is that of [store.LastIncompatibleRelease] and of the releases before it.
 	lastIncompatibleEdition = 12
 )

@@ -11,6 +11,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -40,7 +42,7 @@ type Dialect struct {
 	// Summaries returns [SQLSummaries] in the form that the database plans best for q.
 	Summaries func(q *store.SummaryQuery) string
 	// These statements differ between the databases.
-	CasesByNumberEnd, SearchSummaries, AwaitingAnswer string
+	AllDistricts, OneDistrict, CasesByNumberEnd, SearchSummaries, AwaitingAnswer string
 	// So do these, which take a list of district ids.
 	Count, SomeDistricts, SomeCursors string
 }
@@ -90,36 +92,26 @@ func (r *Reader) selectDistricts(ctx context.Context, dest any, names []string, 
 
 // Directory implements [store.Store] for a database on one machine.
 func (r *Reader) Directory(ctx context.Context) (all []store.Listing, err error) {
-	err = r.db.Select(ctx, &all, sqlDirectory)
+	err = r.db.Select(ctx, &all, SQLDirectory)
 	return all, err
 }
 
 // Districts implements [store.Store].
 func (r *Reader) Districts(ctx context.Context, names ...string) ([]store.District, error) {
-	var rows []struct {
-		Name         string  `db:"name"`
-		LogSize      int64   `db:"log_size"`
-		RegisterSize int64   `db:"register_size"`
-		LastAt       Instant `db:"last_at"`
-	}
-	if err := r.selectDistricts(ctx, &rows, names, SQLDistricts, sqlOneDistrict, r.db.SomeDistricts); err != nil {
+	var rows []headRow
+	err := r.selectDistricts(ctx, &rows, names, r.db.AllDistricts, r.db.OneDistrict, r.db.SomeDistricts)
+	if err != nil {
 		return nil, err
 	}
 
 	var all []store.District
-	for _, row := range rows {
-		if row.LastAt.Invalid {
-			return nil, &store.CorruptError{District: row.Name, Why: InvalidColumn("district.last_at")}
+	for i := range rows {
+		district, err := rows[i].district()
+		if err != nil {
+			return nil, err
 		}
-		all = append(all, store.District{
-			Name:     row.Name,
-			Log:      row.LogSize,
-			Register: row.RegisterSize,
-			Last:     row.LastAt.Time,
-		})
+		all = append(all, district)
 	}
-
-	// The statement for several names returns its rows in no order.
 	slices.SortFunc(all, func(a, b store.District) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil
 }
@@ -253,29 +245,51 @@ func (r *Reader) Journal(
 	return pages(district, store.Record{Seq: after}, (*JournalRow).Record, readPage)
 }
 
-// Journals implements [store.Cases].
-func (r *Reader) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
-	var rows []JournalRow
-	if err := r.db.Select(ctx, &rows, sqlJournals, DistrictID(district), r.db.CaseIDs(ids)); err != nil {
-		return nil, err
+// Load implements [store.Cases].
+func (r *Reader) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	all := make([]store.Loaded, len(keys))
+	byDistrict := map[string]map[uuid.UUID]*store.Loaded{}
+	for i, key := range keys {
+		if byDistrict[key.District] == nil {
+			byDistrict[key.District] = map[uuid.UUID]*store.Loaded{}
+		}
+		byDistrict[key.District][key.Case] = &all[i]
 	}
 
-	byCase := make(map[uuid.UUID][]store.Record, len(ids))
-	for i := range rows {
-		record, err := rows[i].Record(district)
-		if err != nil {
+	for district, cases := range byDistrict {
+		if err := r.loadInto(ctx, district, cases); err != nil {
 			return nil, err
 		}
-		byCase[record.Case] = append(byCase[record.Case], record)
 	}
 
-	// The statement returns its rows in no order.
-	journals := make([][]store.Record, len(ids))
-	for i, id := range ids {
-		journals[i] = byCase[id]
-		slices.SortFunc(journals[i], func(a, b store.Record) int { return cmp.Compare(a.Seq, b.Seq) })
+	// A key that is given twice was read only into its last place.
+	for i, key := range keys {
+		all[i] = *byDistrict[key.District][key.Case]
 	}
-	return journals, nil
+	return all, nil
+}
+
+// loadInto fills in some cases of one district, by id, with one statement.
+func (r *Reader) loadInto(ctx context.Context, district string, cases map[uuid.UUID]*store.Loaded) error {
+	var rows []*loadedRow
+	ids := r.db.CaseIDs(slices.Collect(maps.Keys(cases)))
+	if err := r.db.Select(ctx, &rows, sqlLoad, DistrictID(district), ids); err != nil {
+		return err
+	}
+
+	// The statement returns its rows in no order. The row of each case must precede its entries.
+	place := func(row *loadedRow) int64 {
+		if !row.IsEntry {
+			return math.MinInt64
+		}
+		return row.Seq
+	}
+	slices.SortFunc(rows, func(a, b *loadedRow) int { return cmp.Compare(place(a), place(b)) })
+
+	for _, row := range rows {
+		row.addTo(cases[row.CaseID.UUID], district)
+	}
+	return nil
 }
 
 // Dependents implements [store.Cases].
@@ -286,11 +300,8 @@ func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUI
 		return nil, err
 	}
 
-	var values []struct {
-		CaseID ID `db:"case_id"`
-		store.PrivateValue
-	}
-	if err := r.db.Select(ctx, &values, sqlPrivateOfMany, DistrictID(district), cases); err != nil {
+	private, err := r.Private(ctx, district, ids)
+	if err != nil {
 		return nil, err
 	}
 
@@ -303,20 +314,11 @@ func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUI
 	all := make([]store.Dependents, len(ids))
 	byCase := make(map[uuid.UUID]*store.Dependents, len(ids))
 	for i, id := range ids {
+		all[i].Private = private[i]
 		byCase[id] = &all[i]
 	}
 	for _, id := range numbered {
 		byCase[id].NumberResolves = true
-	}
-
-	for _, value := range values {
-		dependents := byCase[value.CaseID.UUID]
-		dependents.Private = append(dependents.Private, value.PrivateValue)
-	}
-	for i := range all {
-		slices.SortFunc(all[i].Private, func(a, b store.PrivateValue) int {
-			return cmp.Or(cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Name, b.Name))
-		})
 	}
 
 	for i := range summaries {
@@ -417,9 +419,27 @@ func (r *Reader) Cursors(ctx context.Context, districts ...string) (map[string]m
 }
 
 // Private implements [store.PrivateValues].
-func (r *Reader) Private(ctx context.Context, district string, id uuid.UUID) (values []store.PrivateValue, err error) {
-	if err := r.db.Select(ctx, &values, sqlPrivate, DistrictID(district), UUID(id)); err != nil {
+func (r *Reader) Private(ctx context.Context, district string, ids []uuid.UUID) ([][]store.PrivateValue, error) {
+	var rows []struct {
+		CaseID ID `db:"case_id"`
+		store.PrivateValue
+	}
+	if err := r.db.Select(ctx, &rows, sqlPrivate, DistrictID(district), r.db.CaseIDs(ids)); err != nil {
 		return nil, err
+	}
+
+	byCase := make(map[uuid.UUID][]store.PrivateValue, len(ids))
+	for _, row := range rows {
+		byCase[row.CaseID.UUID] = append(byCase[row.CaseID.UUID], row.PrivateValue)
+	}
+
+	// The statement returns its rows in no order.
+	values := make([][]store.PrivateValue, len(ids))
+	for i, id := range ids {
+		values[i] = byCase[id]
+		slices.SortFunc(values[i], func(a, b store.PrivateValue) int {
+			return cmp.Or(cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Name, b.Name))
+		})
 	}
 	return values, nil
 }

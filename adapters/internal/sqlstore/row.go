@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"database/sql/driver"
 	"encoding/binary"
@@ -81,11 +82,8 @@ type CaseRow struct {
 	Seq     int64   `db:"seq"`
 	At      Instant `db:"at"`
 	Outcome string  `db:"outcome"`
-	Unit    string  `db:"unit"`
-	Officer string  `db:"officer"`
 	Follows ID      `db:"follows"`
 	WakeAt  Instant `db:"wake_at"`
-	Doc     []byte  `db:"doc"`
 	Series  string  `db:"series"`
 	Number  int64   `db:"number"`
 }
@@ -99,12 +97,9 @@ func (r *CaseRow) Row(district string) (store.Row, error) {
 		Seq:      r.Seq,
 		At:       r.At.Time,
 		Outcome:  r.Outcome,
-		Unit:     r.Unit,
-		Officer:  r.Officer,
 		Follows:  r.Follows.UUID,
 		Number:   store.Number{Series: r.Series, Count: r.Number},
 		Wake:     r.WakeAt.Time,
-		Doc:      r.Doc,
 	}
 
 	if r.CaseID.Invalid || r.At.Invalid || r.Follows.Invalid || r.WakeAt.Invalid {
@@ -139,6 +134,89 @@ func (r *JournalRow) Record(district string) (store.Record, error) {
 		return rec, &store.CorruptError{District: district, Case: rec.Case, Seq: r.Seq, Why: InvalidColumn("journal")}
 	}
 	return rec, nil
+}
+
+// loadedRow is a row of sqlLoad. It is either a row of the table cases or, with IsEntry, one of the table journal. The
+// two tables share the columns case_id and seq.
+type loadedRow struct {
+	IsEntry bool `db:"is_entry"`
+	CaseRow
+	Position  int64  `db:"position"`
+	CommandID ID     `db:"command_id"`
+	Hash      []byte `db:"hash"`
+	Bytes     []byte `db:"bytes"`
+}
+
+// addTo adds the row to the case that it belongs to. The case's own row must come first, and then its entries in order.
+func (r *loadedRow) addTo(loaded *store.Loaded, district string) {
+	if !r.IsEntry {
+		loaded.Row, loaded.Damage = r.Row(district)
+		return
+	}
+
+	entry := JournalRow{
+		CaseID: r.CaseID, Seq: r.Seq, Position: r.Position, CommandID: r.CommandID, Hash: r.Hash, Bytes: r.Bytes,
+	}
+	record, err := entry.Record(district)
+	if err != nil {
+		loaded.Damage = cmp.Or(loaded.Damage, err)
+	}
+	if loaded.Damage == nil {
+		loaded.Journal = append(loaded.Journal, record)
+	}
+}
+
+// headRow is the head of a district.
+type headRow struct {
+	Name         string  `db:"name"`
+	LogSize      int64   `db:"log_size"`
+	RegisterSize int64   `db:"register_size"`
+	LastAt       Instant `db:"last_at"`
+	Delivered    int64   `db:"delivered"`
+	Summarised   int64   `db:"summarised"`
+	Corrected    int64   `db:"corrected"`
+	Renewed      int64   `db:"renewed"`
+	SweepAt      Instant `db:"sweep_at"`
+	Edition      int64   `db:"edition"`
+	AgainAt      Instant `db:"again_at"`
+	HasDeferred  bool    `db:"has_deferred"`
+}
+
+func (r *headRow) district() (store.District, error) {
+	if r.LastAt.Invalid {
+		return store.District{}, &store.CorruptError{District: r.Name, Why: InvalidColumn("district.last_at")}
+	}
+
+	edition := r.Edition
+	if hasSummary := r.AgainAt.NotNull; hasSummary && edition == 0 {
+		edition = -1 // see [store.District]
+	}
+
+	nextRenewal := Instant{Time: pastIfInvalid(r.AgainAt)}
+	return store.District{
+		Name:        r.Name,
+		Log:         r.LogSize,
+		Register:    r.RegisterSize,
+		Last:        r.LastAt.Time,
+		Delivered:   r.Delivered,
+		Summarised:  r.Summarised,
+		Corrected:   r.Corrected,
+		Renewed:     r.Renewed,
+		NextSweep:   pastIfInvalid(r.SweepAt),
+		Edition:     edition,
+		NextRenewal: nextRenewal.orZero(),
+
+		HasDeferredChildren: r.HasDeferred,
+	}, nil
+}
+
+// pastIfInvalid returns an instant of a head, or one that is long past if the value is damaged. It comes from the row
+// of a single case, whose damage must not make the whole district unreadable, nor hide the work of the other cases.
+func pastIfInvalid(at Instant) time.Time {
+	if at.Invalid {
+		return time.Unix(0, 0).UTC()
+	}
+	return at.Time
 }
 
 // registerRow is a row of the table register.

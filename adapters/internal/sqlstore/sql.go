@@ -2,7 +2,7 @@ package sqlstore
 
 // The columns that [CaseRow], [JournalRow] and summaryRow scan.
 const (
-	CaseColumns    = `case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number`
+	CaseColumns    = `case_id, seq, at, outcome, follows, wake_at, series, number`
 	JournalColumns = `case_id, seq, position, command_id, hash, bytes`
 	SummaryColumns = `case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
 		opened_at, changed_at, due_at, late_at, settled_at, late, found, asked`
@@ -16,12 +16,10 @@ const AmongCases = `case_id = any ($2::uuid[])`
 // The first parameter is the district wherever there is one.
 // The tests of each store check that every statement uses an index.
 const (
-	SQLClock     = `select now from motcua.clock where one = 1`
-	SQLDistricts = `select name, log_size, register_size, last_at from motcua.district order by name`
-	sqlSecret    = `select secret from motcua.district where district_id = $1`
+	SQLClock  = `select now from motcua.clock where one = 1`
+	sqlSecret = `select secret from motcua.district where district_id = $1`
 
-	sqlDirectory   = `select name from motcua.district order by name`
-	sqlOneDistrict = `select name, log_size, register_size, last_at from motcua.district where district_id = $1`
+	SQLDirectory = `select name from motcua.district order by name`
 
 	sqlOldestProgram = `select coalesce(max(oldest), $1) from motcua.compatibility where version = $1`
 
@@ -40,14 +38,19 @@ const (
 	sqlLog     = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and position > $2 order by position limit $3`
 	SQLCommand = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and command_id = $2`
 
-	sqlJournals      = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and ` + AmongCases
-	sqlPrivateOfMany = `select case_id, seq, name, salt, value from motcua.private where district_id = $1 and ` + AmongCases
+	// One statement reads both tables, so that a row and its journal are of one moment. It is a union and not a join,
+	// which would repeat the row for each entry.
+	sqlLoad = `select false as is_entry, ` + CaseColumns + `, 0 as position, null as command_id, null as hash, null as bytes
+		from motcua.cases where district_id = $1 and ` + AmongCases + `
+		union all
+		select true, case_id, seq, null, '', null, null, '', 0, position, command_id, hash, bytes
+		from motcua.journal where district_id = $1 and ` + AmongCases
+	sqlPrivate       = `select case_id, seq, name, salt, value from motcua.private where district_id = $1 and ` + AmongCases
 	sqlSummaryOfMany = `select ` + SummaryColumns + ` from motcua.summary where district_id = $1 and ` + AmongCases
 	sqlNumberedCases = `select case_id from motcua.cases c where district_id = $1 and ` + AmongCases + `
 		and case_id = (select n.case_id from motcua.numbers n where district_id = $1 and n.series = c.series and n.number = c.number)`
 
-	sqlPrivate = `select seq, name, salt, value from motcua.private where district_id = $1 and case_id = $2 order by seq, name`
-	sqlSearch  = `select case_id from motcua.private
+	sqlSearch = `select case_id from motcua.private
 		where district_id = $1 and name >= '@find' and name < '@finf' and value >= $2 and value < $3 order by value, case_id limit $4`
 	sqlCasesByHandle = `select case_id from motcua.private
 		where district_id = $1 and name = '@handle' and value = $2 order by case_id desc limit $3`
@@ -95,6 +98,6 @@ const (
 // Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.
 // Those with [AmongCases] are not: a plan made for an average district may read all of a large one.
 var Lookups = []string{
-	sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal,
-	sqlLog, SQLCommand, sqlPrivate, sqlItem, sqlCursor,
+	sqlSecret, sqlRegisterPage, sqlCaseByNumber, sqlJournal,
+	sqlLog, SQLCommand, sqlItem, sqlCursor,
 }

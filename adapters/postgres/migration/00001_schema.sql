@@ -30,7 +30,7 @@ $$;
 -- +goose StatementEnd
 grant usage on schema motcua to motcua_app;
 -- The edition counts changes to existing migrations.
-comment on schema motcua is 'motcua, edition 15';
+comment on schema motcua is 'motcua, edition 16';
 
 -- Each migration states the oldest program that it allows, by the number of migrations that the
 -- program knows.
@@ -73,23 +73,19 @@ create table motcua.reader (
     primary key (district_id, reader)
 );
 
--- A case row caches the fold of its journal. sweep_at is the exception: it is a lazily updated
--- lower bound of wake_at, which sweeps read. wake_at is not indexed, so postponing it updates no
--- index. The secondary indexes are partial, so that a lookup by primary key cannot be planned over
--- them; on empty tables they would look just as cheap. unit has no index: almost every move changes
--- it, and would then have to write to all indexes of the table.
+-- A case is stored as its journal. Its row has only what is needed to lock and to find it. sweep_at
+-- is a lazily updated lower bound of wake_at, which sweeps read. wake_at is not indexed, so
+-- postponing it updates no index. The secondary indexes are partial, so that a lookup by primary key
+-- cannot be planned over them; on empty tables they would look just as cheap.
 create table motcua.cases (
     district_id bigint      not null,
     case_id     uuid        not null,
     seq         bigint      not null,
     at          timestamptz not null,
     outcome     text        not null,
-    unit        text        not null collate "C",
-    officer     text        not null,
     follows     uuid,
     wake_at     timestamptz,
     sweep_at    timestamptz,
-    doc         bytea       not null,
     series      text        not null, -- of its number; '' for none
     number      bigint      not null, -- in that series
     primary key (district_id, case_id)
@@ -295,7 +291,7 @@ create policy application on motcua.numbers for select to motcua_app using (true
 create function motcua.commit_v1(a_district bigint,
     c_district bigint[], c_case uuid[], c_expect bigint[], c_since timestamptz[], c_register bigint[], c_epoch timestamptz[],
     c_command uuid[], c_fence bigint[], c_seq bigint[], c_at timestamptz[], c_outcome text[],
-    c_unit text[], c_officer text[], c_follows uuid[], c_wake timestamptz[], c_doc bytea[], c_series text[], c_number bigint[],
+    c_follows uuid[], c_wake timestamptz[], c_series text[], c_number bigint[],
     e_change bigint[], e_seq bigint[], e_command uuid[], e_hash bytea[], e_bytes bytea[],
     p_change bigint[], p_seq bigint[], p_name text[], p_salt bytea[], p_value bytea[]
 ) returns bigint[] language plpgsql volatile security definer
@@ -330,12 +326,9 @@ begin
             v_seq bigint := c_seq[i];
             v_at timestamptz := c_at[i];
             v_outcome text := c_outcome[i];
-            v_unit text := c_unit[i];
-            v_officer text := c_officer[i];
             v_follows uuid := c_follows[i];
             v_wake timestamptz := c_wake[i];
             v_sweep timestamptz := case when v_wake is not null then greatest(v_wake, v_at) end;
-            v_doc bytea := c_doc[i];
             v_series text := c_series[i];
             v_number bigint := 0;
             v_hash bytea;
@@ -359,8 +352,8 @@ begin
             end if;
 
             if kind = 1 and v_expect > 0 then
-                update cases c set seq = v_seq, at = v_at, outcome = v_outcome, unit = v_unit, officer = v_officer, follows = v_follows,
-                    wake_at = v_wake, sweep_at = case when c.sweep_at > v_at then least(c.sweep_at, v_sweep) else v_sweep end, doc = v_doc
+                update cases c set seq = v_seq, at = v_at, outcome = v_outcome, follows = v_follows,
+                    wake_at = v_wake, sweep_at = case when c.sweep_at > v_at then least(c.sweep_at, v_sweep) else v_sweep end
                 where c.district_id = a_district and c.case_id = v_case and c.seq = v_expect and c.at = v_since;
                 kind := case when found then 1 else 3 end;
             elsif kind = 1 then
@@ -373,8 +366,8 @@ begin
                     perform from cases c where c.district_id = a_district and c.case_id = v_case;
                     kind := case when found then 3 else 6 end;
                 else
-                    insert into cases (district_id, case_id, seq, at, outcome, unit, officer, follows, wake_at, sweep_at, doc, series, number)
-                    values (a_district, v_case, v_seq, v_at, v_outcome, v_unit, v_officer, v_follows, v_wake, v_sweep, v_doc, v_series, v_number)
+                    insert into cases (district_id, case_id, seq, at, outcome, follows, wake_at, sweep_at, series, number)
+                    values (a_district, v_case, v_seq, v_at, v_outcome, v_follows, v_wake, v_sweep, v_series, v_number)
                     on conflict do nothing;
                     kind := case when found then 1 else 3 end;
                 end if;
@@ -435,7 +428,7 @@ $$;
 create function motcua.batch_v1(
     c_district bigint[], c_case uuid[], c_expect bigint[], c_since timestamptz[], c_register bigint[], c_epoch timestamptz[],
     c_command uuid[], c_fence bigint[], c_seq bigint[], c_at timestamptz[], c_outcome text[],
-    c_unit text[], c_officer text[], c_follows uuid[], c_wake timestamptz[], c_doc bytea[], c_series text[], c_number bigint[],
+    c_follows uuid[], c_wake timestamptz[], c_series text[], c_number bigint[],
     e_change bigint[], e_seq bigint[], e_command uuid[], e_hash bytea[], e_bytes bytea[],
     p_change bigint[], p_seq bigint[], p_name text[], p_salt bytea[], p_value bytea[]
 ) returns bigint[] language plpgsql volatile security definer
@@ -507,13 +500,12 @@ begin
         end loop;
 
         if moves > 0 then
-            update cases c set seq = u.seq, at = u.at, outcome = u.outcome, unit = u.unit, officer = u.officer, follows = u.follows,
-                wake_at = u.wake, sweep_at = least(case when c.sweep_at > u.at then c.sweep_at end, case when u.wake is not null then greatest(u.wake, u.at) end),
-                doc = u.doc
+            update cases c set seq = u.seq, at = u.at, outcome = u.outcome, follows = u.follows,
+                wake_at = u.wake, sweep_at = least(case when c.sweep_at > u.at then c.sweep_at end, case when u.wake is not null then greatest(u.wake, u.at) end)
             from (
                 select unnest(c_district) as district_id, unnest(c_case) as case_id, unnest(c_expect) as expect, unnest(c_since) as since,
-                    unnest(c_seq) as seq, unnest(c_at) as at, unnest(c_outcome) as outcome, unnest(c_unit) as unit,
-                    unnest(c_officer) as officer, unnest(c_follows) as follows, unnest(c_wake) as wake, unnest(c_doc) as doc) u
+                    unnest(c_seq) as seq, unnest(c_at) as at, unnest(c_outcome) as outcome,
+                    unnest(c_follows) as follows, unnest(c_wake) as wake) u
             cross join lateral (
                 select k.ctid as place from cases k where k.district_id = u.district_id and k.case_id = u.case_id limit 1) k
             where c.ctid = k.place and c.seq = u.expect and c.at = u.since;
@@ -523,9 +515,9 @@ begin
             end if;
         end if;
         if moves < cardinality(c_district) then
-            insert into cases (district_id, case_id, seq, at, outcome, unit, officer, follows, wake_at, sweep_at, doc, series, number)
-            select c_district[i], c_case[i], c_seq[i], c_at[i], c_outcome[i], c_unit[i], c_officer[i], c_follows[i], c_wake[i],
-                case when c_wake[i] is not null then greatest(c_wake[i], c_at[i]) end, c_doc[i], c_series[i], counts[i]
+            insert into cases (district_id, case_id, seq, at, outcome, follows, wake_at, sweep_at, series, number)
+            select c_district[i], c_case[i], c_seq[i], c_at[i], c_outcome[i], c_follows[i], c_wake[i],
+                case when c_wake[i] is not null then greatest(c_wake[i], c_at[i]) end, c_series[i], counts[i]
             from (select unnest(array_positions(c_expect, 0)) as i) o;
         end if;
         insert into journal (district_id, case_id, seq, position, command_id, hash, bytes)
@@ -539,7 +531,7 @@ begin
         return result;
     exception when sqlstate 'MC002' or integrity_constraint_violation then
         return commit_v1(c_district[1], c_district, c_case, c_expect, c_since, c_register, c_epoch,
-            c_command, c_fence, c_seq, c_at, c_outcome, c_unit, c_officer, c_follows, c_wake, c_doc, c_series, c_number,
+            c_command, c_fence, c_seq, c_at, c_outcome, c_follows, c_wake, c_series, c_number,
             e_change, e_seq, e_command, e_hash, e_bytes, p_change, p_seq, p_name, p_salt, p_value);
     end;
 end

@@ -4,7 +4,7 @@
 
 -- +goose Up
 PRAGMA application_id = 0x6d746375;
-PRAGMA user_version = 15;
+PRAGMA user_version = 16;
 
 -- Each migration states the oldest program that it allows, by the number of migrations that the
 -- program knows.
@@ -46,20 +46,17 @@ CREATE TABLE reader (
     PRIMARY KEY (district_id, reader)
 ) STRICT, WITHOUT ROWID;
 
--- A case row caches the fold of its journal. sweep_at is the exception: it is a lazily updated
--- lower bound of wake_at, which sweeps read.
+-- A case is stored as its journal. Its row has only what is needed to lock and to find it. sweep_at
+-- is a lazily updated lower bound of wake_at, which sweeps read.
 CREATE TABLE cases (
     district_id INTEGER NOT NULL,
     case_id     BLOB    NOT NULL,
     seq         INTEGER NOT NULL,
     at          INTEGER NOT NULL,
     outcome     TEXT    NOT NULL,
-    unit        TEXT    NOT NULL,
-    officer     TEXT    NOT NULL,
     follows     BLOB,
     wake_at     INTEGER,
     sweep_at    INTEGER,
-    doc         BLOB    NOT NULL,
     series      TEXT    NOT NULL, -- of its number; '' for none
     number      INTEGER NOT NULL, -- in that series
     PRIMARY KEY (district_id, case_id)

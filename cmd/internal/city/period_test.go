@@ -25,8 +25,12 @@ type withoutCursors struct {
 	wholeReads atomic.Int64
 }
 
-func (*withoutCursors) Cursors(context.Context, ...string) (map[string]map[string]int64, error) {
-	return nil, nil
+func (s *withoutCursors) Districts(ctx context.Context, names ...string) ([]store.District, error) {
+	heads, err := s.Store.Districts(ctx, names...)
+	for i := range heads {
+		heads[i].Summarised = 0
+	}
+	return heads, err
 }
 
 func (s *withoutCursors) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {

@@ -14,7 +14,7 @@ groups:
       - alert: MotcuaMustAct
         expr: motcua_seconds_left < 0
         labels:
-          severity: '{{ if match "^(write.*|database|district|worker|attachments|clock|loss|approval)$" $labels.what }}critical{{ else }}warning{{ end }}'
+          severity: '{{ if match "^(write.*|database|district|worker|attachments|clock|damage|loss|approval)$" $labels.what }}critical{{ else }}warning{{ end }}'
         annotations: {summary: "Somebody must act on {{ $labels.what }}. The log of {{ $labels.instance }} says why, and what to do."}
 
       - alert: MotcuaRequestsFail

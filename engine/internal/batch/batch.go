@@ -1,5 +1,5 @@
 // Package batch serves the requests of concurrent callers with one call of the store. A [Committer] does that for the
-// changes of cases, and a [RowLoader] for reading their rows.
+// changes of cases, and a [Loader] for reading them.
 //
 // A batch is whatever has queued during the previous call, so a lone caller never waits. A district whose calls are
 // slow or fail is batched apart, and holds up no other. The package decides nothing about a change and caches nothing.

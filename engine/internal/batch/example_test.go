@@ -11,11 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func ExampleRowLoader() {
-	rows := batch.NewRowLoader(memory.New(memory.Config{}))
+func ExampleLoader() {
+	cases := batch.NewLoader(memory.New(memory.Config{}))
 
 	// Callers that ask at the same time share one call of the store.
-	row, err := rows.Load(context.Background(), store.Key{District: "hoa-binh", Case: uuid.New()})
-	fmt.Println("exists:", row.Seq > 0, err)
+	loaded, err := cases.Load(context.Background(), store.Key{District: "hoa-binh", Case: uuid.New()})
+	fmt.Println("exists:", loaded.Seq > 0, err)
 	// Output: exists: false <nil>
 }

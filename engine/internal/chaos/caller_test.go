@@ -84,14 +84,15 @@ func (n *node) next(ctx context.Context, r *rand.Rand) *request {
 
 // move fills in an event that the case offers.
 func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *request) bool {
-	row, err := store.Case(ctx, n.store, district, uuid.MustParse(id))
+	loaded, err := n.store.Load(ctx, []store.Key{record.CaseKey(district, id)})
 	if err != nil {
 		return false
 	}
-	c, _, err := record.DecodeCase(&row)
+	folded, err := record.Fold(&loaded[0])
 	if err != nil {
 		return false
 	}
+	c := folded.Case
 	rosters, err := signin.ReadOfficers(ctx, n.engine, district)
 	if err != nil {
 		return false

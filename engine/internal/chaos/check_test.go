@@ -66,7 +66,7 @@ func (s *storm) check(ctx context.Context) error {
 	return nil
 }
 
-// audit audits the store: every row must be the fold of its journal.
+// audit audits the store: every row must agree with the fold of its journal.
 func (s *storm) audit(ctx context.Context, st *postgres.Store, when string) {
 	v, err := audit.Store(ctx, st, nil)
 	if err != nil || !v.OK {

@@ -6,7 +6,7 @@ import (
 )
 
 // Retries is how often a change is tried again after another writer has changed the same case or register between
-// the read and the commit. Replacing a stale cached row does not count.
+// the read and the commit. Replacing a stale cached case does not count.
 const Retries = 64
 
 // ErrOvertaken is returned when other writers won more than Retries times in a row.

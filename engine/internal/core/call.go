@@ -29,8 +29,6 @@ const (
 	ChangeIgnoringClock
 	// Query reads cases as of the request's time, with everything that has fallen due by then.
 	Query
-	// CaseQuery is Query for a call about one case. It reads the row of each case at most once.
-	CaseQuery
 	// RegisterQuery is Query for a call that reads no case, and so need not compute what has fallen due.
 	RegisterQuery
 )
@@ -98,12 +96,10 @@ func (c *Call) prepare(ctx context.Context, mode Mode) error {
 	case Change:
 		return c.Districts.CheckClock(ctx)
 	case Query:
-		return c.becomeQuery(ctx, c.Store)
-	case CaseQuery:
-		return c.becomeQuery(ctx, snapshot.WithRowCache(c.Store))
+		return c.becomeQuery(ctx, c.Node.Cases.Reader())
 	case RegisterQuery:
 		if c.IsRewound() {
-			return c.becomeQuery(ctx, c.Store)
+			return c.becomeQuery(ctx, c.Node.Cases.Reader())
 		}
 	}
 	return nil

@@ -10,7 +10,7 @@
 //
 // A call has five parts, each in a package of its own. Each imports only those before it:
 //
-//   - snapshot shows districts and case rows as of the call's time, without rights. Call embeds it.
+//   - snapshot shows districts and cases as of the call's time, without rights. Call embeds it.
 //   - authz decides what the caller may do and see: call.Rights.
 //   - casereader reads one case with its journal and values: call.Read.
 //   - lookup finds what a number, key or name refers to: call.Find.

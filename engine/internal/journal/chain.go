@@ -57,7 +57,6 @@ var columnTitles = map[string]i18n.Text{
 	"command_id":    i18n.T("the command id"),
 	"district":      i18n.T("the district"),
 	"state":         i18n.T("the state"),
-	"doc":           i18n.T("the fingerprint of the case's status"),
 	"due_at":        i18n.T("the due date"),
 	"late_at":       i18n.T("the time from which it is overdue"),
 	"late":          i18n.T("the mark «settled late»"),

@@ -1,5 +1,7 @@
 package kv
 
+import "github.com/motcua/motcua/engine/store"
+
 // The first argument of each declaration is stored with every item, so it must never change.
 
 // The tables that describe a district.
@@ -28,7 +30,7 @@ var (
 	Draft = declare("draft", ToBackup, CaseByPrefix)
 	// Child holds the requests for child cases whose procedure the district does not run yet, under
 	// the id of the child.
-	Child = declare("child", ToAudit, Nobody)
+	Child = declare(store.DeferredChildKind, ToAudit, Nobody)
 	// Voided holds the time at which a case was recently voided, under the id of the case. It saves the
 	// check for duplicates from reading every case of a common name.
 	Voided = declare("voided", ToBackup, Nobody)

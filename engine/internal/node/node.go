@@ -94,7 +94,7 @@ type Node struct {
 // New returns a node that shares nothing with another. It starts nothing.
 func New(config Config) *Node {
 	n := &Node{Config: config}
-	n.build(false)
+	n.build(nil)
 	return n
 }
 
@@ -102,7 +102,7 @@ func New(config Config) *Node {
 // clock stands at the overlay's instant, and its messages between cases arrive at the instant they were sent.
 //
 // It shares n's procedures and directory. It shares n's registers too, unless isPast says that the overlay shows an
-// earlier time, when they were shorter. It has no attachments, no subscriptions and none of n's cached rows.
+// earlier time, when they were shorter. It has no attachments, no subscriptions and none of the cases that n wrote last.
 func (n *Node) Over(overlay *projection.Overlay, isPast bool) *Node {
 	derived := &Node{
 		Config:    Config{Store: overlay, Log: n.Log, LocalNow: n.LocalNow, Virtual: true, Lease: n.Lease},
@@ -112,7 +112,7 @@ func (n *Node) Over(overlay *projection.Overlay, isPast bool) *Node {
 	if !isPast {
 		derived.Registers = n.Registers
 	}
-	derived.build(true)
+	derived.build(n.Cases)
 	return derived
 }
 
@@ -122,7 +122,7 @@ func (n *Node) ForCopy(to store.Store) *Node {
 		Config:   Config{Store: to, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true},
 		Machines: n.Machines,
 	}
-	target.build(false)
+	target.build(nil)
 	return target
 }
 
@@ -140,8 +140,12 @@ func NewProjector(n *Node, until time.Time, isPast bool) *projection.Projector {
 }
 
 // build makes the parts that the node does not share with another; the shared ones are set already. [Node.Over] calls
-// it for a single query, so it must stay cheap. Over also sets instantDelivery; see [txn.Config].
-func (n *Node) build(instantDelivery bool) {
+// it for a single query, so it must stay cheap. below are then the cases of the node that is asked, and otherwise nil.
+func (n *Node) build(below *txn.Cases) {
+	// In a query, a message between cases arrives at the instant it was sent, so that no answer depends on when a
+	// scheduler ran.
+	instantDelivery := below != nil
+
 	if n.Machines == nil {
 		n.Machines = catalogue.New(n.Store)
 	}
@@ -194,6 +198,8 @@ func (n *Node) build(instantDelivery bool) {
 		LocalNow:        n.LocalNow,
 		InstantDelivery: instantDelivery,
 		OnCommit:        func(c txn.Committed) { n.Scheduler.NoteCommit(&c) },
+		OnDamage:        func(key store.Key) { n.Scheduler.NoteDamage(key) },
+		Below:           below,
 	})
 	n.Summaries = summary.New(n.Store, n.Machines, n.Cases)
 

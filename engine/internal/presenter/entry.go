@@ -80,9 +80,9 @@ func (c *Case) Entry(entry *casefile.Entry) view.Entry {
 		Effective: timeOrNull(entry.Effective),
 		HasReason: !entry.Reason.IsZero(),
 		Documents: documentNames(entry),
-		Lacks:     entry.Lacks,
-		Slips:     entry.Issued,
-		Cites:     entry.Cites,
+		Lacks:     slices.Clone(entry.Lacks), // copies, because caches share the entry
+		Slips:     slices.Clone(entry.Issued),
+		Cites:     slices.Clone(entry.Cites),
 		TakesBack: entry.TakesBack,
 		Officer:   entry.Officer,
 		Answer:    entry.Answer,

@@ -107,3 +107,12 @@ func RelativeKey(from store.Key, district, id string) (store.Key, error) {
 func EmptyCase(k store.Key) *casefile.Case {
 	return &casefile.Case{ID: k.Case.String(), District: k.District}
 }
+
+// KeysOf returns the keys of some rows.
+func KeysOf(rows []store.Row) []store.Key {
+	keys := make([]store.Key, len(rows))
+	for i := range rows {
+		keys[i] = KeyOf(&rows[i])
+	}
+	return keys
+}

@@ -5,7 +5,7 @@
 // It decides nothing and writes to no store.
 //
 //	rec, err := record.EncodeEntry(prev, &entry) // bytes, hash and indexed columns
-//	row, err := record.EncodeCase(c, rec.Hash)   // the cached fold
+//	folded, err := record.Fold(&loaded)          // the case that a stored journal describes
 package record
 
 import (
@@ -28,29 +28,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Codec is the first byte of Row.Doc and gives its format. The hash of the last entry and the
-// encoded case follow it.
-const Codec = byte(casefile.CaseCodecVersion)
-
-// IsOutdated reports whether Row.Doc has an older format. Such a case must be folded again from its
-// journal.
-func IsOutdated(row *store.Row) bool { return len(row.Doc) > 0 && row.Doc[0] < Codec }
-
-// EncodeCase returns the row of a case whose last entry has the hash head. It does not set Wake,
-// which is not part of the fold.
-func EncodeCase(c *casefile.Case, head [32]byte) (store.Row, error) {
-	doc := make([]byte, 0, 1024)
-	doc = append(doc, Codec)
-	doc = append(doc, head[:]...)
-	row := store.Row{
-		District: c.District,
-		Seq:      c.Seq,
-		At:       c.At,
-		Outcome:  string(c.Outcome),
-		Unit:     c.Holder.Unit,
-		Officer:  c.Holder.Officer,
-		Doc:      casefile.EncodeCase(doc, c),
-	}
+// RowOf returns the row of a case. It sets neither Number nor Wake, which are not part of the fold.
+func RowOf(c *casefile.Case) (store.Row, error) {
+	row := store.Row{District: c.District, Seq: c.Seq, At: c.At, Outcome: string(c.Outcome)}
 
 	var err error
 	row.Case, err = uuid.Parse(c.ID)
@@ -125,26 +105,6 @@ func timerLateAfter(timer *casefile.Timer, lastEntry time.Time) time.Time {
 		return lastEntry.Add(-calendar.Tick)
 	}
 	return timer.Due
-}
-
-// DecodeCase returns the case in a row of the current format, and the hash of its last entry. The
-// error is a *store.CorruptError.
-func DecodeCase(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
-	corrupt := func(cause error) error {
-		return &store.CorruptError{District: row.District, Case: row.Case, Why: journal.Unreadable(cause)}
-	}
-
-	const headerSize = 1 + len(head) // Codec and the hash
-	if len(row.Doc) <= headerSize || row.Doc[0] != Codec {
-		return nil, head, corrupt(fmt.Errorf("the row's document is too short, or its format is not version %d", Codec))
-	}
-
-	head = [32]byte(row.Doc[1:])
-	c, err = casefile.DecodeCase(row.Doc[headerSize:])
-	if err != nil {
-		return c, head, corrupt(err)
-	}
-	return c, head, nil
 }
 
 // EncodeEntry returns the record of an entry that follows the entry with the hash prev.

@@ -18,6 +18,11 @@ import (
 // work goes on.
 const LowestSummaryEdition = 9 << 40
 
+// ProvisionalEdition is the edition of the summary of a case whose journal is damaged. It is below
+// [LowestSummaryEdition], so every list reads the case and reports it, and every renewal tries its journal again. It is
+// the lowest of all editions, so the head of a district shows whether it has such a case.
+const ProvisionalEdition = 1
+
 // SummaryEdition returns the edition of a district's summaries. A corrected calendar raises it,
 // because it may refute findings.
 func SummaryEdition(state *register.State) int64 {

@@ -367,7 +367,7 @@ func (s *State) Series(opened time.Time, isConfidential bool) string {
 	code := cmp.Or(s.Timeline.At(opened).Code(), s.District)
 	series := code + toLocal(opened).Format("-060102-") + s.epochMark(opened, toLocal)
 	if isConfidential {
-		return strings.TrimSuffix(series, "-") + "M-"
+		return strings.TrimSuffix(series, "-") + "M-" // store.Number.IsConfidential looks for this
 	}
 	return series
 }

@@ -95,7 +95,7 @@ type Task func() (finish func() error)
 
 // StoredCase is all that a store has of one case.
 type StoredCase struct {
-	// Row is the stored state of the case, which the audit recomputes from Journal.
+	// Row is the index of the case, which the audit recomputes from Journal.
 	Row store.Row
 	// Journal has the entries of the case, sorted by seq.
 	Journal []store.Record

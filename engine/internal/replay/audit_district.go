@@ -420,6 +420,8 @@ func (a *audit) auditLogEntry(leaf *record.Leaf, wantPosition int64) error {
 		return a.entryDiscrepancy(leaf, i18n.T("its case row is missing"))
 	case leaf.Seq < 1: // no journal has it
 		return a.entryDiscrepancy(leaf, wrongPosition)
+	case leaf.Position != wantPosition && a.orphan != nil: // the case without a journal explains the gap
+		return a.orphan
 	case leaf.Position != wantPosition:
 		missing := leaf.Position - wantPosition
 		return a.entryDiscrepancy(leaf, i18n.T("entries missing immediately before it in the district's log: %d", missing))

@@ -66,7 +66,7 @@ func (ca *caseAudit) auditConsent(e *casefile.Entry) error {
 // readRequest returns the request for a child from its parent's journal, or nil.
 func (ca *caseAudit) readRequest(child *casefile.Opening) (*casefile.ChildRequest, error) {
 	parent := child.Parent
-	row, err := record.EncodeCase(&casefile.Case{ID: parent.Case, District: parent.District}, [32]byte{})
+	row, err := record.RowOf(&casefile.Case{ID: parent.Case, District: parent.District})
 	if err != nil {
 		return nil, ca.discrepancy(1, journal.Unreadable(err))
 	}

@@ -75,7 +75,7 @@ func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.Predecesso
 
 // feedPredecessor feeds past with the journal of a case up to the entry seq, if that case is in district.
 func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district, id string, seq int64) error {
-	row, err := record.EncodeCase(&casefile.Case{ID: id, District: district}, [32]byte{})
+	row, err := record.RowOf(&casefile.Case{ID: id, District: district})
 	if err != nil {
 		return ca.discrepancy(1, journal.Unreadable(err))
 	}

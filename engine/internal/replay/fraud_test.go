@@ -73,9 +73,14 @@ var frauds = []attack{
 		s.wantOnTime(1)
 		s.db.exec(s, "delete from @journal where seq = 2")
 		s.start(s.store)
-		_, err := report.For(s.engine.Operator()).Report(s.Context(), report.ReportQuery{})
-		if !errors.Is(err, engine.ErrCorrupt) {
-			s.Errorf("the report fails with %v, want ErrCorrupt", err)
+		doc, err := report.For(s.engine.Operator()).Report(s.Context(), report.ReportQuery{})
+		must(s, err)
+		if !errors.Is(doc.AsOf.Unsettled, engine.ErrCorrupt) {
+			s.Errorf("the report is unsettled by %v, want ErrCorrupt", doc.AsOf.Unsettled)
+		}
+		const named = "Incomplete: the data of ward-260302-0001, ward-260302-0002, ward-260302-0003 is damaged"
+		if text := render.Text(doc, i18n.EN); len(doc.AsOf.Damaged) != 3 || !strings.Contains(text, named) {
+			s.Errorf("the report names %+v as damaged, want all three cases:\n%s", doc.AsOf.Damaged, text)
 		}
 	}},
 	{"the totals are improved", func(s *scene) {
@@ -297,10 +302,12 @@ var frauds = []attack{
 // justUpgraded is a store whose summaries have not been renewed since an upgrade.
 type justUpgraded struct{ store.Store }
 
-func (s justUpgraded) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
-	all, err := s.Store.Cursors(ctx, districts...)
-	delete(all["ward"], "renewal-edition")
-	return all, err
+func (s justUpgraded) Districts(ctx context.Context, names ...string) ([]store.District, error) {
+	heads, err := s.Store.Districts(ctx, names...)
+	for i := range heads {
+		heads[i].Renewed = 0
+	}
+	return heads, err
 }
 
 // An audit cannot check the summaries of an older release, so even the overview of a long log does not show them.

@@ -49,10 +49,11 @@ func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward 
 	ctx, honest, w := t.Context(), beforeMigration(t), beforeMigration(t)
 	honest.play(step{"migrate", migrationTime, migrate})
 	key := uuid.MustParse(id("a"))
-	row, err := store.Case(ctx, w.store, "ward", key)
+	loaded, err := w.store.Load(ctx, []store.Key{{District: "ward", Case: key}})
 	must(t, err)
-	c, head, err := record.DecodeCase(&row)
+	folded, err := record.Fold(&loaded[0])
 	must(t, err)
+	row, c, head := loaded[0].Row, folded.Case, folded.Head
 	var e casefile.Entry
 	for rec, err := range honest.store.Journal(ctx, "ward", key, c.Seq) {
 		must(t, err)
@@ -66,12 +67,12 @@ func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward 
 	if casefile.Apply(c, &e) != nil {
 		c.Seq, c.At = e.Seq, e.At
 	}
-	change.Row, err = record.EncodeCase(c, rec.Hash)
+	change.Row, err = record.RowOf(c)
 	must(t, err)
 	after, err := store.Case(ctx, honest.store, "ward", key)
 	must(t, err)
 	change.Row.Number, change.Row.Wake = row.Number, after.Wake
-	private, err := honest.store.Private(ctx, "ward", key)
+	private, err := store.PrivateOf(ctx, honest.store, "ward", key)
 	must(t, err)
 	for _, p := range private {
 		if p.Seq == e.Seq {
@@ -173,11 +174,6 @@ func (s forger) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 			s.alter(&e)
 			x.Entries[0], err = record.EncodeEntry([32]byte{}, &e)
 			must(s.t, err)
-			var c casefile.Case
-			must(s.t, casefile.Apply(&c, &e))
-			row, err := record.EncodeCase(&c, x.Entries[0].Hash)
-			must(s.t, err)
-			x.Row.Doc = row.Doc
 		}
 	}
 	return s.Store.Commit(ctx, changes)

@@ -22,7 +22,7 @@ func TestASealedSampleStaysTheSameOrFails(t *testing.T) {
 	}{
 		{"delete from summary where " + late, false},
 		{"update summary set procedure = 'other' where " + late, false},
-		{"update cases set doc = (select doc from cases where number = 1) where " + late, false},
+		{"update cases set outcome = 'rejected' where " + late, false},
 		{"update cases set at = 1 where " + late, false},
 		{"update cases set number = 9 where " + late, true},
 		{"delete from cases where " + late, true},

@@ -352,7 +352,7 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 	//
 	// copySummaries has dealt with the summary cursor. The cursors of renewal are not copied here.
 	for reader, position := range log.cursors {
-		isOfEngine := reader == cursor.Delivery || reader == cursor.Correction
+		isOfEngine := reader == store.DeliveryCursor || reader == store.CorrectionCursor
 		isCopiedSubscription := subscription.IsCursor(reader) && !c.options.ForAudit
 		if !isOfEngine && !isCopiedSubscription {
 			continue
@@ -444,17 +444,17 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	// The audit reads from this cursor how much of the register the summaries claim to reflect. Another copy does
 	// without it, which makes the first node that works on it renew the summaries of the open cases.
 	if c.options.ForAudit {
-		if err := c.moveCursor(ctx, log.Name, cursor.RenewalEdition, log.cursors[cursor.RenewalEdition]); err != nil {
+		if err := c.moveCursor(ctx, log.Name, store.RenewalCursor, log.cursors[store.RenewalCursor]); err != nil {
 			return err
 		}
 	}
 
 	// If the cursor stays where the original's was, queries read the later cases themselves.
-	summarised := log.cursors[cursor.Summary]
+	summarised := log.cursors[store.SummaryCursor]
 	if isComplete && !c.options.ForAudit {
 		summarised = log.Log
 	}
-	return c.moveCursor(ctx, log.Name, cursor.Summary, summarised)
+	return c.moveCursor(ctx, log.Name, store.SummaryCursor, summarised)
 }
 
 // copyStoredSummaries copies those summaries of the original that fit the copy. It returns the cases whose summaries
@@ -497,7 +497,7 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 		}
 
 		// From 0 to 0 moves no cursor. copySummaries moves it once all summaries are stored.
-		if err := c.to.Store.Summarise(ctx, log.Name, cursor.Summary, 0, 0, kept); err != nil {
+		if err := c.to.Store.Summarise(ctx, log.Name, store.SummaryCursor, 0, 0, kept); err != nil {
 			return nil, err
 		}
 		if len(page) != copyPage {
@@ -543,7 +543,7 @@ func (c *copier) rebuildSummaries(
 		c.from.Log.WarnContext(ctx, "cannot summarise a case", "district", district, "error", failure)
 	}
 
-	if err := c.to.Store.Summarise(ctx, district, cursor.Summary, 0, 0, summaries); err != nil {
+	if err := c.to.Store.Summarise(ctx, district, store.SummaryCursor, 0, 0, summaries); err != nil {
 		return false, err
 	}
 	return failure == nil, nil

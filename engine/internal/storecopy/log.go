@@ -241,7 +241,7 @@ func (c *copier) prepareChange(
 	}
 
 	// The store returns the values of the whole case, but a change may only have those of its own entries.
-	values, err := c.from.Store.Private(ctx, log.Name, copied.id)
+	values, err := store.PrivateOf(ctx, c.from.Store, log.Name, copied.id)
 	if err != nil {
 		return store.Change{}, err
 	}
@@ -311,7 +311,7 @@ func (c *copier) rowAfter(ctx context.Context, district string, change *copiedCh
 		return store.Row{}, err
 	}
 
-	row, err := record.EncodeCase(folded.Case, folded.Stored().Head)
+	row, err := record.RowOf(folded.Case)
 	if err != nil {
 		return store.Row{}, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/node/epoch"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -399,11 +400,12 @@ func leave(ctx context.Context, n *node.Node, districts []string) error {
 		if n.Registers.HasLeft(ctx, name) { // as after a backup that failed
 			continue
 		}
-		for row, err := range store.All(ctx, n.Store, store.Query{District: name, Status: store.Open}) {
+		openCases := store.All(ctx, n.Store, store.Query{District: name, Status: store.Open})
+		for read, err := range n.Cases.Each(ctx, openCases) {
 			if err != nil {
 				return err
 			}
-			if err := checkUntied(&row, districts); err != nil {
+			if err := checkUntied(&read, districts); err != nil {
 				return err
 			}
 		}
@@ -420,12 +422,12 @@ func leave(ctx context.Context, n *node.Node, districts []string) error {
 
 // checkUntied returns a *TiedError if an open case has a parent, or a child that has not answered,
 // outside the districts that are leaving.
-func checkUntied(row *store.Row, leaving []string) error {
-	open, _, err := record.DecodeCase(row)
-	if err != nil {
-		return err
+func checkUntied(read *txn.Read, leaving []string) error {
+	if read.Err != nil { // nobody can tell whether a damaged case is tied
+		return read.Err
 	}
 
+	open := read.Case
 	tiedTo := []string{open.Parent.District}
 	for _, child := range open.Children {
 		if child.Outcome == "" {
@@ -436,7 +438,7 @@ func checkUntied(row *store.Row, leaving []string) error {
 	for _, district := range tiedTo {
 		// The district is "" for the parent of a case that has none.
 		if district != "" && !slices.Contains(leaving, district) {
-			return &TiedError{Number: row.Number.String(), Other: district}
+			return &TiedError{Number: read.Number.String(), Other: district}
 		}
 	}
 	return nil

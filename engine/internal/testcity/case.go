@@ -52,12 +52,12 @@ func (c *City) WardReport(query report.ReportQuery) report.DistrictReport {
 // Row returns a case as it is stored, without what is due but not written yet.
 func (c *City) Row(district, id string) *casefile.Case {
 	c.T.Helper()
-	row, err := store.Case(c.T.Context(), c.Store, district, uuid.MustParse(id))
+	loaded, err := c.Store.Load(c.T.Context(), []store.Key{record.CaseKey(district, id)})
 	Must(c.T, err)
 
-	written, _, err := record.DecodeCase(&row)
+	folded, err := record.Fold(&loaded[0])
 	Must(c.T, err)
-	return written
+	return folded.Case
 }
 
 // Rows returns all cases of a district as they are stored.
@@ -65,9 +65,7 @@ func (c *City) Rows(district string) (all []*casefile.Case) {
 	c.T.Helper()
 	for row, err := range store.All(c.T.Context(), c.Store, store.Query{District: district}) {
 		Must(c.T, err)
-		written, _, err := record.DecodeCase(&row)
-		Must(c.T, err)
-		all = append(all, written)
+		all = append(all, c.Row(district, row.Case.String()))
 	}
 	return all
 }

@@ -38,8 +38,6 @@ var commitChecks = []Check{
 		a.Row.Wake = hour(9)
 		a.Row.Follows = id(7)
 		b := change("d1", id(1), 1, 2, cmd(2))
-		b.Row.Unit = ""
-		b.Row.Officer = ""
 		b.Row.Outcome = "refused"
 		win(t, s, a)
 		win(t, s, b)
@@ -297,8 +295,8 @@ func checkPoison(t testing.TB, s store.Store) {
 
 // malformations are the ways to make an opening with two entries invalid.
 var malformations = map[string]func(*store.Change){
-	"a NUL in a text":                   func(c *store.Change) { c.Row.Officer = "a\x00b" },
-	"text that is not UTF-8":            func(c *store.Change) { c.Row.Unit = "\xff" },
+	"a NUL in a text":                   func(c *store.Change) { c.Row.Outcome = "a\x00b" },
+	"text that is not UTF-8":            func(c *store.Change) { c.Row.Outcome = "\xff" },
 	"a past of no case":                 func(c *store.Change) { c.Since = hour(1) },
 	"a gap in the sequence":             func(c *store.Change) { c.Entries[1].Seq = 9 },
 	"a row behind its entries":          func(c *store.Change) { c.Row.Seq = 1 },

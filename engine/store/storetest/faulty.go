@@ -243,9 +243,9 @@ func (s proxy) Journal(ctx context.Context, district string, id uuid.UUID, after
 	return stream(ctx, s.of(district), "Journal", s.inner.Journal(ctx, district, id, after))
 }
 
-func (s proxy) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
-	call := func() ([][]store.Record, error) { return s.inner.Journals(ctx, district, ids) }
-	return get(ctx, s.of(district), "Journals", call)
+func (s proxy) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	to := s.of(districtsOf(keys, func(k store.Key) string { return k.District })...)
+	return get(ctx, to, "Load", func() ([]store.Loaded, error) { return s.inner.Load(ctx, keys) })
 }
 
 func (s proxy) Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]store.Dependents, error) {
@@ -275,11 +275,6 @@ func (s proxy) Due(ctx context.Context, district string, after store.PageKey, no
 	return due, next, more, nil
 }
 
-func (s proxy) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	to := s.of(districtsOf(sweeps, func(w store.Sweep) string { return w.District })...)
-	return get(ctx, to, "NextSweeps", func() ([]time.Time, error) { return s.inner.NextSweeps(ctx, sweeps) })
-}
-
 func (s proxy) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
 	return do(ctx, s.of(district), "Append", func() error { return s.inner.Append(ctx, district, expect, records) })
 }
@@ -297,8 +292,8 @@ func (s proxy) ListDefinitions(ctx context.Context, after int) ([]store.Definiti
 	return get(ctx, s.of(), "ListDefinitions", call)
 }
 
-func (s proxy) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
-	call := func() ([]store.PrivateValue, error) { return s.inner.Private(ctx, district, id) }
+func (s proxy) Private(ctx context.Context, district string, ids []uuid.UUID) ([][]store.PrivateValue, error) {
+	call := func() ([][]store.PrivateValue, error) { return s.inner.Private(ctx, district, ids) }
 	return get(ctx, s.of(district), "Private", call)
 }
 

@@ -1,7 +1,6 @@
 package storetest
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"math/rand"
@@ -319,7 +318,7 @@ func (c *caller) recentChange() (store.Change, bool) {
 }
 
 // draw returns a change based on what the caller knows, or sometimes an earlier change again. Every
-// new change has a unique Doc.
+// new change has a unique Follows, which tells its row from that of a rival with the same Seq.
 func (c *caller) draw() store.Change {
 	// A change that is sent again imitates a retry, which may race with the first attempt.
 	if c.rnd.Intn(5) == 0 {
@@ -338,7 +337,7 @@ func (c *caller) draw() store.Change {
 	}
 
 	ch := change(key.District, key.Case, c.seen[key].Seq, 1+c.rnd.Intn(3), command)
-	ch.Row.Doc = fmt.Appendf(nil, "change %d", len(c.shared.sent))
+	ch.Row.Follows = id(linearCases + 1 + len(c.shared.sent))
 	c.shared.sent = append(c.shared.sent, ch)
 	return ch
 }
@@ -440,7 +439,7 @@ func sameEntry(a, b *store.Record) bool {
 }
 
 func sameRow(a, b *store.Row) bool {
-	return a.District == b.District && a.Case == b.Case && a.Seq == b.Seq && bytes.Equal(a.Doc, b.Doc)
+	return a.District == b.District && a.Case == b.Case && a.Seq == b.Seq && a.Follows == b.Follows
 }
 
 // caseModel is the sequential model of the ports Committer and Cases, partitioned by case.

@@ -94,7 +94,7 @@ func (f *buggyStore) one(ctx context.Context, c store.Change) (store.Outcome, er
 		return out[0], err
 	}
 	again := change(c.Row.District, c.Row.Case, row.Seq, len(c.Entries), c.Command())
-	again.Row.Doc = c.Row.Doc
+	again.Row.Follows = c.Row.Follows
 	if out, err = f.Store.Commit(ctx, []store.Change{again}); err == nil && out[0].Kind == store.Won {
 		out[0].Seq = c.Row.Seq
 	}

@@ -145,7 +145,7 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 		ch.Private = []store.PrivateValue{{Seq: ch.Row.Seq, Name: "name", Salt: []byte{1}, Value: []byte("Lan")}}
 	}
 	if rapid.IntRange(0, 19).Draw(rt, "malformed") == 0 {
-		ch.Row.Officer = "\x00"
+		ch.Row.Outcome = "\x00"
 	}
 	return ch
 }
@@ -160,7 +160,7 @@ func (d *modelDistrict) row(c uuid.UUID) (row store.Row) {
 
 // decide returns the outcome that a store must give a change, and applies the change to the model if it wins.
 func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
-	if ch.Row.Officer == "\x00" { // the only malformation that draw makes
+	if ch.Row.Outcome == "\x00" { // the only malformation that draw makes
 		return store.Outcome{Kind: store.Failed, Err: store.ErrInvalid}
 	}
 	// A change without a command id is not found here, because apply does not record uuid.Nil.
@@ -273,7 +273,7 @@ func (m *model) compare(r *rapid.T) {
 		var want []store.Row
 		for _, caseID := range district.ids() {
 			want = append(want, district.cases[caseID].row)
-			private, err := m.s.Private(ctx, name, caseID)
+			private, err := store.PrivateOf(ctx, m.s, name, caseID)
 			ok(t, err)
 			same(t, "private", private, district.cases[caseID].private)
 		}
@@ -283,7 +283,7 @@ func (m *model) compare(r *rapid.T) {
 		same(t, "rows", got, want)
 
 		// A store keeps a bound instead of the exact wake time, so the next sweep may come early.
-		next := nextSweep(t, m.s, name, store.PageKey{})
+		next := nextSweep(t, m.s, name)
 		for _, row := range want {
 			if row.Wake.IsZero() {
 				continue

@@ -31,7 +31,7 @@ var privateChecks = []Check{
 		win(t, s, b)
 		left := func(district string, want ...store.PrivateValue) {
 			t.Helper()
-			got, err := s.Private(ctx, district, id(1))
+			got, err := store.PrivateOf(ctx, s, district, id(1))
 			ok(t, err)
 			same(t, "private values", got, want)
 		}
@@ -61,7 +61,7 @@ var privateChecks = []Check{
 		stale.Private = []store.PrivateValue{{Seq: 1, Name: "name", Value: []byte("x")}}
 		wantKind(t, commit(t, s, stale)[0], store.Conflict)
 		for _, district := range []string{"d1", "nowhere"} {
-			got, err := s.Private(ctx, district, id(1))
+			got, err := store.PrivateOf(ctx, s, district, id(1))
 			ok(t, err)
 			same(t, "private values", got, nil)
 			n, err := s.Erase(ctx, district, uuid.New())

@@ -2,7 +2,6 @@ package storetest
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -78,20 +77,6 @@ var readChecks = []Check{
 			}
 		}
 		win(t, s, change("d1", id(1), n, 1, uuid.Nil)) // an abandoned stream must not block this
-	}},
-	{Name: "the journals of many cases are those of each", Run: func(t testing.TB, s store.Store) {
-		enrol(t, s, "d1", "d2")
-		win(t, s,
-			change("d1", id(1), 0, 2, uuid.Nil),
-			change("d1", id(2), 0, 1, cmd(1)),
-			change("d1", id(3), 0, 300, uuid.Nil),
-		)
-		win(t, s, change("d1", id(1), 2, 1, cmd(2)))
-		win(t, s, change("d2", id(4), 0, 1, uuid.Nil))
-
-		got, err := s.Journals(ctx, "d1", []uuid.UUID{id(3), id(4), id(1)})
-		ok(t, err)
-		same(t, "journals", got, [][]store.Record{journal(t, s, "d1", id(3)), nil, journal(t, s, "d1", id(1))})
 	}},
 	{Name: "the dependents of many cases are those of each", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
@@ -190,8 +175,6 @@ func checkList(t testing.TB, db store.Store) {
 	var rows []store.Row
 	for i := range 40 {
 		ch := change("d1", id(i), 0, 1, uuid.Nil)
-		ch.Row.Unit = fmt.Sprintf("u%d", i%5)
-		ch.Row.Officer = []string{"", "lan", "minh"}[i%3]
 		if i%4 == 0 {
 			ch.Row.Outcome = "granted"
 		}
@@ -268,7 +251,7 @@ var logChecks = []Check{
 	{Name: "a conflict, a replay and a failure leave no gap", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		bad := change("d1", id(8), 0, 1, cmd(8))
-		bad.Row.Officer = "\x00"
+		bad.Row.Outcome = "\x00"
 		for i := range 20 {
 			commit(t, s,
 				change("d1", id(1), 0, 3, cmd(1)),  // wins once, and then replays
@@ -335,7 +318,7 @@ var dueChecks = []Check{
 		next := func(want time.Time) {
 			t.Helper()
 			for range 10 { // a stale bound is corrected by sweeping at it
-				at := nextSweep(t, s, "d1", store.PageKey{})
+				at := nextSweep(t, s, "d1")
 				if at.Equal(want) {
 					return
 				}
@@ -359,29 +342,9 @@ var dueChecks = []Check{
 		next(hour(30))
 		setWake(t, s, "d1", 2, 1, time.Time{})
 		next(time.Time{})
-		if at := nextSweep(t, s, "nowhere", store.PageKey{}); !at.IsZero() {
+		if at := nextSweep(t, s, "nowhere"); !at.IsZero() {
 			t.Errorf("next bound %v of an unknown district", at)
 		}
-	}},
-	{Name: "the next bounds of several districts come in the order asked, each after its mark", Run: func(t testing.TB, s store.Store) {
-		enrol(t, s, "d1", "d2", "d3")
-		for i, d := range []string{"d1", "d2"} {
-			setWake(t, s, d, 1, 0, hour(int64(10+i)))
-			setWake(t, s, d, 2, 0, hour(int64(20+i)))
-		}
-		next, err := s.NextSweeps(ctx, []store.Sweep{
-			{District: "d2", After: store.PageKey{At: hour(11), Case: id(1)}},
-			{District: "nowhere"},
-			{District: "d1"},
-			{District: "d3"},
-			{District: "d1", After: store.PageKey{At: hour(10), Case: id(0)}},
-			{District: "d1", After: store.PageKey{At: hour(20), Case: id(2)}},
-		})
-		ok(t, err)
-		same(t, "next bounds", next, []time.Time{hour(21), {}, hour(10), {}, hour(10), {}})
-		none, err := s.NextSweeps(ctx, nil)
-		ok(t, err)
-		same(t, "next bounds", len(none), 0)
 	}},
 	{Name: "a wake at or before its own entry is due at once", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
@@ -390,15 +353,15 @@ var dueChecks = []Check{
 	}},
 }
 
-// nextSweep returns the next sweep bound of one district.
-func nextSweep(t testing.TB, s store.Store, district string, after store.PageKey) time.Time {
+// nextSweep returns the next sweep bound of a district, or zero if there is no such district.
+func nextSweep(t testing.TB, s store.Store, district string) time.Time {
 	t.Helper()
-	next, err := s.NextSweeps(ctx, []store.Sweep{{District: district, After: after}})
+	heads, err := s.Districts(ctx, district)
 	ok(t, err)
-	if len(next) != 1 {
-		t.Fatalf("%d answers about one sweep", len(next))
+	if len(heads) == 0 {
+		return time.Time{}
 	}
-	return next[0]
+	return heads[0].NextSweep
 }
 
 // setWake commits one entry on case n and sets its wake time.

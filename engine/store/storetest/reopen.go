@@ -39,7 +39,7 @@ func checkReopen(t *testing.T, db store.Store, reopen func(testing.TB, store.Sto
 	same(t, "log", collect(t, db.Log(ctx, "d1", 0)), asStored(&first, 1))
 	same(t, "register", collect(t, db.Register(ctx, "d1", 0)), []store.RegisterRecord{record(1, start)})
 
-	private, err := db.Private(ctx, "d1", id(1))
+	private, err := store.PrivateOf(ctx, db, "d1", id(1))
 	ok(t, err)
 	same(t, "private", private, first.Private)
 	kept, err := db.Secret(ctx, "d1")

@@ -8,9 +8,12 @@ import (
 	"go/token"
 	"io/fs"
 	"maps"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/store"
 )
@@ -120,28 +123,27 @@ func withMigration(release fstest.MapFS, statements string) fstest.MapFS {
 
 // Statements returns the SQL statements of a store by name, with white space collapsed. They are
 // the constants in the given Go files whose names begin with "sql" or "SQL". A statement may be
-// concatenated from constants that were declared before it.
+// concatenated from other constants of those files.
 func Statements(t *testing.T, files ...string) map[string]string {
 	t.Helper()
-	constants := map[string]string{}
-	statements := map[string]string{}
+	constants := map[string]ast.Expr{}
 	for _, path := range files {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
 		ok(t, err)
 
 		for node := range ast.Preorder(file) {
-			// This matches a variable as well as a constant, and the code below requires it to have a value.
+			// This matches a variable as well as a constant.
 			spec, isValue := node.(*ast.ValueSpec)
-			if !isValue {
-				continue
+			if isValue && len(spec.Values) > 0 {
+				constants[spec.Names[0].Name] = spec.Values[0]
 			}
+		}
+	}
 
-			name := spec.Names[0].Name
-			text := concatenate(spec.Values[0], constants)
-			constants[name] = text
-			if strings.HasPrefix(strings.ToLower(name), "sql") {
-				statements[name] = strings.Join(strings.Fields(text), " ")
-			}
+	statements := map[string]string{}
+	for name, expr := range constants {
+		if strings.HasPrefix(strings.ToLower(name), "sql") {
+			statements[name] = strings.Join(strings.Fields(concatenate(t, expr, constants)), " ")
 		}
 	}
 
@@ -152,16 +154,53 @@ func Statements(t *testing.T, files ...string) map[string]string {
 	return statements
 }
 
-// concatenate returns the value of an expression that joins raw string literals and the given constants.
-func concatenate(expr ast.Expr, constants map[string]string) string {
-	var text strings.Builder
-	for part := range ast.Preorder(expr) {
-		switch part := part.(type) {
-		case *ast.BasicLit:
-			text.WriteString(strings.Trim(part.Value, "`"))
-		case *ast.Ident:
-			text.WriteString(constants[part.Name])
+// concatenate returns the value of an expression that joins string literals and the given constants. It fails on
+// anything else, because a test would otherwise check a statement with a part missing.
+func concatenate(t *testing.T, expr ast.Expr, constants map[string]ast.Expr) string {
+	t.Helper()
+	switch expr := expr.(type) {
+	case *ast.BasicLit:
+		text, err := strconv.Unquote(expr.Value)
+		ok(t, err)
+		return text
+	case *ast.BinaryExpr:
+		return concatenate(t, expr.X, constants) + concatenate(t, expr.Y, constants)
+	case *ast.SelectorExpr:
+		return concatenate(t, expr.Sel, constants)
+	case *ast.Ident:
+		if value, isKnown := constants[expr.Name]; isKnown {
+			return concatenate(t, value, constants)
 		}
 	}
-	return text.String()
+
+	t.Fatalf("a statement uses %v, which is no constant of the given files", expr)
+	return ""
+}
+
+// DamageIsContained writes two cases to an empty SQL store, and lets damage alter a row of one. Load and Districts must
+// go on working, and the head must still show the work of the other case. It returns the damaged case as it is loaded.
+func DamageIsContained(t *testing.T, s store.Store, damage func(id uuid.UUID)) store.Loaded {
+	t.Helper()
+	enrol(t, s, "d1", "d2")
+	for n := 1; n <= 2; n++ {
+		setWake(t, s, "d1", n, 0, hour(int64(10*n)))
+		setRenewal(t, s, "d1", n, 1, hour(int64(10*n)))
+	}
+	keys := store.Keys("d1", []uuid.UUID{id(1), id(2)})
+	before, err := s.Load(ctx, keys)
+	ok(t, err)
+
+	damage(id(1))
+
+	after, err := s.Load(ctx, keys)
+	ok(t, err)
+	same(t, "the other case", after[1], before[1])
+
+	heads, err := s.Districts(ctx)
+	ok(t, err)
+	wantHeads(t, s, heads...)
+	if !heads[0].MayHaveDue(hour(20)) || !heads[0].HasOutdated(1, hour(20)) {
+		t.Errorf("the head hides the work of the other case: %+v", heads[0])
+	}
+	return after[0]
 }

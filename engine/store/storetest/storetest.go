@@ -106,7 +106,7 @@ func Checks() []Check {
 	return slices.Concat(
 		commitChecks, replayChecks, batchChecks, readChecks, listChecks, registerChecks, dueChecks, logChecks,
 		privateChecks, itemChecks, definitionChecks, cursorChecks, summaryChecks, numberChecks, leaseChecks,
-		clockChecks, raceChecks, modelChecks,
+		loadChecks, headChecks, clockChecks, raceChecks, modelChecks,
 	)
 }
 
@@ -136,6 +136,11 @@ func Run(t *testing.T, open Open, can Capabilities) {
 			s := open(t, false)
 			t.Cleanup(func() { _ = s.Close() })
 			checkCorrupt(t, s, can.Corrupt)
+		})
+		t.Run("an altered entry fails the loading of no other case", func(t *testing.T) {
+			s := open(t, false)
+			t.Cleanup(func() { _ = s.Close() })
+			checkLoadOfCorrupt(t, s, can.Corrupt)
 		})
 	}
 }
@@ -199,8 +204,6 @@ func cmd(n int) uuid.UUID {
 
 // change returns a change with k entries for a case at seq expect, in a district with one register
 // record. The last entry carries the command id, if there is one.
-//
-//i18n:keep sample
 func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID) store.Change {
 	ch := store.Change{Expect: expect, Register: 1}
 	if expect > 0 { // an opening has no previous entry, so its Since must be zero
@@ -217,10 +220,7 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 	}
 
 	last := ch.Entries[k-1]
-	ch.Row = store.Row{
-		District: district, Case: c, Seq: last.Seq, At: hour(last.Seq), Unit: "một-cửa", Officer: "lan",
-		Doc: []byte(fmt.Sprintf("document of %s at %d", c, last.Seq)),
-	}
+	ch.Row = store.Row{District: district, Case: c, Seq: last.Seq, At: hour(last.Seq)}
 	return ch
 }
 

@@ -297,7 +297,6 @@ func fillerCase(logLength, entries int64, at time.Time) store.Change {
 		Seq:      entries,
 		At:       at,
 		Outcome:  "done",
-		Doc:      []byte{0},
 		Number:   store.Number{Series: "filler.", Count: logLength + 1},
 	}}
 	for seq := int64(1); seq <= entries; seq++ {

@@ -64,7 +64,7 @@ func loadCeiling(ctx context.Context, db *sql.DB, table string, counter *writeCo
 	return c, rows.Err()
 }
 
-// run measures one round. Its rows have the sizes that the engine has written since the last round.
+// run measures one round. Its entries have the size that the engine has written since the last round.
 func (c *ceiling) run(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
 	if rows, entry, ok := c.counter.typicalMove(); ok {
 		c.rows = rows

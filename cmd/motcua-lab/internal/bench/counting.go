@@ -15,7 +15,7 @@ type writeCounter struct {
 	commits, rows int64
 	moved         [2]store.Row // the latest rows with an even and an odd sequence number
 	entry         store.Record // the latest entry of a move
-	docs, entries average
+	entries       average
 }
 
 type average struct{ sum, n int }
@@ -41,7 +41,6 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 			continue
 		}
 		latest[change.Row.Seq%2] = change
-		t.docs.add(len(change.Row.Doc))
 		for j := range change.Entries {
 			t.entries.add(len(change.Entries[j].Bytes))
 		}
@@ -53,7 +52,6 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 			continue
 		}
 		t.moved[i] = change.Row
-		t.moved[i].Doc = bytes.Clone(change.Row.Doc)
 		t.entry = change.Entries[0]
 		t.entry.Bytes = bytes.Clone(change.Entries[0].Bytes)
 	}
@@ -74,7 +72,7 @@ func (t *writeCounter) totals() (commits, rows int64) {
 	return t.commits, t.rows
 }
 
-// typicalMove returns the two rows that a moved case alternates between, and an entry, resized to the averages since
+// typicalMove returns the two rows that a moved case alternates between, and an entry, resized to the average since
 // its last successful call. It returns false until both rows have been seen.
 func (t *writeCounter) typicalMove() (rows [2]store.Row, entry store.Record, ok bool) {
 	t.mu.Lock()
@@ -84,14 +82,10 @@ func (t *writeCounter) typicalMove() (rows [2]store.Row, entry store.Record, ok 
 	}
 
 	rows = t.moved
-	for i := range rows {
-		rows[i].Doc = resize(rows[i].Doc, t.docs.sum/t.docs.n)
-	}
 	entry = t.entry
 	entry.Bytes = resize(entry.Bytes, t.entries.sum/t.entries.n)
 
 	t.moved = [2]store.Row{}
-	t.docs = average{}
 	t.entries = average{}
 	return rows, entry, true
 }

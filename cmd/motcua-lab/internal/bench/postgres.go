@@ -193,10 +193,10 @@ insert into motcua_ceiling.journal select j.* from motcua.journal j join motcua.
 analyze motcua_ceiling.cases; analyze motcua_ceiling.journal;`
 
 const pgMove = `with c as (
-		update motcua_ceiling.cases set seq = $4, at = $5, outcome = $6, unit = $7, officer = $8, wake_at = $9, doc = $10
+		update motcua_ceiling.cases set seq = $4, at = $5, outcome = $6, wake_at = $7
 		where district_id = $1 and case_id = $2 and seq = $3 returning district_id, case_id)
 	insert into motcua_ceiling.journal (district_id, case_id, seq, position, command_id, hash, bytes)
-	select district_id, case_id, $4, $11, $12, $13, $14 from c`
+	select district_id, case_id, $4, $8, $9, $10, $11 from c`
 
 // newCeiling copies the cases of the districts into the schema motcua_ceiling, and returns a ceiling that moves the
 // copies, with one connection for each caller.
@@ -235,7 +235,7 @@ func connectPostgres(ctx context.Context, db *sql.DB, c *ceiling) (write ceiling
 		move := c.nextMove(k)
 		return checkMoved(stmt.ExecContext(ctx,
 			k.district, k.id, k.seq,
-			k.seq+1, move.at, move.row.Outcome, move.row.Unit, move.row.Officer, move.wake, move.row.Doc,
+			k.seq+1, move.at, move.row.Outcome, move.wake,
 			move.position, move.command, move.hash[:], c.entry.Bytes))
 	}
 

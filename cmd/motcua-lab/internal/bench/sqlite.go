@@ -145,8 +145,8 @@ func (w *sqliteWriter) prepare(ctx context.Context, districts []string) error {
 		return err
 	}
 
-	w.update, err = w.db.PrepareContext(ctx, `update ceiling_cases set seq = ?4, at = ?5, outcome = ?8, unit = ?9, officer = ?10,
-		wake_at = ?6, doc = ?7 where district_id = ?1 and case_id = ?2 and seq = ?3`)
+	w.update, err = w.db.PrepareContext(ctx, `update ceiling_cases set seq = ?4, at = ?5, wake_at = ?6, outcome = ?7
+		where district_id = ?1 and case_id = ?2 and seq = ?3`)
 	if err != nil {
 		return err
 	}
@@ -194,7 +194,7 @@ func (w *sqliteWriter) write(ctx context.Context, k *ceilingCase) error {
 	defer func() { _ = tx.Rollback() }() // does nothing after a commit
 
 	err = checkMoved(tx.StmtContext(ctx, w.update).ExecContext(ctx, k.district, k.id[:], k.seq, k.seq+1,
-		move.at.UnixMicro(), move.wake.UnixMicro(), move.row.Doc, move.row.Outcome, move.row.Unit, move.row.Officer))
+		move.at.UnixMicro(), move.wake.UnixMicro(), move.row.Outcome))
 	if err != nil {
 		return err
 	}

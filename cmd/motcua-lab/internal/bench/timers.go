@@ -90,7 +90,7 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 	if err := db.vacuum(ctx); err != nil {
 		return result, err
 	}
-	if result.EmptyBefore, err = emptySweep(ctx, st, districts, time.Time{}); err != nil {
+	if result.EmptyBefore, err = emptySweep(ctx, st, districts); err != nil {
 		return result, err
 	}
 
@@ -103,7 +103,7 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 	result.PerSecond = float64(opts.Storm) / result.Seconds
 	steps.step()
 
-	if result.EmptyAfter, err = emptySweepLater(ctx, eng, st, districts, &clock); err != nil {
+	if result.EmptyAfter, err = emptySweep(ctx, st, districts); err != nil {
 		return result, err
 	}
 	if result.Round, err = medianMillis(func() error { return eng.RunOnce(ctx) }); err != nil {
@@ -126,7 +126,7 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		return result, err
 	}
 
-	millis, err := emptySweepLater(ctx, eng, st, districts, &clock)
+	millis, err := emptySweep(ctx, st, districts)
 	if hasSnapshot {
 		result.EmptyHeld = &millis
 	}
@@ -152,28 +152,10 @@ func loadTimerDistricts(ctx context.Context, eng *engine.Engine) (names []string
 	return names, nil
 }
 
-// sweepOverlap is how far a sweep reaches back before the previous one.
-const sweepOverlap = 10 * time.Minute
-
-// emptySweepLater advances the clock until the fired timers are outside the overlap, and then times an empty sweep.
-func emptySweepLater(
-	ctx context.Context, eng *engine.Engine, st store.Store, districts []string, clock *atomic.Int64,
-) (float64, error) {
-	nowMicros := clock.Add((2 * sweepOverlap).Microseconds())
-	if err := eng.RunOnce(ctx); err != nil {
-		return 0, err
-	}
-	return emptySweep(ctx, st, districts, time.UnixMicro(nowMicros).UTC().Add(-sweepOverlap))
-}
-
-// emptySweep times a sweep that finds nothing after an instant.
-func emptySweep(ctx context.Context, s store.Store, districts []string, after time.Time) (float64, error) {
-	sweeps := make([]store.Sweep, len(districts))
-	for i, d := range districts {
-		sweeps[i] = store.Sweep{District: d, After: store.PageKey{At: after}}
-	}
+// emptySweep times a sweep that finds nothing, which only reads the heads of the districts.
+func emptySweep(ctx context.Context, s store.Store, districts []string) (float64, error) {
 	return medianMillis(func() error {
-		_, err := s.NextSweeps(ctx, sweeps)
+		_, err := s.Districts(ctx, districts...)
 		return err
 	})
 }

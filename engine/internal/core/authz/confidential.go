@@ -145,11 +145,47 @@ func (c *Checker) Hides(ctx context.Context, key store.Key) (bool, error) {
 	return c.IsHidden(ctx, stored.Machine, stored.Case)
 }
 
+// HidesMention is Hides for a case that a response only mentions, and whose damage must not fail it. A damaged case is
+// hidden unless [Checker.NumberOfDamaged] would name it.
+func (c *Checker) HidesMention(ctx context.Context, key store.Key) (bool, error) {
+	isHidden, err := c.Hides(ctx, key)
+	if !errors.Is(err, errs.ErrCorrupt) {
+		return isHidden, err
+	}
+
+	number, err := c.NumberOfDamaged(ctx, auth.OpCaseShow, key)
+	return number == "", err
+}
+
+// NumberOfDamaged returns the number of a damaged case, or "" if the caller may not learn it. Nobody can tell who may
+// see that case, so the caller needs a right for all cases of its district, and the case must not be confidential.
+func (c *Checker) NumberOfDamaged(ctx context.Context, op auth.Operation, key store.Key) (string, error) {
+	reach, err := c.Reach(ctx, op, key.District)
+	if err != nil {
+		return "", err
+	}
+	if reach < auth.ReachDistrict || c.Who.Service != nil { // a service sees only its own cases
+		return "", nil
+	}
+
+	rows, err := c.Store.Rows(ctx, []store.Key{key})
+	if errors.Is(err, store.ErrCorrupt) { // the row is damaged too
+		return "", nil
+	}
+	if err != nil {
+		return "", errmap.Wrap(err)
+	}
+	if rows[0].Number.IsConfidential() {
+		return "", nil
+	}
+	return rows[0].Number.String(), nil
+}
+
 // WithoutHidden returns the items whose cases are not hidden from the caller. It reuses the slice.
 func WithoutHidden[T any](ctx context.Context, c *Checker, items []T, key func(*T) store.Key) ([]T, error) {
 	shown := items[:0]
 	for i := range items {
-		isHidden, err := c.Hides(ctx, key(&items[i]))
+		isHidden, err := c.HidesMention(ctx, key(&items[i]))
 		if err != nil {
 			return nil, err
 		}

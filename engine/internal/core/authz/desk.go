@@ -139,16 +139,12 @@ func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, key store.Ke
 	}
 
 	// A missing or damaged case gets the same denial as any other, so that the caller cannot learn which exist.
-	rows, err := c.Today.Node.Cases.Rows(ctx, []store.Key{key})
+	stored, err := c.Today.Node.Cases.ReadCase(ctx, key)
+	if errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
+		return denial
+	}
 	if err != nil {
 		return errmap.Wrap(err)
-	}
-	if rows[0].Seq == 0 {
-		return denial
-	}
-	stored, err := c.Today.DecodeRow(ctx, &rows[0])
-	if err != nil {
-		return denial
 	}
 
 	tookIn, err := c.TookIn(ctx, stored.Machine, stored.Case)

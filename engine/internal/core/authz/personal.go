@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -85,13 +86,22 @@ func (c *Checker) accessOf(
 	if err != nil {
 		return casefile.NoAccess, err
 	}
-	now, err := today.Now(ctx)
+	now, err := c.now(ctx)
 	if err != nil {
 		return casefile.NoAccess, err
 	}
 
 	// Another node's clock may be ahead. A case is not judged by an organisation older than its latest entry.
 	return casefile.AccessOf(m, reg.Timeline, file, officer, calendar.Later(now, file.At)), nil
+}
+
+// now returns the present time. A query about the present has read it already, and a virtual clock would cost it a
+// read of the store for each case.
+func (c *Checker) now(ctx context.Context) (time.Time, error) {
+	if c.IsQuery() && !c.IsPast {
+		return c.At, nil
+	}
+	return c.Today.Now(ctx)
 }
 
 // MayReadExternalCase is MayRead for an external case. Lists name the units that held it and the officer who holds

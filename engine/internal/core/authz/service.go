@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // checkService returns ErrDenied unless the caller's service may act for whom it names. A service that names both an
@@ -190,7 +191,7 @@ func (c *Checker) isApplicants(ctx context.Context, file *casefile.Case) (bool, 
 		break // only the first entry is needed
 	}
 
-	private, err := c.Store.Private(ctx, key.District, key.Case)
+	private, err := store.PrivateOf(ctx, c.Store, key.District, key.Case)
 	if err != nil {
 		return false, errmap.Wrap(err)
 	}

@@ -47,6 +47,10 @@ func (r *Reader) addPartsFrom(
 	if errors.Is(err, errs.ErrNotFound) { // it has not been opened yet
 		return nil
 	}
+	if errors.Is(err, errs.ErrCorrupt) {
+		root.HasUnreadParts = true
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -56,7 +60,7 @@ func (r *Reader) addPartsFrom(
 		return nil
 	}
 
-	// The journal is read only if the row cannot rule the case out.
+	// The history is built only if the state of the case cannot rule it out.
 	if presenter.MayNeedApplicant(stored.Case) {
 		part, err := r.Case(ctx, key)
 		if err != nil {

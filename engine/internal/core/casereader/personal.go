@@ -3,11 +3,14 @@ package casereader
 import (
 	"context"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -35,12 +38,40 @@ func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 	}
 
 	key := record.CaseKey(c.File.District, c.File.ID)
-	c.Private, err = r.Store.Private(ctx, key.District, key.Case)
+	c.Private, err = store.PrivateOf(ctx, r.Store, key.District, key.Case)
 	c.IsReadable = err == nil
 	if len(c.Private) > 0 {
 		r.logPersonalRead(ctx, key.District, c.File.ID, access)
 	}
 	return errmap.Wrap(err)
+}
+
+// LoadPrivate reads the private values of those of some cases that the caller may read, with one read for each district.
+// A query keeps them, so that [Reader.AddPrivate] costs nothing afterwards. It gives the caller no value, and so logs no
+// look. The cases must be distinct. Outside a query it does nothing.
+func (r *Reader) LoadPrivate(ctx context.Context, page []*presenter.Case) error {
+	if !r.IsQuery() {
+		return nil
+	}
+
+	readable := map[string][]uuid.UUID{}
+	for _, c := range page {
+		mayRead, err := r.rights.MayRead(ctx, c.Machine, c.File)
+		if err != nil {
+			return err
+		}
+		if mayRead {
+			key := record.CaseKey(c.File.District, c.File.ID)
+			readable[key.District] = append(readable[key.District], key.Case)
+		}
+	}
+
+	for district, ids := range readable {
+		if _, err := r.Store.Private(ctx, district, ids); err != nil {
+			return errmap.Wrap(err)
+		}
+	}
+	return nil
 }
 
 // RequirePrivate is AddPrivate for a response that is useless without the personal values. It returns ErrDenied if the

@@ -89,7 +89,7 @@ func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former 
 	}
 
 	entries := c.Entries
-	if entries == nil { // the case was described from its row alone, as by DescribeFully
+	if entries == nil { // the case was described without its entries, as by DescribeFully
 		journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 		if err != nil {
 			return nil, err

@@ -1,17 +1,76 @@
 package casereader
 
 import (
+	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/node/summary"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // OpenQuestions returns the findings of a case that wait for an answer: those that have none, and those whose answer
 // a leader has returned. The case must have its history.
-func OpenQuestions(c *presenter.Case) []casefile.Question {
-	found := c.Found()
+//
+// Running the detectors over a long journal costs more than all the other cases of a work list. So the node remembers
+// what a query has found in one, until the case, its register or the time could change that.
+func (r *Reader) OpenQuestions(c *presenter.Case) []casefile.Question {
+	if !r.IsQuery() || len(c.Entries) < txn.MinLongJournal {
+		return openQuestions(c, c.Found())
+	}
+
+	remembered := cache.Shared[store.Key, *longCaseQuestions](&r.Today.Node.Caches)
+	key := record.CaseKey(c.File.District, c.File.ID)
+	known, isKnown := remembered.Get(key)
+	if !isKnown || !known.holdFor(c) {
+		known = findQuestions(c)
+		remembered.Put(key, known)
+	}
+	return slices.Clone(known.open)
+}
+
+// longCaseQuestions are the open questions of a case with a long journal, with all that they depend on.
+type longCaseQuestions struct {
+	open []casefile.Question
+
+	head        [32]byte
+	register    *register.State
+	replacement finding.Replacement
+	period      store.TimeRange // in which time alone does not change them
+}
+
+func findQuestions(c *presenter.Case) *longCaseQuestions {
+	found, nextChange := finding.FindWithNext(c.Register, c.History)
+	if c.Replacement != finding.NotReplaced {
+		found = finding.Replaced(found)
+	}
+
+	// As with summaries, a limit bounds the harm of a detector that fails to say when it could fire.
+	now := c.History.Until
+	until := calendar.Sooner(nextChange, now.Add(summary.RenewalInterval))
+	return &longCaseQuestions{
+		open:        openQuestions(c, found),
+		head:        c.Head,
+		register:    c.Register,
+		replacement: c.Replacement,
+		period:      store.TimeRange{From: now, Until: until},
+	}
+}
+
+func (q *longCaseQuestions) holdFor(c *presenter.Case) bool {
+	isSameCase := q.head == c.Head && q.replacement == c.Replacement
+	return isSameCase && q.register == c.Register && q.period.Contains(c.History.Until)
+}
+
+// openQuestions is [Reader.OpenQuestions] for the findings of a case.
+func openQuestions(c *presenter.Case, found []finding.Finding) []casefile.Question {
 	standing := finding.AnswerEntries(c.History)
 	returned := answersToRewrite(c.History)
 

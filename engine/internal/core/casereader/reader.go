@@ -3,6 +3,7 @@ package casereader
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -42,6 +43,27 @@ func (r *Reader) Case(ctx context.Context, key store.Key) (*presenter.Case, erro
 	return c, r.AddJournal(ctx, c)
 }
 
+// Cases is [Reader.Case] for a page of distinct cases, which a query loads together.
+func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
+	if err := r.ProjectCases(ctx, page...); err != nil {
+		return nil, err
+	}
+	// Projecting skips the cases that are up to date already, which the query may no longer keep.
+	if err := r.LoadWithRelatives(ctx, page); err != nil {
+		return nil, err
+	}
+
+	cases := make([]*presenter.Case, len(page))
+	for i, key := range page {
+		c, err := r.Case(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		cases[i] = c
+	}
+	return cases, nil
+}
+
 // Describe prepares a case for its summary.
 func (r *Reader) Describe(ctx context.Context, stored txn.StoredCase) (*presenter.Case, error) {
 	district, err := r.DistrictOfCase(ctx, stored.Case)
@@ -65,24 +87,23 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 	return c, r.AddProcedure(ctx, c)
 }
 
-// AddEntries adds the entries of a case, redacted for a receiving desk, and its procedure. The case becomes the fold of
-// the journal, which unlike its row knows whether the last move can be taken back. After an error, c may hold just a
-// part of the journal, and must not be shown.
+// AddEntries adds the entries of a case, redacted for a receiving desk, and its procedure. In a query they come from the
+// journal that the case was folded from. Any other call reads the journal again, and the case becomes its fold.
 func (r *Reader) AddEntries(ctx context.Context, c *presenter.Case) (err error) {
-	migrationsInRow := len(c.File.Former)
 	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
-	c.Entries = journal.Entries
-	c.File = journal.Case
-	c.Head = journal.Head
 	if err != nil {
 		return errmap.Wrap(err)
 	}
+	migrationsBefore := len(c.File.Former)
+	c.Entries = journal.Entries
+	c.File = journal.Case
+	c.Head = journal.Head
 	if err := r.hideOriginals(ctx, c); err != nil {
 		return err
 	}
 
-	// If the case has migrated since its row was read, its machine and definition are out of date.
-	if len(c.File.Former) != migrationsInRow {
+	// If the case has migrated since it was read, its machine and definition are out of date.
+	if len(c.File.Former) != migrationsBefore {
 		c.Definition = nil
 		c.Machine, err = r.Node.Machines.Of(ctx, c.File)
 		if err != nil {
@@ -104,9 +125,13 @@ func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
 		return nil
 	}
 
+	// Caches share the entries and their corrections, so only copies are changed.
+	c.Entries = slices.Clone(c.Entries)
 	for i := range c.Entries {
 		if correction := c.Entries[i].Correction; correction != nil && correction.DuplicateOf != "" {
-			correction.DuplicateOf = "…"
+			redacted := *correction
+			redacted.DuplicateOf = "…"
+			c.Entries[i].Correction = &redacted
 		}
 	}
 	return nil
@@ -119,7 +144,7 @@ func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) 
 	}
 
 	c.Replacement, err = r.Node.Cases.ReplacementOf(ctx, c.Register, c.File)
-	if err != nil {
+	if err != nil && !errors.Is(err, store.ErrCorrupt) { // a damaged follower replaces nothing
 		return errmap.Wrap(err)
 	}
 
@@ -140,7 +165,7 @@ func (r *Reader) Inherited(ctx context.Context, c *presenter.Case) (*view.Inheri
 		return nil, errmap.Wrap(err)
 	}
 
-	// The journal may have grown since the row was read. The min is a safeguard against a shorter one.
+	// The journal may have grown since the case was read. The min is a safeguard against a shorter one.
 	entries := journal.Entries[:min(int(c.File.Seq), len(journal.Entries))]
 
 	former, err := r.Node.Machines.Former(ctx, c.File)
@@ -199,6 +224,8 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		doc.Zone, _ = r.Zone(ctx, district)
 	}
 
-	doc.Unsettled = r.ProjectionError()
+	var damage error
+	doc.Damaged, damage = r.DamagedCases()
+	doc.Unsettled = errors.Join(r.ProjectionError(), damage)
 	return doc, nil
 }

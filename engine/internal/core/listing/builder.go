@@ -2,6 +2,7 @@ package listing
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -217,12 +219,15 @@ func (b *builder) collectNamed(ctx context.Context, district string) error {
 // collectProjected is collectByID for a list that has not projected the whole district. It first brings each case up
 // to the time of the query.
 func (b *builder) collectProjected(ctx context.Context, district string, ids []uuid.UUID) error {
-	for _, id := range ids {
-		if err := b.ProjectCase(ctx, store.Key{District: district, Case: id}); err != nil {
+	for page := range slices.Chunk(ids, snapshot.PageSize) {
+		if err := b.ProjectCases(ctx, store.Keys(district, page)...); err != nil {
+			return err
+		}
+		if err := b.collectByID(ctx, district, page); err != nil {
 			return err
 		}
 	}
-	return b.collectByID(ctx, district, ids)
+	return nil
 }
 
 // collectAll collects the external and the own cases of a district.
@@ -307,22 +312,26 @@ func (b *builder) batchSize() int {
 	return snapshot.PageSize
 }
 
-// collectByID loads cases of a district into b.loaded. It skips those that are missing or hidden.
+// collectByID loads distinct cases of a district into b.loaded. It skips those that are missing, hidden or damaged.
 func (b *builder) collectByID(ctx context.Context, district string, ids []uuid.UUID) error {
 	for chunk := range slices.Chunk(ids, snapshot.PageSize) {
-		keys := make([]store.Key, len(chunk))
-		for i, id := range chunk {
-			keys[i] = store.Key{District: district, Case: id}
-		}
-
-		items, err := b.loadItems(ctx, keys)
-		if err != nil {
+		if err := b.collectByKey(ctx, store.Keys(district, chunk)); err != nil {
 			return err
 		}
-		for _, item := range items {
-			if item.View != nil {
-				b.add(item)
-			}
+	}
+	return nil
+}
+
+// collectByKey is collectByID for one page of cases, which may be in several districts.
+func (b *builder) collectByKey(ctx context.Context, page []store.Key) error {
+	items, err := b.loadItems(ctx, page)
+	if err != nil {
+		return err
+	}
+
+	for _, item := range items {
+		if item.View != nil {
+			b.add(item)
 		}
 	}
 	return nil
@@ -334,13 +343,8 @@ func (b *builder) add(item Item) {
 	b.loaded = append(b.loaded, item)
 }
 
-// decode returns the item for a row, without its position. That of a hidden case has a nil view.
-func (b *builder) decode(ctx context.Context, row *store.Row) (Item, error) {
-	stored, err := b.DecodeRow(ctx, row)
-	if err != nil {
-		return Item{}, err
-	}
-
+// newItem returns the item for a case, without its position. That of a hidden case has a nil view.
+func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, error) {
 	isHidden, err := b.rights.IsHidden(ctx, stored.Machine, stored.Case)
 	if err != nil {
 		return Item{}, err
@@ -356,22 +360,44 @@ func (b *builder) decode(ctx context.Context, row *store.Row) (Item, error) {
 	return Item{View: &view.ListedCase{Case: own.Summary()}, Own: own}, nil
 }
 
-// loadItems returns one item for each key, in the same order. The item of a missing or hidden case has a nil view.
+// loadItems returns one item for each of some distinct keys, in the same order. The item of a missing, hidden or damaged
+// case has a nil view.
 func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, error) {
-	rows, err := b.Node.Cases.Rows(ctx, keys)
+	page, err := b.Node.Cases.ReadCases(ctx, keys)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
 
-	items := make([]Item, len(rows))
-	for i := range rows {
-		if isMissing := rows[i].Seq == 0; isMissing {
+	items := make([]Item, len(page))
+	for i := range page {
+		read := &page[i]
+		switch {
+		case errors.Is(read.Err, store.ErrNotFound):
 			continue
+		case read.Err != nil:
+			err = b.leaveOutDamaged(ctx, keys[i], read)
+		default:
+			items[i], err = b.newItem(ctx, read.Stored())
 		}
-		items[i], err = b.decode(ctx, &rows[i])
 		if err != nil {
 			return nil, err
 		}
 	}
 	return items, nil
+}
+
+// leaveOutDamaged has the response say that it lacks a damaged case.
+func (b *builder) leaveOutDamaged(ctx context.Context, key store.Key, read *txn.Read) error {
+	// The number of a case that a search has found would tell whose name it has, which takes the right to read that.
+	op := auth.OpCaseList
+	if b.query.Text != "" && !read.Row.Number.EndsWith(b.search.NumberEnd) {
+		op = auth.OpCasePersonal
+	}
+	number, err := b.rights.NumberOfDamaged(ctx, op, key)
+	if err != nil {
+		return err
+	}
+
+	b.LeaveOutDamaged(key, number, read.Err)
+	return nil
 }

@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/internal/core/authz"
 	"github.com/motcua/motcua/engine/internal/core/casereader"
 	"github.com/motcua/motcua/engine/internal/core/lookup"
@@ -48,6 +46,16 @@ type Item struct {
 // Key returns the key of the case, which must not be external.
 func (item *Item) Key() store.Key { return record.CaseKey(item.log, item.id) }
 
+// OwnCases returns the cases of those items that are loaded and not external.
+func OwnCases(items []Item) (own []*presenter.Case) {
+	for i := range items {
+		if items[i].Own != nil {
+			own = append(own, items[i].Own)
+		}
+	}
+	return own
+}
+
 // Page returns the cases of one page, and the cursor of the next or "".
 func (l *Lister) Page(ctx context.Context, district string, q *view.Query) (page []Item, next string, err error) {
 	b := builder{Lister: l, query: q}
@@ -69,11 +77,15 @@ func (l *Lister) All(ctx context.Context, district string, q *view.Query, yield 
 	return b.list(ctx, district, yield)
 }
 
-// Load returns the items of some cases, in the given order. It omits those that are missing or hidden.
+// Load returns the items of a page of distinct cases, in the given order. It omits those that are missing or hidden.
 func (l *Lister) Load(ctx context.Context, keys []store.Key) ([]Item, error) {
+	if err := l.ProjectCases(ctx, keys...); err != nil {
+		return nil, err
+	}
+
 	b := builder{Lister: l, query: new(view.Query)}
-	for _, k := range keys {
-		if err := b.collectProjected(ctx, k.District, []uuid.UUID{k.Case}); err != nil {
+	for page := range slices.Chunk(keys, snapshot.PageSize) {
+		if err := b.collectByKey(ctx, page); err != nil {
 			return nil, err
 		}
 	}

@@ -21,6 +21,12 @@ func (b *builder) merge(ctx context.Context, yield func(Item) bool) error {
 		if err := b.loadBatch(ctx, batch); err != nil {
 			return err
 		}
+		// A search by text compares the private values of many cases; see matchesText.
+		if b.query.Text != "" {
+			if err := b.read.LoadPrivate(ctx, OwnCases(batch)); err != nil {
+				return err
+			}
+		}
 
 		for i := range batch {
 			matches, err := b.matchesItem(ctx, &batch[i])

@@ -214,7 +214,7 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 		return true, nil
 	}
 
-	private, err := b.Store.Private(ctx, item.log, uuid.MustParse(item.id))
+	private, err := store.PrivateOf(ctx, b.Store, item.log, uuid.MustParse(item.id))
 	if err != nil {
 		return false, errmap.Wrap(err)
 	}

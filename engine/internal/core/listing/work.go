@@ -2,6 +2,7 @@ package listing
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/core/casereader"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -304,19 +306,39 @@ func (b *builder) casesAwaitingAnswer(
 		}
 	}
 
-	for _, id := range changed {
-		delete(asked, id)
-		c, err := b.read.Case(ctx, store.Key{District: district, Case: id})
-		if err != nil {
+	for page := range slices.Chunk(changed, snapshot.PageSize) {
+		keys := store.Keys(district, page)
+		if err := b.LoadWithRelatives(ctx, keys); err != nil {
 			return nil, err
 		}
 
-		mayAnswer := casereader.MayAnswer(c, officer, "", b.At)
-		if c.File.IsAsked(officer) || slices.ContainsFunc(casereader.OpenQuestions(c), mayAnswer) {
-			asked[id] = true
+		for _, key := range keys {
+			delete(asked, key.Case)
+			mustAnswer, err := b.mustAnswer(ctx, key)
+			if err != nil {
+				return nil, err
+			}
+			if mustAnswer {
+				asked[key.Case] = true
+			}
 		}
 	}
 	return asked, nil
+}
+
+// mustAnswer reports whether a case has a finding or a leader's question that the officer Query.Mine must answer.
+func (b *builder) mustAnswer(ctx context.Context, key store.Key) (bool, error) {
+	c, err := b.read.Case(ctx, key)
+	if errors.Is(err, store.ErrCorrupt) { // the list reports the case when it loads it
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+
+	officer := b.query.Mine
+	mayAnswer := casereader.MayAnswer(c, officer, "", b.At)
+	return c.File.IsAsked(officer) || slices.ContainsFunc(b.read.OpenQuestions(c), mayAnswer), nil
 }
 
 // collectExternalWork adds the external cases whose lists name the officer, or only a unit of theirs.

@@ -238,6 +238,15 @@ func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log
 		for i, name := range names {
 			keys[i] = store.Key{District: name, Case: idIn(name)}
 		}
+
+		// A query goes on to read the case, and keeps what it has loaded. With one candidate, that saves a read.
+		if f.IsQuery() && !f.IsPast && len(logs) == 1 {
+			loaded, err := source.Store.Load(ctx, keys)
+			if err != nil {
+				return nil, err
+			}
+			return []store.Row{loaded[0].Row}, nil
+		}
 		return source.Node.Cases.Rows(ctx, keys)
 	}
 	parts, err := directory.Gather(ctx, source.Node.Directory, logs, readRows)

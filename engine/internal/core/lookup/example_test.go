@@ -23,7 +23,7 @@ func Example() {
 	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
 	opened := must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 
-	ctx, call, err := core.Begin(ctx, core.Unwrap(alice), core.CaseQuery)
+	ctx, call, err := core.Begin(ctx, core.Unwrap(alice), core.Query)
 	if err != nil {
 		log.Fatal(err)
 	}

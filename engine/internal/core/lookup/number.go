@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
@@ -153,6 +154,12 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, suffix s
 	var found []Found
 	for _, parent := range parents {
 		stored, err := f.ForLookup().LoadCase(ctx, parent.Key)
+		if errors.Is(err, errs.ErrCorrupt) {
+			if key, isFound := f.childOfDamaged(ctx, parent.Key, suffix); isFound {
+				found = append(found, Found{Key: key})
+				continue
+			}
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -170,6 +177,44 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, suffix s
 	return found, nil
 }
 
+// childOfDamaged finds the child of a damaged case whose number ends in suffix, among those that its readable entries
+// request. It reports no error, because its caller has that of the damaged case.
+func (f *Finder) childOfDamaged(ctx context.Context, parent store.Key, suffix string) (child store.Key, isFound bool) {
+	source := f.ForLookup()
+	stored, err := source.Store.Load(ctx, []store.Key{parent})
+	if err != nil {
+		return store.Key{}, false
+	}
+	wanted := stored[0].Number.String() + strings.ToUpper(suffix)
+
+	for _, rec := range stored[0].Journal {
+		entry, _ := record.DecodeEntry(rec) // whatever it yields is checked against the child's own number
+		for _, request := range entry.ChildRequests {
+			key, err := record.RelativeKey(parent, request.District, request.ID)
+			if err != nil {
+				continue
+			}
+			row, err := f.rowOfChild(ctx, key)
+			if err != nil {
+				continue
+			}
+			if row.Number.String() == wanted {
+				return key, true
+			}
+		}
+	}
+	return store.Key{}, false
+}
+
+// rowOfChild reads the row of a child case, whose district may not answer.
+func (f *Finder) rowOfChild(ctx context.Context, child store.Key) (store.Row, error) {
+	source := f.ForLookup()
+	readChild := func(ctx context.Context, _ []string) (store.Row, error) {
+		return store.Case(ctx, source.Store, child.District, child.Case)
+	}
+	return directory.Ask(ctx, source.Node.Directory, child.District, readChild)
+}
+
 // mayHaveSeries reports whether a child's number is in a series, or cannot be read. The child is read only if its
 // parent's district may have had an epoch, because its own district may be slow to answer.
 func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
@@ -180,10 +225,7 @@ func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child
 		}
 	}
 
-	readChild := func(ctx context.Context, _ []string) (store.Row, error) {
-		return store.Case(ctx, source.Store, child.District, child.Case)
-	}
-	row, err := directory.Ask(ctx, source.Node.Directory, child.District, readChild)
+	row, err := f.rowOfChild(ctx, child)
 	if err != nil {
 		return true
 	}

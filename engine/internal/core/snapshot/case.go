@@ -5,7 +5,6 @@ import (
 	"errors"
 	"iter"
 	"slices"
-	"sync"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -15,29 +14,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// PageSize is the most rows that a query reads at a time.
-const PageSize = 500
+// PageSize is the most cases that a query reads at a time.
+const PageSize = txn.PageSize
 
-// LoadCase reads the row of a case, as of the source's time.
+// LoadCase reads a case, as of the source's time.
 func (s *Source) LoadCase(ctx context.Context, key store.Key) (txn.StoredCase, error) {
-	if err := s.ProjectCase(ctx, key); err != nil {
+	if err := s.ProjectCases(ctx, key); err != nil {
 		return txn.StoredCase{}, err
 	}
-
-	row, err := s.Node.Cases.CaseRow(ctx, key)
+	loaded, err := s.Node.Cases.ReadCase(ctx, key)
 	if err != nil {
 		return txn.StoredCase{}, s.caseNotFound(ctx, key, err)
 	}
-	return s.DecodeRow(ctx, &row)
+	return loaded.Stored(), nil
 }
 
-// DecodeRow returns the case in a row, with its machine.
-func (s *Source) DecodeRow(ctx context.Context, row *store.Row) (txn.StoredCase, error) {
-	stored, err := s.Node.Cases.Stored(ctx, row)
-	return stored, errmap.Wrap(err)
+// LoadWithRelatives loads a page of distinct cases with their parents and children, so that a query can then read them
+// one by one without asking the store. Outside a query it does nothing.
+func (s *Source) LoadWithRelatives(ctx context.Context, page []store.Key) error {
+	if s.projector == nil {
+		return nil
+	}
+	return errmap.Wrap(s.projector.LoadWithRelatives(ctx, page))
 }
 
-// caseNotFound converts the error of reading a case's row. If the case is missing only because the source shows an
+// caseNotFound converts the error of reading a case. If the case is missing only because the source shows an
 // earlier time, the result says when the case was opened.
 func (s *Source) caseNotFound(ctx context.Context, key store.Key, err error) error {
 	err = errmap.NotFound(err, errmap.NoCase(key.Case.String()))
@@ -96,14 +97,15 @@ func (s *Source) Numbers(ctx context.Context, keys []store.Key) (map[string]stri
 	return numbers, nil
 }
 
-// ParentKey returns the key of a case's parent. It returns "" if there is none, or the parent is in another database.
+// ParentKey returns the key of a case's parent. It returns "" if there is none, or the parent is damaged or in
+// another database.
 func (s *Source) ParentKey(ctx context.Context, file *casefile.Case) (string, error) {
 	if file.Parent.Case == "" {
 		return "", nil
 	}
 
 	parent, err := s.LoadCase(ctx, record.CaseKey(file.Parent.District, file.Parent.Case))
-	if errors.Is(err, errs.ErrNotFound) {
+	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, errs.ErrCorrupt) {
 		return "", nil
 	}
 	if err != nil {
@@ -127,6 +129,9 @@ func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
 
 		for _, id := range ids {
 			follower, err := s.LoadCase(ctx, store.Key{District: log, Case: id})
+			if errors.Is(err, errs.ErrCorrupt) { // it may be open, and one matter must not have two open cases
+				return true, nil
+			}
 			if err != nil {
 				return false, err
 			}
@@ -136,45 +141,4 @@ func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
 		}
 	}
 	return false, nil
-}
-
-// WithRowCache returns a store for one query, which asks below for the row of each case at most once.
-func WithRowCache(below store.Store) store.Store {
-	return &rowCache{Store: below, rows: map[store.Key]store.Row{}}
-}
-
-// rowCache is a store that reads each case row at most once. It serves one query.
-type rowCache struct {
-	store.Store
-	mu   sync.Mutex
-	rows map[store.Key]store.Row
-}
-
-// Rows implements [store.Cases]. It asks the store below, in one call, only for the keys that are not cached yet.
-func (s *rowCache) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	// The lock is held during the read below, so that concurrent callers do not both read a row.
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	var uncached []store.Key
-	for _, key := range keys {
-		if _, ok := s.rows[key]; !ok {
-			uncached = append(uncached, key)
-		}
-	}
-	if len(uncached) > 0 {
-		read, err := s.Store.Rows(ctx, uncached)
-		if err != nil {
-			return nil, err
-		}
-		for i := range read {
-			s.rows[uncached[i]] = read[i]
-		}
-	}
-
-	rows := make([]store.Row, len(keys))
-	for i, key := range keys {
-		rows[i] = s.rows[key]
-	}
-	return rows, nil
 }

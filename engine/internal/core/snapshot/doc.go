@@ -1,4 +1,4 @@
-// Package snapshot shows districts and case rows as one call sees them, as of the call's time. It checks no right.
+// Package snapshot shows districts and cases as one call sees them, as of the call's time. It checks no right.
 //
 // A [Source] is a store with the services that read it. Each engine has one that shows the store as it is. A query
 // derives another over an overlay in memory, which adds what has fallen due, or hides what came later.

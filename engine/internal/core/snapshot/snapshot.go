@@ -33,8 +33,9 @@ type Snapshot struct {
 	described map[string]*presenter.District
 	external  map[string][]presenter.ExternalCase // by district; see ExternalCases
 	copyInfo  *store.Copy
-	scoped    []store.District // see Scope
-	missing   map[string]bool  // by district; false for one that is known to answer
+	scoped    []store.District          // see Scope
+	damaged   map[store.Key]damagedCase // see LeaveOutDamaged
+	missing   map[string]bool           // by district; false for one that is known to answer
 }
 
 // New returns the snapshot for a request. It shows the store as it is now, until [Snapshot.Project] or
@@ -44,6 +45,7 @@ func New(request Request) Snapshot {
 		Source:    request.source,
 		Request:   request,
 		described: map[string]*presenter.District{},
+		damaged:   map[store.Key]damagedCase{},
 		missing:   map[string]bool{},
 	}
 }
@@ -83,12 +85,12 @@ func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key sto
 	// The entry may have fallen due and not be written yet, so bring the case up to now first.
 	projected := projection.NewOverlay(below, now, false)
 	present := s.over(projected, false).Node
-	if err := node.NewProjector(present, now, false).Case(ctx, key); err != nil {
+	if err := node.NewProjector(present, now, false).Cases(ctx, key); err != nil {
 		return errmap.Wrap(err)
 	}
 
 	then, err := present.Cases.Fold(ctx, key, seq)
-	if errors.Is(err, store.ErrNotFound) || seq < 1 { // a safeguard: Fold finds no entry below 1 either
+	if errors.Is(err, store.ErrNotFound) {
 		number := strconv.FormatInt(seq, 10)
 		return errs.New(errs.ErrNotFound, "the case has no entry %s", number).About(errs.NounEntry)
 	}

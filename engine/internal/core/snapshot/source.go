@@ -140,15 +140,18 @@ func (s *Source) Zone(ctx context.Context, district string) (calendar.Zone, erro
 	return zone, nil
 }
 
-// ProjectCase brings a case up to the time of a query. Outside a query it does nothing.
-func (s *Source) ProjectCase(ctx context.Context, k store.Key) error {
+// IsQuery reports whether the source serves a query, and so keeps the cases and private values that were read last.
+func (s *Source) IsQuery() bool { return s.projector != nil }
+
+// ProjectCases brings some distinct cases up to the time of a query. Outside a query it does nothing.
+func (s *Source) ProjectCases(ctx context.Context, keys ...store.Key) error {
 	if s.projector == nil {
 		return nil
 	}
-	return errmap.Wrap(s.projector.Case(ctx, k))
+	return errmap.Wrap(s.projector.Cases(ctx, keys...))
 }
 
-// ProjectDistrict is ProjectCase for all cases of a district.
+// ProjectDistrict is ProjectCases for all cases of a district.
 func (s *Source) ProjectDistrict(ctx context.Context, district string) error {
 	if s.projector == nil {
 		return nil

@@ -11,9 +11,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A reading of the store's clock is refreshed after refreshAfter, and unusable after expireAfter.
+// A reading of the store's clock is refreshed after refreshAfter, and unusable after expireAfter. refreshAfter is
+// longer than a poll, so that an idle node does not read the clock for each.
 const (
-	refreshAfter = time.Second
+	refreshAfter = 2 * time.Second
 	expireAfter  = 10 * time.Second
 )
 

@@ -15,16 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The names under which the store keeps the cursors of a district.
-const (
-	Delivery   = "deliver" // log position: messages between cases are delivered
-	Summary    = "summary" // log position: summary rows are written
-	Correction = "correct" // register position: cases are corrected
-
-	RenewalTime    = "renewal-time"    // when all summaries were last renewed
-	RenewalEdition = "renewal-edition" // and under which edition
-)
-
 // Cursor is a number in the store that only grows, and is moved by compare-and-set. It is not safe for
 // concurrent use.
 type Cursor struct {

@@ -81,7 +81,11 @@ func (p *Progress) AdvanceTo(position int64) {
 	defer p.mu.Unlock()
 
 	p.started = true
-	p.done = max(p.done, position)
+	if position <= p.done { // as in most rounds of the loop, which need not walk the own commits
+		return
+	}
+
+	p.done = position
 	maps.DeleteFunc(p.own, func(first int64, _ logRange) bool { return first <= p.done })
 	p.skipEmptyRanges()
 }

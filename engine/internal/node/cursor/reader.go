@@ -43,6 +43,7 @@ type Reader struct {
 	wants   func(store.Record) bool
 	read    int64               // the last position that was passed
 	failed  map[int64]uuid.UUID // positions up to read that must be handled again, each with its case
+	hasGap  bool                // see TakeGap
 	retryAt time.Time           // when they may be
 }
 
@@ -56,6 +57,13 @@ func (r *Reader) Position() int64 { return r.read }
 
 // ResumeAfter makes [Reader.Unread] go on after a position.
 func (r *Reader) ResumeAfter(position int64) { r.read = position }
+
+// TakeGap reports whether the log has lacked a position that the reader passed since the last call.
+func (r *Reader) TakeGap() bool {
+	hasGap := r.hasGap
+	r.hasGap = false
+	return hasGap
+}
 
 // DelayRetries keeps the failed records from being handled again for a while.
 func (r *Reader) DelayRetries(delay time.Duration) { r.retryAt = time.Now().Add(delay) }
@@ -158,6 +166,7 @@ func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, 
 				yield(rec, err)
 				return
 			}
+			r.hasGap = r.hasGap || rec.Position != r.read+1
 			r.read = rec.Position
 			if r.wants(rec) && !yield(rec, nil) {
 				return

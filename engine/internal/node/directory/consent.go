@@ -11,13 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 )
 
+// RegisterReader returns the register of a district. It is [Registers.Refresh] if a commit will rest on the result, and
+// [Registers.Recent] in a query.
+type RegisterReader func(ctx context.Context, district string) (*register.State, error)
+
 // ConsentedFrom returns the first instant, not before from, at which a district accepts the request of another for an
 // opinion. It must have the unit that is asked, and must name a district of the asker's lineage in its answers, or
 // belong to that lineage itself. It returns zero if there is no such instant yet.
-func (rs *Registers) ConsentedFrom(
+func (read RegisterReader) ConsentedFrom(
 	ctx context.Context, asker string, req *casefile.ChildRequest, from time.Time,
 ) (time.Time, error) {
-	asked, err := rs.Refresh(ctx, req.District)
+	asked, err := read(ctx, req.District)
 	if errors.Is(err, ErrNoDistrict) { // it may be created later, so the request waits instead of failing
 		return time.Time{}, nil
 	}
@@ -29,7 +33,7 @@ func (rs *Registers) ConsentedFrom(
 	}
 
 	// A district that continues the asker works on its cases, so consent that is given to it counts too.
-	successors, err := rs.successorsOf(ctx, asker)
+	successors, err := read.successorsOf(ctx, asker)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -51,14 +55,14 @@ func (rs *Registers) ConsentedFrom(
 }
 
 // AskersOf returns the askers of a child that a case of the district parent requests, and that opens at an instant.
-func (rs *Registers) AskersOf(
+func (read RegisterReader) AskersOf(
 	ctx context.Context, parent string, req *casefile.ChildRequest, at time.Time,
 ) ([]string, error) {
 	if len(req.Askers) == 0 {
 		return nil, nil
 	}
 
-	successors, err := rs.successorsOf(ctx, req.District)
+	successors, err := read.successorsOf(ctx, req.District)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +72,7 @@ func (rs *Registers) AskersOf(
 // successorsOf returns the register of a district, followed by those of the districts that have continued it in turn.
 // The list ends before a district that this store lacks, such as one that is kept in another database, because its
 // register cannot be read here. It also ends before one that is in the list already, or the walk would never end.
-func (rs *Registers) successorsOf(ctx context.Context, district string) ([]*register.State, error) {
+func (read RegisterReader) successorsOf(ctx context.Context, district string) ([]*register.State, error) {
 	var states []*register.State
 	for district != "" {
 		isCycle := slices.ContainsFunc(states, func(s *register.State) bool { return s.District == district })
@@ -76,7 +80,7 @@ func (rs *Registers) successorsOf(ctx context.Context, district string) ([]*regi
 			break
 		}
 
-		state, err := rs.Refresh(ctx, district)
+		state, err := read(ctx, district)
 		if errors.Is(err, ErrNoDistrict) {
 			break
 		}

@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -72,6 +73,7 @@ type Directory struct {
 	mu            sync.Mutex
 	hosts         map[string]string    // by district, as last listed; only those with a host
 	unreachableAt map[string]time.Time // by district
+	names         []string             // as last listed; nil before that
 }
 
 // New returns the directory of a store.
@@ -100,7 +102,34 @@ func (d *Directory) Names(ctx context.Context) ([]string, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.hosts = hosts
+	d.names = slices.Clone(names)
 	return names, nil
+}
+
+// LastNames returns the districts as they were last listed. It asks no store. The caller must not change the slice.
+func (d *Directory) LastNames() []string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.names
+}
+
+// isOneHealthyMachine reports whether the store is known to keep all districts on one machine, and none has timed out.
+func (d *Directory) isOneHealthyMachine() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return len(d.names) > 0 && len(d.hosts) == 0 && len(d.unreachableAt) == 0
+}
+
+// setNames records the districts of a store that has one machine.
+func (d *Directory) setNames(all []store.District) {
+	names := make([]string, len(all))
+	for i := range all {
+		names[i] = all[i].Name
+	}
+
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.names = names
 }
 
 // Host returns the machine that keeps a district, or "" if the store has only one.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -29,6 +30,9 @@ func NewDistricts(s store.Store, d *Directory, rs *Registers) *Districts {
 // are those of [Gather].
 func (ds *Districts) Logs(ctx context.Context, names ...string) (all []store.District, err error) {
 	if len(names) == 0 {
+		if all, ok := ds.readAllAtOnce(ctx); ok {
+			return all, nil
+		}
 		names, err = ds.directory.Names(ctx)
 		if err != nil {
 			return nil, err
@@ -40,6 +44,27 @@ func (ds *Districts) Logs(ctx context.Context, names ...string) (all []store.Dis
 	all = slices.Concat(parts...)
 	slices.SortFunc(all, func(a, b store.District) int { return strings.Compare(a.Name, b.Name) })
 	return all, err
+}
+
+// readAllAtOnce lists the districts and reads their heads in one call, if they are all on one machine. It reports false
+// if they are not, or if the call fails or is slow. They must then be listed first, so that one can be left out.
+func (ds *Districts) readAllAtOnce(ctx context.Context) (all []store.District, ok bool) {
+	if !ds.directory.isOneHealthyMachine() {
+		return nil, false
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	select {
+	case result := <-Read[[]store.District](ds.readLogs).start(ctx, nil):
+		if result.err != nil {
+			return nil, false
+		}
+		ds.directory.setNames(result.value)
+		return result.value, true
+	case <-time.After(splitAfter):
+		return nil, false
+	}
 }
 
 // Reach returns a *MissingError unless a district answers, as [Ask] does.

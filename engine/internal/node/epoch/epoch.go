@@ -364,19 +364,20 @@ func lastNumber(ctx context.Context, db store.Store, machines *catalogue.Machine
 // number, and for a confidential case, because an epoch is shown to people who are not admitted to it. It drops errors
 // and reports false for them too, so that [lastNumber] tries an earlier case and the epoch still begins.
 func ordinaryNumber(ctx context.Context, db store.Store, machines *catalogue.Machines, key store.Key) (string, bool) {
-	row, err := store.Case(ctx, db, key.District, key.Case)
+	loaded, err := db.Load(ctx, []store.Key{key})
 	if err != nil {
 		return "", false
 	}
+	row := &loaded[0]
 	if _, _, isChild := row.Number.Parent(); isChild {
 		return "", false
 	}
 
-	c, _, err := record.DecodeCase(&row)
+	folded, err := record.Fold(row)
 	if err != nil {
 		return "", false
 	}
-	machine, err := machines.Get(ctx, c.RulesHash)
+	machine, err := machines.Get(ctx, folded.Case.RulesHash)
 	if err != nil {
 		return "", false
 	}

@@ -79,18 +79,21 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		return nil
 	}
 
-	row, err := t.cases.CaseRow(ctx, key)
-	if errors.Is(err, store.ErrNotFound) { // it does not exist at the instant, like a child that is only requested
+	found, err := t.cases.ReadCases(ctx, []store.Key{key})
+	if err != nil {
+		return err
+	}
+	read := &found[0]
+	if errors.Is(read.Err, store.ErrNotFound) { // it does not exist at the instant, like a child that is only requested
 		return nil
 	}
-	if err != nil {
-		return err
-	}
-	c, _, err := t.cases.Read(ctx, &row)
-	if err != nil {
-		return err
+	// A damaged case is left out, so that the timers of its relatives still fire. Whoever reads it gets the error.
+	if read.Err != nil {
+		return nil
 	}
 
+	c := read.Case
+	row := &read.Row
 	added := member{
 		key:       key,
 		seq:       row.Seq,

@@ -3,7 +3,6 @@ package projection
 import (
 	"bytes"
 	"context"
-	"errors"
 	"iter"
 	"slices"
 	"sync"
@@ -11,6 +10,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -18,6 +19,10 @@ import (
 // Overlay shows another store as it was at an instant, and keeps everything committed to
 // it in memory. It never writes to the store below: it refuses with store.ErrReadOnly the
 // writes that a query does not need. It is safe for concurrent use.
+//
+// An overlay serves one query, and spares it reads in two ways. It keeps the cases and private values that were read
+// last, so code that takes cases one by one costs nothing more once their page is loaded. And it reads the head of each
+// district once, and does not ask the store for what the head rules out.
 type Overlay struct {
 	store.Store // the store below; every method that writes is overridden
 
@@ -25,19 +30,20 @@ type Overlay struct {
 	past    bool
 	lastSeq map[store.Key]int64 // later entries of these cases are hidden
 
+	page    *cache.Recent[store.Key, store.Loaded]         // stored cases, as of the instant
+	private *cache.Recent[store.Key, []store.PrivateValue] // as the store below has them
+
 	mu        sync.Mutex
 	districts map[string]store.District // as they were when first used; zero for one that did not exist
 	cases     map[store.Key]*overlayCase
 	log       map[string][]store.Record
 	commands  map[uuid.UUID]store.Record
-	folded    map[store.Key]store.Row // cache of rowAsOf
-	erased    map[store.Key][]string  // names of the private values that are hidden
+	erased    map[store.Key][]string // names of the private values that are hidden
 }
 
-// overlayCase is a case that was changed in memory, with its new entries and private values.
+// overlayCase is a case that was changed in memory. It has its whole journal, and only the new private values.
 type overlayCase struct {
-	row     store.Row
-	entries []store.Record
+	store.Loaded
 	private []store.PrivateValue
 }
 
@@ -53,7 +59,8 @@ func NewOverlay(below store.Store, at time.Time, past bool) *Overlay {
 		cases:     map[store.Key]*overlayCase{},
 		log:       map[string][]store.Record{},
 		commands:  map[uuid.UUID]store.Record{},
-		folded:    map[store.Key]store.Row{},
+		page:      cache.NewRecent[store.Key, store.Loaded](txn.PageWithRelatives),
+		private:   cache.NewRecent[store.Key, []store.PrivateValue](txn.PageWithRelatives),
 		erased:    map[store.Key][]string{},
 	}
 }
@@ -70,17 +77,18 @@ func (s *Overlay) Now(context.Context) (time.Time, bool, error) { return s.at, t
 
 // Districts returns the districts as they were when the overlay first used them.
 func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.District, err error) {
-	// No names means all. They come from the directory, so that each district is pinned by name like any other.
 	if len(names) == 0 {
-		listings, err := s.Directory(ctx)
+		heads, err := s.Store.Districts(ctx)
 		if err != nil {
 			return nil, err
 		}
-		for _, listing := range listings {
-			names = append(names, listing.Name)
+		for _, head := range heads {
+			names = append(names, head.Name)
 		}
+		s.pin(names, heads)
 	}
-	if err := s.pinLogEnds(ctx, names...); err != nil {
+
+	if err := s.pinHeads(ctx, names...); err != nil {
 		return nil, err
 	}
 
@@ -89,16 +97,22 @@ func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.D
 	// Like any store, the overlay returns each district once and sorted, and leaves out those that do not exist. Such
 	// a one is pinned as the zero value.
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		if district := s.districts[name]; district.Name != "" {
-			all = append(all, district)
+		district := s.districts[name]
+		if district.Name == "" {
+			continue
 		}
+		if s.past { // no background work is known of that time, and it has no summaries
+			district = store.District{Name: name, Log: district.Log, Register: district.Register, Last: district.Last}
+		}
+		all = append(all, district)
 	}
 	return all, nil
 }
 
-// pinLogEnds fixes where the logs of districts end, unless that is done. It must precede the reading of
+// pinHeads reads the heads of districts, unless that is done, which fixes where their logs end.
+// It must precede the reading of
 // their cases: an entry that is written later would otherwise be both in the log and projected.
-func (s *Overlay) pinLogEnds(ctx context.Context, names ...string) error {
+func (s *Overlay) pinHeads(ctx context.Context, names ...string) error {
 	s.mu.Lock()
 	unpinned := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		_, isPinned := s.districts[name]
@@ -113,20 +127,36 @@ func (s *Overlay) pinLogEnds(ctx context.Context, names ...string) error {
 	if err != nil {
 		return err
 	}
+	s.pin(unpinned, found)
+	return nil
+}
+
+// pin keeps the heads that were found of the named districts.
+func (s *Overlay) pin(names []string, found []store.District) {
 	byName := make(map[string]store.District, len(found))
 	for _, district := range found {
 		byName[district.Name] = district
 	}
 
-	// A concurrent call may have pinned some of them meanwhile, and the first one counts.
+	// Some of them may be pinned already, and the first one counts.
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, name := range unpinned {
+	for _, name := range names {
 		if _, isPinned := s.districts[name]; !isPinned {
 			s.districts[name] = byName[name]
 		}
 	}
-	return nil
+}
+
+// head returns the head of a district as it was when the overlay first used it. It is zero for an unknown district.
+func (s *Overlay) head(ctx context.Context, district string) (store.District, error) {
+	if err := s.pinHeads(ctx, district); err != nil {
+		return store.District{}, err
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.districts[district], nil
 }
 
 // Commit keeps changes in memory.
@@ -134,8 +164,8 @@ func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.O
 	outcomes := make([]store.Outcome, len(changes))
 	for i := range changes {
 		change := &changes[i]
-		current, err := store.Case(ctx, s, change.Row.District, change.Row.Case)
-		if err != nil && !errors.Is(err, store.ErrNotFound) { // an opening has no row yet
+		current, err := s.Load(ctx, []store.Key{record.KeyOf(&change.Row)})
+		if err != nil {
 			return nil, err
 		}
 
@@ -143,14 +173,14 @@ func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.O
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: err}
 			continue
 		}
-		outcomes[i] = s.commit(change, &current)
+		outcomes[i] = s.commit(change, &current[0])
 	}
 	return outcomes, nil
 }
 
-// commit keeps one valid change, unless it repeats a command that is in memory, or conflicts. current is the row of its
-// case, which counts unless the case was changed in memory.
-func (s *Overlay) commit(change *store.Change, current *store.Row) store.Outcome {
+// commit keeps one valid change, unless it repeats a command that is in memory, or conflicts. current is its case as
+// it was loaded, which counts unless the case was changed in memory.
+func (s *Overlay) commit(change *store.Change, current *store.Loaded) store.Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if first, ok := s.commands[change.Command()]; ok {
@@ -160,11 +190,12 @@ func (s *Overlay) commit(change *store.Change, current *store.Row) store.Outcome
 	key := record.KeyOf(&change.Row)
 	changed := s.cases[key]
 	if changed == nil {
-		changed = &overlayCase{row: *current}
+		changed = &overlayCase{Loaded: *current}
+		changed.Journal = slices.Clip(changed.Journal) // others share the stored entries, so appending must copy them
 	}
 	// The instant is compared too, as in every store; see [store.Change].
-	if changed.row.Seq != change.Expect || !changed.row.At.Equal(change.Since) {
-		return store.Outcome{Kind: store.Conflict, Seq: changed.row.Seq, Register: change.Register}
+	if changed.Seq != change.Expect || !changed.At.Equal(change.Since) {
+		return store.Outcome{Kind: store.Conflict, Seq: changed.Seq, Register: change.Register}
 	}
 
 	// The log in memory continues the stored log from its pinned end.
@@ -173,15 +204,14 @@ func (s *Overlay) commit(change *store.Change, current *store.Row) store.Outcome
 		rec.Case = key.Case
 		rec.Position = position + int64(i)
 		rec.Bytes = bytes.Clone(rec.Bytes)
-		changed.entries = append(changed.entries, rec)
+		changed.Journal = append(changed.Journal, rec)
 		s.log[key.District] = append(s.log[key.District], rec)
 		if rec.Command != uuid.Nil {
 			s.commands[rec.Command] = rec
 		}
 	}
 
-	changed.row = change.Row
-	changed.row.Doc = bytes.Clone(change.Row.Doc)
+	changed.Row = change.Row
 	changed.private = append(changed.private, change.Private...)
 	s.cases[key] = changed
 	return store.Outcome{Kind: store.Won, Seq: change.Row.Seq, Count: change.Row.Number.Count, Position: position}
@@ -199,75 +229,14 @@ func (s *Overlay) changed(k store.Key) *overlayCase {
 	return &clone
 }
 
-// Journal implements [store.Cases]. It yields the stored entries that are not hidden, and then those in memory.
-func (s *Overlay) Journal(
-	ctx context.Context, district string, id uuid.UUID, after int64,
-) iter.Seq2[store.Record, error] {
-	key := store.Key{District: district, Case: id}
-	return func(yield func(store.Record, error) bool) {
-		var inMemory []store.Record
-		if changed := s.changed(key); changed != nil {
-			inMemory = changed.entries
-		}
-
-		// The entries in memory take the place of any that were stored under the same seqs meanwhile.
-		lastStored, isCut := s.lastSeq[key]
-		if len(inMemory) > 0 {
-			lastStored = inMemory[0].Seq - 1
-			isCut = true
-		}
-
-		for rec, err := range s.Store.Journal(ctx, district, id, after) {
-			if err != nil {
-				yield(rec, err)
-				return
-			}
-			if isCut && rec.Seq > lastStored {
-				break
-			}
-
-			isLater, err := s.isLater(rec)
-			if err != nil {
-				yield(rec, err)
-				return
-			}
-			if isLater {
-				break // the instants of a journal never decrease
-			}
-			if !yield(rec, nil) {
-				return
-			}
-		}
-
-		for _, rec := range inMemory {
-			if rec.Seq > after && !yield(rec, nil) {
-				return
-			}
-		}
-	}
-}
-
-// Journals implements [store.Cases].
-func (s *Overlay) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
-	journals := make([][]store.Record, len(ids))
-	for i, id := range ids {
-		for rec, err := range s.Journal(ctx, district, id, 0) {
-			if err != nil {
-				return nil, err
-			}
-			journals[i] = append(journals[i], rec)
-		}
-	}
-	return journals, nil
-}
-
-// isLater reports whether an entry is later than the overlay's instant.
-func (s *Overlay) isLater(rec store.Record) (bool, error) {
+// isLater reports whether an entry is later than the overlay's instant. One that cannot be decoded is not, so that
+// whoever reads its case finds the damage.
+func (s *Overlay) isLater(rec store.Record) bool {
 	e, err := record.DecodeEntry(rec)
 	if err != nil {
-		return false, err
+		return false
 	}
-	return e.At.After(s.at), nil
+	return e.At.After(s.at)
 }
 
 // Log implements [store.Cases]. Hidden entries leave gaps in the positions.
@@ -297,13 +266,15 @@ func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Se
 // storedLog yields the log of the store below up to its pinned end, without the entries that are hidden.
 func (s *Overlay) storedLog(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
-		if err := s.pinLogEnds(ctx, district); err != nil {
+		head, err := s.head(ctx, district)
+		if err != nil {
 			yield(store.Record{}, err)
 			return
 		}
-		s.mu.Lock()
-		end := s.districts[district].Log
-		s.mu.Unlock()
+		end := head.Log
+		if after >= end {
+			return
+		}
 
 		for rec, err := range s.Store.Log(ctx, district, after) {
 			if err != nil {
@@ -321,14 +292,7 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 			}
 
 			// For the present, the pinned end is the only limit, so no entry has to be decoded.
-			isLater := false
-			if s.past {
-				isLater, err = s.isLater(rec)
-			}
-			if err != nil {
-				yield(rec, err)
-				return
-			}
+			isLater := s.past && s.isLater(rec)
 			if !isLater && !yield(rec, nil) {
 				return
 			}
@@ -359,6 +323,14 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 	due []store.Row, next store.PageKey, more bool, err error,
 ) {
 	if !s.past {
+		head, err := s.head(ctx, district)
+		if err != nil {
+			return nil, after, false, err
+		}
+		if !head.MayHaveDue(now) {
+			return nil, after, false, nil
+		}
+
 		due, next, more, err = s.Store.Due(ctx, district, after, now, limit)
 		isChanged := func(row store.Row) bool { return s.changed(record.KeyOf(&row)) != nil }
 		return slices.DeleteFunc(due, isChanged), next, more, err
@@ -395,41 +367,56 @@ func (s *Overlay) Register(ctx context.Context, district string, after int64) it
 
 // Private implements [store.PrivateValues]. For a past instant it leaves out the values of hidden entries, and cannot
 // bring back those that have been erased since.
-func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
-	key := store.Key{District: district, Case: id}
-	values, err := s.Store.Private(ctx, district, id)
+func (s *Overlay) Private(ctx context.Context, district string, ids []uuid.UUID) ([][]store.PrivateValue, error) {
+	keys := store.Keys(district, ids)
+	all, err := s.storedPrivate(ctx, keys)
 	if err != nil {
 		return nil, err
 	}
 
-	// A value belongs to an entry, and is hidden with it. For the present the read of the row is spared, so the values
-	// of a concurrent commit stay in, and so do those of the entries that EndAt hides. [record.Find] goes by
-	// commitment, so it does not take them for the values of a visible entry.
+	// A value belongs to an entry, and is hidden with it. For the present, only a concurrent commit can be hidden, so
+	// the rows are not read and the values of such a commit stay in.
 	if s.past {
-		stored, err := s.Store.Rows(ctx, []store.Key{key})
+		stored, err := s.loadStored(ctx, keys)
 		if err != nil {
 			return nil, err
 		}
-		row, err := s.rowAsOf(ctx, stored[0])
-		if err != nil {
-			return nil, err
+		for i := range all {
+			all[i] = slices.DeleteFunc(all[i], func(v store.PrivateValue) bool { return v.Seq > stored[i].Seq })
 		}
-		values = slices.DeleteFunc(values, func(v store.PrivateValue) bool { return v.Seq > row.Seq })
-	}
-
-	if changed := s.changed(key); changed != nil {
-		values = append(values, changed.private...)
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	isErased := func(v store.PrivateValue) bool { return slices.Contains(s.erased[key], v.Name) }
-	return slices.DeleteFunc(values, isErased), nil
+	for i, key := range keys {
+		if changed := s.cases[key]; changed != nil {
+			all[i] = append(all[i], changed.private...)
+		}
+		isErased := func(v store.PrivateValue) bool { return slices.Contains(s.erased[key], v.Name) }
+		all[i] = slices.DeleteFunc(all[i], isErased)
+	}
+	return all, nil
+}
+
+// storedPrivate returns the private values that the store below has of some cases of one district, in slices that the
+// caller may change. It reads only those that were not read lately.
+func (s *Overlay) storedPrivate(ctx context.Context, keys []store.Key) ([][]store.PrivateValue, error) {
+	all, err := readThrough(s.private, keys, func(unknown []store.Key) ([][]store.PrivateValue, error) {
+		ids := make([]uuid.UUID, len(unknown))
+		for i, key := range unknown {
+			ids[i] = key.Case
+		}
+		return s.Store.Private(ctx, unknown[0].District, ids)
+	})
+	for i := range all {
+		all[i] = slices.Clone(all[i])
+	}
+	return all, err
 }
 
 // Erase hides the values with these names, or all if none is named. The store below keeps them.
 func (s *Overlay) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
-	before, err := s.Private(ctx, district, id)
+	before, err := store.PrivateOf(ctx, s, district, id)
 	if err != nil {
 		return 0, err
 	}
@@ -443,7 +430,7 @@ func (s *Overlay) Erase(ctx context.Context, district string, id uuid.UUID, name
 	}
 	s.mu.Unlock()
 
-	after, err := s.Private(ctx, district, id)
+	after, err := store.PrivateOf(ctx, s, district, id)
 	return len(before) - len(after), err
 }
 
@@ -484,6 +471,14 @@ func (s *Overlay) Outdated(
 	ctx context.Context, district string, edition int64, now time.Time, limit int,
 ) ([]uuid.UUID, error) {
 	if s.past {
+		return nil, nil
+	}
+
+	head, err := s.head(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	if !head.HasOutdated(edition, now) {
 		return nil, nil
 	}
 	return s.Store.Outdated(ctx, district, edition, now, limit)

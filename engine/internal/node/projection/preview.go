@@ -35,14 +35,16 @@ func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (a
 	zone := next.LatestCalendar().Zone()
 	now := next.At.Add(calendar.Tick) // a record counts only after its instant
 
-	for row, err := range scheduler.EachRow(p.scheduler.CasesToCorrect(ctx, next, state.Position)) {
+	for read, err := range p.cases.Each(ctx, scheduler.EachRow(p.scheduler.CasesToCorrect(ctx, next, state.Position))) {
 		if err != nil {
 			return nil, err
 		}
-		file, machine, err := p.cases.Read(ctx, &row)
-		if err != nil {
-			return nil, err
+		if read.Err != nil { // a damaged case raises an alert, and must not keep its district from being changed
+			continue
 		}
+		row := read.Row
+		file := read.Case
+		machine := read.Machine
 
 		var decision casefile.Decision
 		if err := casefile.DecideIn(machine, next, next.Timeline, file, nil, now, &decision); err != nil {

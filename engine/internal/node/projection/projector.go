@@ -14,14 +14,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/concurrent"
-	"github.com/motcua/motcua/engine/internal/node/cursor"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -59,7 +59,6 @@ type Projector struct {
 	mu           sync.Mutex
 	done         map[store.Key]bool
 	districtDone map[string]bool
-	delivered    map[string]int64 // the delivery cursor, by district
 	missing      []string
 	errs         concurrent.Errors
 }
@@ -78,7 +77,6 @@ func NewProjector(config Config, until time.Time, isPast bool) *Projector {
 		past:         isPast,
 		done:         map[store.Key]bool{},
 		districtDone: map[string]bool{},
-		delivered:    map[string]int64{},
 	}
 }
 
@@ -94,11 +92,119 @@ func (p *Projector) Missing() []string {
 	return slices.Clone(p.missing)
 }
 
-// Case brings a case and its relatives up to the instant.
-func (p *Projector) Case(ctx context.Context, k store.Key) error {
+// Cases brings some distinct cases and their relatives up to the instant.
+func (p *Projector) Cases(ctx context.Context, keys ...store.Key) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.project(ctx, k)
+	return p.projectAll(ctx, keys)
+}
+
+// LoadWithRelatives loads a page of distinct cases, then their parents and children, then theirs, and so on, with one
+// read for each level and district. The overlay keeps them, so reading them one by one costs nothing afterwards. It
+// leaves out the relatives in a district that does not answer.
+func (p *Projector) LoadWithRelatives(ctx context.Context, page []store.Key) error {
+	return p.visitWithRelatives(ctx, page, func(*txn.Read) {})
+}
+
+// visitWithRelatives is [Projector.LoadWithRelatives], and passes each case that could be read to visit.
+func (p *Projector) visitWithRelatives(ctx context.Context, page []store.Key, visit func(*txn.Read)) error {
+	isKnown := map[store.Key]bool{}
+	for _, key := range page {
+		isKnown[key] = true
+	}
+
+	for level := page; len(level) > 0; {
+		var next []store.Key
+		for keys := range slices.Chunk(level, txn.PageSize) {
+			cases, err := p.cases.ReadCases(ctx, keys)
+			if err != nil {
+				return err
+			}
+
+			for i := range cases {
+				if cases[i].Err != nil { // projecting the case meets the same error
+					continue
+				}
+				visit(&cases[i])
+				next = append(next, p.newRelatives(ctx, &cases[i], isKnown)...)
+			}
+		}
+		level = next
+	}
+	return nil
+}
+
+// newRelatives returns the parent and the children of a case that are not known yet and whose districts answer, and
+// marks them as known. It reports no error, because projecting the case meets the same one.
+func (p *Projector) newRelatives(ctx context.Context, read *txn.Read, isKnown map[store.Key]bool) (keys []store.Key) {
+	own := record.KeyOf(&read.Row)
+	for _, ref := range read.Case.Relatives() {
+		key, err := record.RelativeKey(own, ref.District, ref.Case)
+		if err != nil {
+			continue
+		}
+		if isKnown[key] {
+			continue
+		}
+
+		isKnown[key] = true
+		if key.District == own.District || p.districts.Reach(ctx, key.District) == nil {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// projectAll projects some distinct cases, which it loads a page at a time.
+func (p *Projector) projectAll(ctx context.Context, keys []store.Key) error {
+	todo := slices.DeleteFunc(slices.Clone(keys), func(key store.Key) bool { return p.done[key] })
+	for page := range slices.Chunk(todo, txn.PageSize) {
+		if err := p.loadForProjection(ctx, page); err != nil {
+			return err
+		}
+		for _, key := range page {
+			if err := p.project(ctx, key); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// loadForProjection is [Projector.LoadWithRelatives] that also loads the private values which undelivered messages hand
+// on: those of a parent whose child is not opened yet, and those of an ended child whose parent still waits for it.
+func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) error {
+	loaded := map[string]*casefile.Case{} // by id
+	err := p.visitWithRelatives(ctx, page, func(read *txn.Read) { loaded[read.Case.ID] = read.Case })
+	if err != nil {
+		return err
+	}
+
+	senders := map[string][]uuid.UUID{} // by district
+	addSender := func(c *casefile.Case) { senders[c.District] = append(senders[c.District], uuid.MustParse(c.ID)) }
+	for _, parent := range loaded {
+		for i := range parent.Children {
+			requested := &parent.Children[i]
+			if requested.Outcome != "" {
+				continue
+			}
+
+			if child := loaded[requested.ID]; child == nil {
+				addSender(parent)
+			} else if child.Ended() {
+				addSender(child)
+			}
+		}
+	}
+
+	for district, ids := range senders {
+		// Damaged values must fail only the delivery that needs them, which then reads them alone.
+		_, err := p.store.Private(ctx, district, store.Distinct(ids, len(ids)))
+		if err != nil && !errors.Is(err, store.ErrCorrupt) {
+			return err
+		}
+	}
+	return nil
 }
 
 // District brings the cases of a district up to the instant. Those that cannot be projected are named in
@@ -132,14 +238,12 @@ func (p *Projector) District(ctx context.Context, district string) error {
 func (p *Projector) projectDue(ctx context.Context, district string) error {
 	var after store.PageKey
 	for {
-		due, next, more, err := p.store.Due(ctx, district, after, p.until, scheduler.CasePage)
+		due, next, more, err := p.store.Due(ctx, district, after, p.until, txn.PageSize)
 		if err != nil {
 			return err
 		}
-		for i := range due {
-			if err := p.project(ctx, record.KeyOf(&due[i])); err != nil {
-				return err
-			}
+		if err := p.projectAll(ctx, record.KeysOf(due)); err != nil {
+			return err
 		}
 
 		if !more {
@@ -156,6 +260,7 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 		return err
 	}
 
+	var senders []uuid.UUID
 	for rec, err := range p.store.Log(ctx, district, delivered) {
 		if err != nil {
 			return err
@@ -167,11 +272,9 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 		if !scheduler.IsMessage(&entry, true) { // the log does not show whether the case has a parent
 			continue
 		}
-		if err := p.project(ctx, store.Key{District: district, Case: rec.Case}); err != nil {
-			return err
-		}
+		senders = append(senders, rec.Case)
 	}
-	return nil
+	return p.projectAll(ctx, store.Keys(district, store.Distinct(senders, len(senders))))
 }
 
 // projectUncorrected projects the cases that a new record of the register may concern and has
@@ -181,14 +284,14 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	if err != nil {
 		return err
 	}
-	corrected, err := scheduler.CorrectedUpTo(ctx, p.store, district)
-	if err != nil {
-		return err
-	}
 	// Usually the scheduler has applied the whole register, which then need not be read. A district that was not found
 	// goes on, so that Refresh reports it.
-	if len(found) > 0 && corrected >= found[0].Register {
-		return nil
+	var corrected int64
+	if len(found) > 0 {
+		corrected = found[0].Corrected
+		if corrected >= found[0].Register {
+			return nil
+		}
 	}
 
 	state, err := p.registers.Refresh(ctx, district)
@@ -206,42 +309,41 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	if p.past { // every open case has counted as due, so only the ended ones are left
 		candidates = p.scheduler.CasesToRecount
 	}
-	for row, err := range scheduler.EachRow(candidates(ctx, state, corrected)) {
+	for rows, err := range candidates(ctx, state, corrected) {
 		if err != nil {
 			return err
 		}
-		if !p.mayBeBehindRegister(ctx, state, &row) {
-			continue
+		page, err := p.cases.ReadCases(ctx, record.KeysOf(rows))
+		if err != nil {
+			return err
 		}
-		if err := p.project(ctx, record.KeyOf(&row)); err != nil {
+
+		var behind []store.Key
+		for _, read := range page {
+			if read.Err != nil { // a damaged case cannot be projected
+				continue
+			}
+			if casefile.IsBehindRegister(state, state.Timeline, read.Case, p.until) {
+				behind = append(behind, record.KeyOf(&read.Row))
+			}
+		}
+		if err := p.projectAll(ctx, behind); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// mayBeBehindRegister reports whether a register has changed for a case. A case that cannot be read counts, so that
-// projecting it reports the error.
-func (p *Projector) mayBeBehindRegister(ctx context.Context, state *register.State, row *store.Row) bool {
-	c, _, err := p.cases.Read(ctx, row)
-	if err != nil {
-		return true
-	}
-	return casefile.IsBehindRegister(state, state.Timeline, c, p.until)
-}
-
-// deliveredUpTo returns the delivery cursor of a district, as it was when the projector first read it.
+// deliveredUpTo returns the delivery cursor of a district, as it was when the query first read its head.
 func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, error) {
-	if position, ok := p.delivered[district]; ok {
-		return position, nil
-	}
-
-	position, err := p.store.Cursor(ctx, district, cursor.Delivery)
+	found, err := p.store.Districts(ctx, district)
 	if err != nil {
 		return 0, err
 	}
-	p.delivered[district] = position
-	return position, nil
+	if len(found) == 0 {
+		return 0, nil
+	}
+	return found[0].Delivered, nil
 }
 
 // project brings a case and its relatives up to the instant, once. It returns a failure only if the store is

@@ -92,11 +92,11 @@ func (co *Courier) createChild(
 		return err
 	}
 	// The request has only commitments to the private values that it hands on. Execute copies those for the child.
-	private, err := co.store.Private(ctx, parentKey.District, parentKey.Case)
+	private, err := store.PrivateOf(ctx, co.store, parentKey.District, parentKey.Case)
 	if err != nil {
 		return err
 	}
-	askers, err := co.registers.AskersOf(ctx, parentKey.District, req, at)
+	askers, err := co.registerReader().AskersOf(ctx, parentKey.District, req, at)
 	if err != nil {
 		return err
 	}
@@ -168,6 +168,9 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 // parent's end. It reports false if the case has no parent, or if msg is a move whose ending has been undone since.
 func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, msg.From)
+	if errors.Is(err, store.ErrCorrupt) && co.hasNoParent(ctx, msg.From) { // the entry need not wait for a repair
+		return false, nil
+	}
 	if err != nil {
 		return false, err
 	}
@@ -195,7 +198,7 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 		cmd.Event = casefile.EventChildEnded
 		cmd.End = childEndOf(child, entry)
 		// The parent stores its own copies of the private values that it takes over from the child.
-		private, err = co.store.Private(ctx, msg.From.District, msg.From.Case)
+		private, err = store.PrivateOf(ctx, co.store, msg.From.District, msg.From.Case)
 		if err != nil {
 			return false, err
 		}
@@ -206,6 +209,16 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 
 	send := func(ctx context.Context) error { return co.cases.Send(ctx, parent, cmd, entry.At, private) }
 	return true, co.inDistrict(ctx, msg, parent.District, send)
+}
+
+// hasNoParent reports whether the number of a case shows that it is no child. It is false if that cannot be read.
+func (co *Courier) hasNoParent(ctx context.Context, key store.Key) bool {
+	number, err := co.cases.Number(ctx, key)
+	if err != nil {
+		return false
+	}
+	_, _, isChild := number.Parent()
+	return number.Count > 0 && !isChild
 }
 
 // childEndOf returns what a parent is told of a child that the entry ending has ended.
@@ -339,7 +352,7 @@ func (co *Courier) sendCorrections(
 	if err != nil {
 		return false, err
 	}
-	private, err := co.store.Private(ctx, from.District, from.Case)
+	private, err := store.PrivateOf(ctx, co.store, from.District, from.Case)
 	if err != nil {
 		return false, err
 	}

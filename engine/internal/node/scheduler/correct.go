@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/concurrent"
-	"github.com/motcua/motcua/engine/internal/node/cursor"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -98,18 +97,13 @@ func (s *Scheduler) applyRegisterChanges(
 	return adjustments, err
 }
 
-// CorrectedUpTo returns the position of a district's register that has reached all its cases.
-func CorrectedUpTo(ctx context.Context, s store.Cursors, district string) (int64, error) {
-	return s.Cursor(ctx, district, cursor.Correction)
-}
-
 // CasesToCorrect yields pages of the cases that the register's records after a position may concern: first the open
 // cases, then those of [Scheduler.CasesToRecount]. The sequence ends at the first error.
 func (s *Scheduler) CasesToCorrect(
 	ctx context.Context, state *register.State, after int64,
 ) iter.Seq2[[]store.Row, error] {
 	return func(yield func([]store.Row, error) bool) {
-		query := store.Query{District: state.District, Status: store.Open, Limit: CasePage}
+		query := store.Query{District: state.District, Status: store.Open, Limit: txn.PageSize}
 		for {
 			rows, err := s.store.List(ctx, query)
 			if err != nil {
@@ -119,7 +113,7 @@ func (s *Scheduler) CasesToCorrect(
 			if !yield(rows, nil) {
 				return
 			}
-			if len(rows) < CasePage {
+			if len(rows) < txn.PageSize {
 				break
 			}
 			query.After = rows[len(rows)-1].Case
@@ -165,7 +159,7 @@ func (s *Scheduler) CasesToRecount(
 
 		// The candidates include every case without a current summary, so their rows decide.
 		isUnaffected := func(row store.Row) bool { return row.Outcome == "" || row.At.Before(since) }
-		for page := range slices.Chunk(candidates, CasePage) {
+		for page := range slices.Chunk(candidates, txn.PageSize) {
 			rows, err := s.store.Rows(ctx, page)
 			if err != nil {
 				yield(nil, err)
@@ -221,9 +215,14 @@ func (s *Scheduler) correctCases(
 			return all, errors.Join(caseErrs.Join(), err)
 		}
 
+		page, err := s.cases.ReadCases(ctx, record.KeysOf(rows))
+		if err != nil {
+			return all, errors.Join(caseErrs.Join(), err)
+		}
+
 		byRow := make([][]Adjustment, len(rows))
 		concurrent.Each(len(rows), s.clock.Parallelism(maxParallelCases), func(i int) {
-			adjustments, err := s.correctCase(ctx, &rows[i], state, now, w.fence)
+			adjustments, err := s.correctCase(ctx, &page[i], state, now, w.fence)
 			if err != nil {
 				caseErrs.Add(fmt.Errorf("case %s: %w", rows[i].Case, err))
 			}
@@ -240,19 +239,19 @@ func (s *Scheduler) correctCases(
 
 // correctCase brings a case up to date if the register has changed for it.
 func (s *Scheduler) correctCase(
-	ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64,
+	ctx context.Context, read *txn.Read, state *register.State, now time.Time, fence int64,
 ) ([]Adjustment, error) {
-	c, machine, err := s.cases.Read(ctx, row)
-	if err != nil {
-		return nil, err
+	// A damaged case must not hold back the cursor, or every query would go through all open cases. It raises an alert
+	// instead, and follows the register with its first decision after the repair.
+	if read.Err != nil {
+		return nil, nil
 	}
-	if !casefile.IsBehindRegister(state, state.Timeline, c, now) {
+	if !casefile.IsBehindRegister(state, state.Timeline, read.Case, now) {
 		return nil, nil
 	}
 
 	// A request without a command writes only what is due, which includes the changes of the register.
-	holder := c.Holder
-	req := txn.Request{Key: record.KeyOf(row), Row: row, At: now, Fence: fence}
+	req := txn.Request{Key: record.KeyOf(&read.Row), At: now, Fence: fence}
 	result, err := s.cases.Execute(ctx, req, nil, nil)
-	return Adjustments(machine, row, holder, result.Entries, time.Time{}), err
+	return Adjustments(read.Machine, &read.Row, read.Case.Holder, result.Entries, time.Time{}), err
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/node/summary"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -30,7 +29,7 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 		if !req.InOtherDistrict {
 			return requestedAt, nil
 		}
-		return co.registers.ConsentedFrom(ctx, msg.From.District, req, requestedAt)
+		return co.registerReader().ConsentedFrom(ctx, msg.From.District, req, requestedAt)
 	}
 
 	// The cached register usually shows that the child is accepted, which spares a read of the store.
@@ -43,7 +42,7 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 	}
 
 	// The district or the version may have been recorded since the register was cached.
-	state, err := co.registers.Refresh(ctx, req.District)
+	state, err := co.registerReader()(ctx, req.District)
 	if errors.Is(err, directory.ErrNoDistrict) { // it may be created later, so the child waits instead of failing
 		return time.Time{}, nil
 	}
@@ -54,6 +53,15 @@ func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile
 		return time.Time{}, nil
 	}
 	return co.firstAcceptance(ctx, state, req, directory.AfterLastRecord(state, requestedAt))
+}
+
+// registerReader returns how the courier reads the registers that decide whether a child opens. A query may open many
+// children in memory, and must not read a register for each.
+func (co *Courier) registerReader() directory.RegisterReader {
+	if co.instantDelivery {
+		return co.registers.Recent
+	}
+	return co.registers.Refresh
 }
 
 // isAcceptedByCachedRegister reports whether the child's district runs a version that applies at an instant, as far as
@@ -255,7 +263,8 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 	}
 
 	// No message can reach the child before its opening.
-	missed := slices.DeleteFunc(journal.Entries, func(e casefile.Entry) bool { return e.Seq <= msg.Entry.Seq })
+	missed := slices.Clone(journal.Entries) // caches share the journal
+	missed = slices.DeleteFunc(missed, func(e casefile.Entry) bool { return e.Seq <= msg.Entry.Seq })
 	for i := range missed {
 		missed[i].At = calendar.Later(missed[i].At, openedAt)
 	}
@@ -285,26 +294,18 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 	return err
 }
 
-// retryChildren opens the deferred children whose version has begun to apply. No record tells of
-// that. This node may not know what another has deferred, so it also looks from time to time.
+// retryChildren opens the deferred children of a district that it can take now. Call it when
+// [districtWorker.childrenAreDue].
 func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now time.Time) error {
+	// This comes first, because a child that still has to wait sets the next date.
 	w.mu.Lock()
-	isDue := w.childrenAreDueLocked(now)
-	if isDue {
-		w.childrenDue = time.Time{}
-	}
+	w.childrenDue = time.Time{}
+	w.childrenTriedAt = now
 	w.mu.Unlock()
-
-	// The difference is negative if the clock has been set back, which must not put off the next try for long.
-	wasTriedLately := now.Sub(w.childrenTriedAt).Abs() < summary.RenewalInterval
-	if !isDue && wasTriedLately {
-		return nil
-	}
 
 	if err := s.courier.openDeferredChildren(ctx, w.district); err != nil {
 		w.expectChildren(now) // so that the next round tries again
 		return err
 	}
-	w.childrenTriedAt = now
 	return nil
 }

@@ -150,16 +150,12 @@ func (s *Scheduler) deliverRecord(
 // does it before the command is decided. A missing case, such as a child that is still deferred, has no descendants and
 // is no error.
 func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time.Time) error {
-	row, err := s.cases.CaseRow(ctx, key)
+	parent, err := s.cases.ReadCase(ctx, key)
 	if err != nil {
 		return ignoreNotFound(err)
 	}
-	parent, _, err := s.cases.Read(ctx, &row)
-	if err != nil {
-		return err
-	}
 
-	for _, ref := range parent.Children {
+	for _, ref := range parent.Case.Children {
 		if !ref.Open() {
 			continue
 		}
@@ -177,7 +173,11 @@ func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time
 		}
 
 		// The child's own children come first, because their messages may change its timers.
-		if err := s.FireDescendants(ctx, child, now); err != nil {
+		err = s.FireDescendants(ctx, child, now)
+		if errors.Is(err, store.ErrCorrupt) { // a damaged child must not keep its parent from moving
+			continue
+		}
+		if err != nil {
 			return err
 		}
 		// The child is still missing if its district does not accept it yet, and then it has no timers.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -211,8 +210,8 @@ func (s *Scheduler) NextTimer(ctx context.Context) (time.Time, error) {
 }
 
 // plan returns the districts that have work, sorted, and an instant before which no timer falls due in any other, or
-// zero if none is set. As a rule it makes a few store calls, however many districts there are. With a
-// *directory.MissingError it returns the plan of the districts that answer.
+// zero if none is set. As a rule it reads the heads of all districts in one call, or in one for each machine.
+// With a *directory.MissingError it returns the plan of the districts that answer.
 func (s *Scheduler) plan(
 	ctx context.Context, summaryLag time.Duration,
 ) (todo []*districtWorker, nextTimer time.Time, err error) {
@@ -220,87 +219,35 @@ func (s *Scheduler) plan(
 	if err != nil {
 		return nil, time.Time{}, err
 	}
-	names, err := s.directory.Names(ctx)
-	if err != nil {
+	heads, readErr := s.districts.Logs(ctx)
+	missing, err := directory.Missing(readErr)
+	if err != nil { // no district has answered
+		s.health.RecordRound(s.directory.LastNames(), nil)
 		return nil, time.Time{}, err
 	}
 
-	read := func(ctx context.Context, names []string) ([]districtBacklog, error) {
-		return s.readBacklogs(ctx, names, now)
-	}
-	parts, readErr := directory.Gather(ctx, s.directory, names, read)
-
 	dueTimers := map[string]time.Time{}
-	for _, backlog := range slices.Concat(parts...) {
-		isDue := !backlog.timer.IsZero() && !backlog.timer.After(now)
-		if isDue {
-			dueTimers[backlog.Name] = backlog.timer
+	for _, head := range heads {
+		s.health.RecordRead(head.Name, nil)
+		if head.MayHaveDue(now) {
+			dueTimers[head.Name] = head.NextSweep
 		}
-		s.health.RecordRead(backlog.Name, nil)
 
 		// The work in a district may change its timers, so its next timer is left to the round that follows that work.
-		hasOtherWork := backlog.worker.observe(backlog.District, now, summaryLag)
-		if isDue || hasOtherWork {
-			todo = append(todo, backlog.worker)
+		w := s.workers.get(head.Name)
+		w.observe(head)
+		if w.hasWork(now, summaryLag) {
+			todo = append(todo, w)
 		} else {
-			nextTimer = calendar.Sooner(nextTimer, backlog.timer)
+			nextTimer = calendar.Sooner(nextTimer, head.NextSweep)
 		}
-	}
-	slices.SortFunc(todo, func(a, b *districtWorker) int { return strings.Compare(a.district, b.district) })
-
-	s.recordRound(names, dueTimers, readErr)
-	return todo, nextTimer, readErr
-}
-
-// recordRound tells the health monitor which of the named districts did not answer, and which have timers that are
-// due. readErr is the error of [directory.Gather].
-func (s *Scheduler) recordRound(names []string, dueTimers map[string]time.Time, readErr error) {
-	missing, err := directory.Missing(readErr)
-	if err != nil { // no district has answered
-		s.health.RecordRound(names, nil)
-		return
 	}
 
 	s.health.RecordRound(missing, dueTimers)
 	for _, name := range missing {
 		s.health.RecordRead(name, readErr)
 	}
-}
-
-// districtBacklog is what planning reads of a district.
-type districtBacklog struct {
-	store.District
-	worker *districtWorker
-	timer  time.Time // no timer falls due before this instant, or zero if none is set; see [store.Timers]
-}
-
-// readBacklogs reads where the logs and registers of districts end, and how soon their next timers may fall due. It
-// also gives new workers their stored cursors.
-func (s *Scheduler) readBacklogs(ctx context.Context, names []string, now time.Time) ([]districtBacklog, error) {
-	districts, err := s.store.Districts(ctx, names...)
-	if err != nil {
-		return nil, err
-	}
-
-	backlogs := make([]districtBacklog, len(districts))
-	sweeps := make([]store.Sweep, len(districts))
-	for i, district := range districts {
-		w := s.workers.get(district.Name)
-		backlogs[i] = districtBacklog{District: district, worker: w}
-		sweeps[i] = store.Sweep{District: district.Name, After: s.sweepStart(w, now)}
-	}
-	if err := s.startWorkers(ctx, backlogs); err != nil {
-		return nil, err
-	}
-
-	timers, err := s.store.NextSweeps(ctx, sweeps)
-	if err != nil {
-		return nil, err
-	}
-	for i := range backlogs {
-		backlogs[i].timer = timers[i]
-	}
-	return backlogs, nil
+	return todo, nextTimer, readErr
 }
 
 // workUnderLease works in a district if it can get the lease, and reports a failure to the health monitor. again is
@@ -326,31 +273,50 @@ func (s *Scheduler) leaseAndWork(ctx context.Context, w *districtWorker) (again 
 	return s.work(ctx, w, summaryPause)
 }
 
-// work makes one pass over a district: it corrects open cases, opens deferred children, fires timers, delivers
-// messages and writes summaries. A step that fails stops no other. again reports whether the pass may have caused more
-// work, in this district or another.
-func (s *Scheduler) work(ctx context.Context, w *districtWorker, summaryLag time.Duration) (again bool, err error) {
+// work makes one pass over a district, and does what its head shows: it corrects open cases, opens deferred children,
+// fires timers, delivers messages and writes summaries. A step that fails stops no other. again reports whether the
+// pass may have caused more work, in this district or another.
+func (s *Scheduler) work(
+	ctx context.Context, worker *districtWorker, summaryLag time.Duration,
+) (again bool, err error) {
 	now, err := s.clock.Now(ctx)
 	if err != nil {
 		return false, err
 	}
-	if s.registers.HasLeft(ctx, w.district) { // it has moved to another database
+	if s.registers.HasLeft(ctx, worker.district) { // it has moved to another database
 		return false, nil
 	}
 
+	head := worker.knownHead()
+	worker.unloadOvertaken(&head)
+
 	// Corrections and new children come first, so that the sweep and the delivery of this same pass can take up the
-	// timers and messages that they cause. What the sweep and the delivery cause in turn may need another pass.
-	_, correctErr := s.correct(ctx, w, now)
-	childErr := s.retryChildren(ctx, w, now)
-	fired, sweepErr := s.sweep(ctx, w, now)
-	arrived, deliverErr := s.deliver(ctx, w, w.knownLogEnd())
-	again = fired || arrived
+	// timers and messages that they cause. What those two steps cause in turn needs another pass, and so sets again.
+	mayHaveDue := head.MayHaveDue(now)
+	var correctErr, childErr, sweepErr error
+	if worker.needsCorrection() {
+		_, correctErr = s.correct(ctx, worker, now)
+		mayHaveDue = true
+	}
+	if worker.childrenAreDue(now) {
+		childErr = s.retryChildren(ctx, worker, now)
+		mayHaveDue = true
+		again = childErr == nil // only a new head shows that a child has been opened, and needs its summary
+	}
+
+	var fired bool
+	if mayHaveDue {
+		fired, sweepErr = s.sweep(ctx, worker, now)
+	}
+	// The delivery needs no test, because it asks the store nothing if it has no work.
+	arrived, deliverErr := s.deliver(ctx, worker, head.Log)
+	again = again || fired || arrived
 
 	// A caller that allows no lag repeats until nothing is left, so it summarises only then.
 	var summaryErr error
 	leavesSummariesToNextPass := again && summaryLag <= 0
-	if w.summariesAreStale(now, summaryLag) && !leavesSummariesToNextPass {
-		summaryErr = s.summarise(ctx, w, now)
+	if worker.summariesAreStale(now, summaryLag) && !leavesSummariesToNextPass {
+		summaryErr = s.summarise(ctx, worker, now)
 	}
 	return again, errors.Join(correctErr, childErr, sweepErr, deliverErr, summaryErr)
 }

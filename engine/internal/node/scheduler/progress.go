@@ -29,21 +29,14 @@ func (s *Scheduler) Progress(ctx context.Context, names ...string) (logs []curso
 
 // readProgress reads where the logs of districts end, and how far their readers have come.
 func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cursor.Log, err error) {
-	// The cursors are read first, so that none is past the end of its log.
-	cursors, err := s.store.Cursors(ctx, names...)
-	if err != nil {
-		return nil, err
-	}
-
-	districts, err := s.store.Districts(ctx, names...)
-	for _, district := range districts {
-		own := cursors[district.Name]
+	heads, err := s.store.Districts(ctx, names...)
+	for _, head := range heads {
 		logs = append(logs, cursor.Log{
-			District:   district.Name,
-			End:        district.Log,
-			Delivered:  own[cursor.Delivery],
-			Summarised: own[cursor.Summary],
-			Renewed:    summary.RenewedUpTo(own),
+			District:   head.Name,
+			End:        head.Log,
+			Delivered:  head.Delivered,
+			Summarised: head.Summarised,
+			Renewed:    summary.RenewedUpTo(&head),
 		})
 	}
 	return logs, err
@@ -52,7 +45,7 @@ func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cu
 // Lags returns what has been awaited for more than a second: the calls of jobs that have not returned, and the
 // districts whose messages or summaries have not reached the end that the log had at an earlier call. It reads the
 // stored cursors, so it does not matter which node has the work, or why that is late. A cursor with nothing to do may
-// be left unsaved for summary.RenewalInterval.
+// be left unsaved for summaryPause.
 //
 // Only a node that runs on a real clock has lags. Districts that do not answer stay as they were.
 func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {

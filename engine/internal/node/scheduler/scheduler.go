@@ -169,3 +169,7 @@ func (s *Scheduler) NoteCommit(commit *txn.Committed) {
 	w.subscribers.Feed(commit)
 	s.wakeLoop(commit.Wake, len(messages) > 0)
 }
+
+// NoteDamage tells the scheduler that the journal of a case cannot be folded. Its next round gives the case a
+// provisional summary, by which every node's lists and alerts learn of the damage.
+func (s *Scheduler) NoteDamage(key store.Key) { s.workers.get(key.District).noteDamage(key.Case) }

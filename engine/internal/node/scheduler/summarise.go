@@ -23,7 +23,7 @@ const summaryPause = 20 * time.Second
 
 // summarise writes the summaries of the cases that have new entries, and then renews outdated summaries. If all of
 // that succeeds, it calls saveRenewal and extends the Merkle tree over the log. A case that fails is named in the
-// error, and as a rule does not hold back the others; see renewSummaries for the exception.
+// error, and does not hold back the others.
 func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now time.Time) error {
 	state, err := s.registers.Refresh(ctx, worker.district)
 	if err != nil {
@@ -40,16 +40,13 @@ func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now t
 		return caseErrs.Join()
 	}
 
-	err = s.renewSummaries(ctx, state, now, &caseErrs)
-	if err == nil {
-		err = s.renewOpenCases(ctx, worker, state, now, &caseErrs)
-	}
-	if err != nil {
-		worker.setRenewed(time.Time{}) // so that the next round tries again
+	edition := record.SummaryEdition(state)
+	if err := s.renew(ctx, worker, state, now, &caseErrs); err != nil {
+		worker.setRenewed(time.Time{}, edition) // so that the next round tries again
 		return errors.Join(caseErrs.Join(), err)
 	}
 	// This is set even if single cases have failed, or one broken case would cause a renewal in every round.
-	worker.setRenewed(now)
+	worker.setRenewed(now, edition)
 
 	// A stored renewal says that every summary is up to date, so an incomplete one is not stored.
 	if err := caseErrs.Join(); err != nil {
@@ -59,22 +56,33 @@ func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now t
 		return nil
 	}
 
-	saveErr := worker.saveRenewal(ctx, state.Position, now)
+	saveErr := worker.saveRenewal(ctx, state.Position)
 	// The tree can wait for a pass that succeeds, because a seal computes the blocks that are not stored from the log.
-	treeErr := worker.tree.Extend(ctx, worker.knownLogEnd())
+	treeErr := worker.tree.Extend(ctx, worker.knownHead().Log)
 	return errors.Join(saveErr, treeErr)
 }
 
 // summariseNewEntries runs the summary reader of a district. The failures of single cases are added to errs.
 func (s *Scheduler) summariseNewEntries(
-	ctx context.Context, w *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
+	ctx context.Context, worker *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
 ) error {
-	reader := w.summary
-	return reader.CatchUp(ctx, w.knownLogEnd(), func(page []store.Record) error {
+	reader := worker.summary
+	return reader.CatchUp(ctx, worker.knownHead().Log, func(page []store.Record) error {
 		// The page is walked backwards, so that the earliest position of each case is the one that remains.
 		firstPositions := map[uuid.UUID]int64{}
 		for _, rec := range slices.Backward(page) {
 			firstPositions[rec.Case] = rec.Position
+		}
+
+		// An entry that is lost leaves a gap in the log, which does not say whose it was.
+		if reader.TakeGap() {
+			damaged, err := record.AllDamaged(ctx, s.store, worker.district)
+			if err != nil {
+				return err
+			}
+			for _, id := range damaged {
+				worker.noteDamage(id)
+			}
 		}
 
 		ids := slices.SortedFunc(maps.Keys(firstPositions), record.CompareIDs)
@@ -86,60 +94,105 @@ func (s *Scheduler) summariseNewEntries(
 		// The rows and the cursor are written atomically. The cursor stops before the first case that failed.
 		from := reader.Value()
 		to := reader.Reached()
-		err := s.store.Summarise(ctx, w.district, reader.Name(), from, to, rows)
+		err := s.store.Summarise(ctx, worker.district, reader.Name(), from, to, rows)
 		return reader.Moved(to, err)
 	})
 }
 
-// renewSummaries rebuilds the summaries that are due for renewal, or of an older edition: made by an older program, or
-// before a correction of the calendar. The failures of single cases are added to errs.
-func (s *Scheduler) renewSummaries(
-	ctx context.Context, state *register.State, now time.Time, errs *concurrent.Errors,
+// renew rebuilds the summaries that have gone out of date without a new entry. The failures of single cases are added
+// to errs.
+func (s *Scheduler) renew(
+	ctx context.Context, worker *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
 ) error {
-	for ctx.Err() == nil {
-		ids, err := s.store.Outdated(ctx, state.District, record.SummaryEdition(state), now, cursor.PageSize)
-		if err != nil {
-			return err
-		}
-
-		slices.SortFunc(ids, record.CompareIDs)
-		rows, _ := s.summaries.Build(ctx, state, ids, now, errs)
-		// Failed cases stay outdated, so a page of nothing else would be read for ever. The renewal ends there, even if
-		// other cases are outdated too.
-		if len(rows) == 0 {
-			return nil
-		}
-
+	if damaged := worker.pendingDamage(); len(damaged) > 0 {
+		rows, _ := s.summaries.Build(ctx, state, damaged, now, errs)
 		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
 			return err
 		}
-		if len(ids) < cursor.PageSize {
-			return nil
+		worker.settleDamage(damaged)
+	}
+
+	head := worker.knownHead()
+	isComplete := true
+	if head.HasOutdated(record.SummaryEdition(state), now) {
+		var err error
+		isComplete, err = s.renewSummaries(ctx, state, now, errs)
+		if err != nil {
+			return err
 		}
 	}
-	return nil
+	return s.renewOpenCases(ctx, worker, state, now, errs, isComplete)
+}
+
+// renewSummaries rebuilds the summaries that are due for renewal, or of an older edition: provisional, made by an older
+// program, or made before a correction of the calendar. The failures of single cases are added to errs. isComplete
+// reports whether each of them has got a summary, if only a provisional one.
+func (s *Scheduler) renewSummaries(
+	ctx context.Context, state *register.State, now time.Time, errs *concurrent.Errors,
+) (isComplete bool, err error) {
+	// A case that fails or is damaged stays outdated, and is read again with every page. Each page is that much longer,
+	// so that such cases hold back no other.
+	staysOutdated := map[uuid.UUID]bool{}
+	isComplete = true
+	for ctx.Err() == nil {
+		limit := len(staysOutdated) + cursor.PageSize
+		ids, err := s.store.Outdated(ctx, state.District, record.SummaryEdition(state), now, limit)
+		if err != nil {
+			return false, err
+		}
+		isLastPage := len(ids) < limit
+		ids = slices.DeleteFunc(ids, func(id uuid.UUID) bool { return staysOutdated[id] })
+		if len(ids) == 0 {
+			return isComplete, nil
+		}
+
+		rows, failed := s.summaries.Build(ctx, state, ids, now, errs)
+		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
+			return false, err
+		}
+		isComplete = isComplete && len(failed) == 0
+		if isLastPage {
+			return isComplete, nil
+		}
+
+		for _, row := range rows {
+			if row.Edition == record.ProvisionalEdition {
+				failed = append(failed, row.Case)
+			}
+		}
+		for _, id := range failed {
+			staysOutdated[id] = true
+		}
+	}
+	return false, nil
 }
 
 // replaceSummaries writes summaries without moving the summary cursor.
 func (s *Scheduler) replaceSummaries(ctx context.Context, district string, rows []store.Summary) error {
-	return s.store.Summarise(ctx, district, cursor.Summary, 0, 0, rows)
+	if len(rows) == 0 {
+		return nil
+	}
+	return s.store.Summarise(ctx, district, store.SummaryCursor, 0, 0, rows)
 }
 
 // renewOpenCases rebuilds the summaries of all open cases if the register or the program's edition has changed since
 // the last renewal, because a finding may depend on who serves now. It writes only those of changedSummaries.
+//
+// isComplete is that of renewSummaries. The cursor moves only if no case has failed there or here, because
+// [summary.NeedsRenewal] takes it to mean that no summary of an older edition is left.
 func (s *Scheduler) renewOpenCases(
 	ctx context.Context, worker *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
+	isComplete bool,
 ) error {
-	if err := worker.renewalEdition.Load(ctx); err != nil {
+	if err := worker.renewal.Load(ctx); err != nil {
 		return err
 	}
 	edition := summary.EditionUpTo(state.Changed)
-	if worker.renewalEdition.Value() >= edition {
+	if worker.renewal.Value() >= edition {
 		return nil
 	}
 
 	query := store.SummaryQuery{District: worker.district, Status: store.Open, Limit: cursor.PageSize}
-	isComplete := true
 	for {
 		page, err := s.store.Summaries(ctx, query)
 		if err != nil {
@@ -148,11 +201,8 @@ func (s *Scheduler) renewOpenCases(
 
 		changed, failed := s.changedSummaries(ctx, state, page, now, errs)
 		isComplete = isComplete && len(failed) == 0
-		// Most changes of the register affect few cases, so a page often has nothing to write.
-		if len(changed) > 0 {
-			if err := s.replaceSummaries(ctx, worker.district, changed); err != nil {
-				return err
-			}
+		if err := s.replaceSummaries(ctx, worker.district, changed); err != nil {
+			return err
 		}
 
 		if len(page) != cursor.PageSize {
@@ -164,11 +214,11 @@ func (s *Scheduler) renewOpenCases(
 	if !isComplete { // the edition stays, so that the next renewal tries the failed cases again
 		return nil
 	}
-	return worker.renewalEdition.MoveTo(ctx, edition)
+	return worker.renewal.MoveTo(ctx, edition)
 }
 
 // changedSummaries rebuilds a page of stored summaries. It returns those that have other findings now, wait for
-// somebody else's answer or must be renewed sooner. It also returns the cases that failed.
+// somebody else's answer, must be renewed sooner or are provisional. It also returns the cases that failed.
 func (s *Scheduler) changedSummaries(
 	ctx context.Context, state *register.State, page []store.Summary, now time.Time, errs *concurrent.Errors,
 ) (changed []store.Summary, failed []uuid.UUID) {
@@ -182,26 +232,16 @@ func (s *Scheduler) changedSummaries(
 	changed = slices.DeleteFunc(rebuilt, func(fresh store.Summary) bool {
 		old := stored[fresh.Case]
 		isSame := old.Found == fresh.Found && old.AwaitsAnswerFrom == fresh.AwaitsAnswerFrom
-		return isSame && !fresh.RefreshAt.Before(old.RefreshAt)
+		isDamaged := fresh.Edition == record.ProvisionalEdition
+		return isSame && !isDamaged && !fresh.RefreshAt.Before(old.RefreshAt)
 	})
 	return changed, failed
 }
 
-// saveRenewal stores when (in microseconds since 1970) and under which edition all
-// summaries of the district were up to date. The stored time may lag by summary.RenewalInterval;
-// then the next process renews sooner than it must.
-func (w *districtWorker) saveRenewal(ctx context.Context, registerEnd int64, now time.Time) error {
-	save := func(c *cursor.Cursor, to, minStep int64) error {
-		if err := c.Load(ctx); err != nil {
-			return err
-		}
-		if to-c.Value() < minStep {
-			return nil
-		}
-		return c.MoveTo(ctx, to)
+// saveRenewal stores under which edition all summaries of the district were up to date.
+func (w *districtWorker) saveRenewal(ctx context.Context, registerEnd int64) error {
+	if err := w.renewal.Load(ctx); err != nil {
+		return err
 	}
-
-	timeErr := save(w.renewalTime, now.UnixMicro(), summary.RenewalInterval.Microseconds())
-	editionErr := save(w.renewalEdition, summary.EditionUpTo(registerEnd), 1)
-	return errors.Join(timeErr, editionErr)
+	return w.renewal.MoveTo(ctx, summary.EditionUpTo(registerEnd))
 }

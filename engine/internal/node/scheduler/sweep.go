@@ -16,39 +16,10 @@ import (
 )
 
 const (
-	// sweepOverlap is how far before the end of the last sweep the next one starts. No
-	// commit takes so long that it writes an earlier timer. To be safe, a sweep starts at
-	// the very beginning once in every sweepOverlap.
-	sweepOverlap = 10 * time.Minute
 	// maxFiring is how many cases all sweeps together work on at a time: two batches, one
 	// being decided while the other is committed.
 	maxFiring = 2 * batch.MaxChanges
-	// CasePage is how many case rows are read at a time.
-	CasePage = 500
 )
-
-// sweepStart returns where the next sweep of a district starts. Skipping the part that
-// was swept spares the store a walk over the dead entries of its index.
-func (s *Scheduler) sweepStart(w *districtWorker, now time.Time) store.PageKey {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-
-	needsFullSweep := w.sweptAt.IsZero() || now.Sub(w.fullySweptAt) >= sweepOverlap
-	if s.clock.IsVirtual() || needsFullSweep {
-		return store.PageKey{}
-	}
-	return store.PageKey{At: w.sweptAt.Add(-sweepOverlap)}
-}
-
-// recordSweep records a sweep that was completed without an error.
-func (w *districtWorker) recordSweep(from store.PageKey, now time.Time) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.sweptAt = now
-	if from.At.IsZero() {
-		w.fullySweptAt = now
-	}
-}
 
 // sweep fires the timers of every case of a district in which something is due at or before now, and
 // reports whether it changed any. A case that fails is named in the error and does not
@@ -60,19 +31,9 @@ func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time)
 		now:       now,
 		slots:     make(chan struct{}, s.clock.Parallelism(maxFiring)),
 	}
-	from := s.sweepStart(w, now)
-	isComplete, startErr := pass.startDueCases(ctx, from)
+	startErr := pass.startDueCases(ctx)
 	pass.firing.Wait()
-
-	// The next sweep may skip this part only if no timer was left in it.
-	fired = pass.changed.Load()
-	if err := errors.Join(pass.errs.Join(), startErr); err != nil {
-		return fired, err
-	}
-	if isComplete {
-		w.recordSweep(from, now)
-	}
-	return fired, nil
+	return pass.changed.Load(), errors.Join(pass.errs.Join(), startErr)
 }
 
 // sweepPass is the state of one call of [Scheduler.sweep].
@@ -90,16 +51,17 @@ type sweepPass struct {
 	errs    concurrent.Errors
 }
 
-// startDueCases starts a goroutine for each case that is due, after a key. It reports whether it came to the last one.
-// It reads no further page once ctx has ended or the lease is lost.
-func (p *sweepPass) startDueCases(ctx context.Context, after store.PageKey) (isComplete bool, err error) {
+// startDueCases starts a goroutine for each case that is due. Those that the node has not cached are loaded together,
+// like the cases of any concurrent callers. It reads no further page once ctx has ended or the lease is lost.
+func (p *sweepPass) startDueCases(ctx context.Context) error {
+	var after store.PageKey
 	for ctx.Err() == nil && !p.fenced.Load() {
 		if err := p.scheduler.keepLease(ctx, p.worker); err != nil {
-			return false, err
+			return err
 		}
-		due, next, more, err := p.scheduler.store.Due(ctx, p.worker.district, after, p.now, CasePage)
+		due, next, more, err := p.scheduler.store.Due(ctx, p.worker.district, after, p.now, txn.PageSize)
 		if err != nil {
-			return false, err
+			return err
 		}
 
 		fence := p.worker.fence // the next page may renew the lease while the timers of these cases fire
@@ -114,16 +76,16 @@ func (p *sweepPass) startDueCases(ctx context.Context, after store.PageKey) (isC
 		}
 
 		if !more {
-			return true, nil
+			return nil
 		}
 		after = next
 	}
-	return false, nil
+	return nil
 }
 
 // fireTimers fires the timers of one case, and records the result in the pass.
 func (p *sweepPass) fireTimers(ctx context.Context, row *store.Row, fence int64) {
-	req := txn.Request{Key: record.KeyOf(row), Row: row, At: p.now, Fence: fence}
+	req := txn.Request{Key: record.KeyOf(row), At: p.now, Fence: fence}
 	result, err := p.scheduler.cases.Execute(ctx, req, nil, nil)
 	if len(result.Entries) > 0 {
 		p.changed.Store(true)

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
@@ -15,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/logtree"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/node/summary"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -34,19 +37,19 @@ type districtWorker struct {
 	leaseUntil time.Time // when the lease must be taken as lost, by this machine's clock
 
 	delivery, summary, correction *cursor.Reader
-	renewalTime, renewalEdition   *cursor.Cursor
+	renewal                       *cursor.Cursor
 	failures                      health.FailureLog
 	tree                          *logtree.Writer
-	childrenTriedAt               time.Time
 
 	// mu guards the rest, which the planning loop reads while the work is done.
-	mu           sync.Mutex
-	hasCursors   bool      // start has been called
-	logEnd       int64     // where the log ended when the district was last observed
-	sweptAt      time.Time // the instant of the last complete sweep
-	fullySweptAt time.Time // the same, of the last sweep that began at the very beginning
-	renewedAt    time.Time // when the summaries were last brought up to date
-	childrenDue  time.Time // when a deferred child can be opened, or zero
+	mu              sync.Mutex
+	head            store.District // as it was last observed
+	renewedAt       time.Time      // when this node last brought the summaries up to date
+	edition         int64          // of the summaries that it wrote then
+	childrenDue     time.Time      // when a deferred child can be opened, or zero
+	childrenTriedAt time.Time
+	// damaged has the cases whose journals this node could not fold. The value is true until the case is summarised.
+	damaged map[uuid.UUID]bool
 }
 
 // districtWorkers keeps one worker per district.
@@ -68,14 +71,14 @@ func (ws *districtWorkers) get(district string) *districtWorker {
 
 	everyRecord := func(store.Record) bool { return true }
 	w := &districtWorker{
-		district:       district,
-		delivery:       cursor.NewReader(ws.store, district, cursor.Delivery, mayBeMessage),
-		summary:        cursor.NewReader(ws.store, district, cursor.Summary, everyRecord),
-		correction:     cursor.NewReader(ws.store, district, cursor.Correction, nil), // it reads no log
-		renewalTime:    cursor.New(ws.store, district, cursor.RenewalTime),
-		renewalEdition: cursor.New(ws.store, district, cursor.RenewalEdition),
-		tree:           logtree.NewWriter(ws.store, district),
-		subscribers:    ws.subscriptions.District(district),
+		district:    district,
+		damaged:     map[uuid.UUID]bool{},
+		delivery:    cursor.NewReader(ws.store, district, store.DeliveryCursor, mayBeMessage),
+		summary:     cursor.NewReader(ws.store, district, store.SummaryCursor, everyRecord),
+		correction:  cursor.NewReader(ws.store, district, store.CorrectionCursor, nil), // it reads no log
+		renewal:     cursor.New(ws.store, district, store.RenewalCursor),
+		tree:        logtree.NewWriter(ws.store, district),
+		subscribers: ws.subscriptions.District(district),
 	}
 	ws.byName[district] = w
 	return w
@@ -96,71 +99,61 @@ func (ws *districtWorkers) all() []*districtWorker {
 	return slices.Collect(maps.Values(ws.byName))
 }
 
-// startWorkers gives new workers their stored cursors, with one call for all of them.
-// So a new process works only in districts where something was left undone.
-func (s *Scheduler) startWorkers(ctx context.Context, backlogs []districtBacklog) error {
-	var unstarted []districtBacklog
-	var names []string
-	for _, backlog := range backlogs {
-		if !backlog.worker.isStarted() {
-			unstarted = append(unstarted, backlog)
-			names = append(names, backlog.Name)
-		}
+// observe records the head of the district. What it shows as done needs no visit, whichever node has done it. So a
+// new process works only in districts where something was left undone.
+func (w *districtWorker) observe(head store.District) {
+	advance := func(reader *cursor.Reader, stored int64) {
+		reader.Progress.AdvanceTo(stored)
+		reader.Progress.SetSaved(stored)
 	}
-	if len(unstarted) == 0 {
-		return nil
-	}
-
-	cursors, err := s.store.Cursors(ctx, names...)
-	if err != nil {
-		return err
-	}
-	for _, backlog := range unstarted {
-		backlog.worker.start(backlog.District, cursors[backlog.Name])
-	}
-	return nil
-}
-
-func (w *districtWorker) isStarted() bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.hasCursors
-}
-
-// start tells a new worker how far the work has come, by the stored cursors of its district.
-func (w *districtWorker) start(district store.District, cursors map[string]int64) {
-	for _, r := range []*cursor.Reader{w.delivery, w.summary, w.correction} {
-		r.Progress.AdvanceTo(cursors[r.Name()])
-		r.Progress.SetSaved(cursors[r.Name()])
-	}
+	advance(w.delivery, head.Delivered)
+	advance(w.summary, head.Summarised)
+	advance(w.correction, head.Corrected)
+	w.subscribers.Observe(head)
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.hasCursors = true
-
-	// The stored renewal counts only if neither the program nor the register is newer than it.
-	isRenewalCurrent := cursors[cursor.RenewalEdition] >= summary.EditionUpTo(district.Register)
-	if w.renewedAt.IsZero() && isRenewalCurrent {
-		w.renewedAt = time.UnixMicro(cursors[cursor.RenewalTime])
+	w.head = head
+	// No summary is provisional, so the cases that were summarised as damaged are repaired, and may be noted again.
+	if head.Edition != record.ProvisionalEdition {
+		maps.DeleteFunc(w.damaged, func(_ uuid.UUID, isPending bool) bool { return !isPending })
 	}
 }
 
-// observe records where the district's log ends, and reports whether the district has work other than timers.
-func (w *districtWorker) observe(district store.District, now time.Time, summaryLag time.Duration) (hasWork bool) {
-	w.mu.Lock()
-	hasChildrenToOpen := w.childrenAreDueLocked(now)
-	w.logEnd = district.Log
-	w.mu.Unlock()
-	w.subscribers.Observe(district)
-
-	needsDelivery := w.delivery.Progress.IsBehind(district.Log) || w.delivery.Progress.NeedsSave()
-	needsCorrection := w.correction.Progress.IsBehind(district.Register)
-	return hasChildrenToOpen || needsDelivery || needsCorrection || w.summariesAreStale(now, summaryLag)
+// hasWork reports whether the head that was last observed shows any work at a time. Summaries may be left as old as
+// summaryLag.
+func (w *districtWorker) hasWork(now time.Time, summaryLag time.Duration) bool {
+	head := w.knownHead()
+	hasCaseWork := head.MayHaveDue(now) || w.needsCorrection() || w.childrenAreDue(now)
+	return hasCaseWork || w.needsDelivery(now, summaryLag) || w.summariesAreStale(now, summaryLag)
 }
 
-// childrenAreDueLocked reports whether the deferred children are to be tried now. The caller holds w.mu.
-func (w *districtWorker) childrenAreDueLocked(now time.Time) bool {
-	return !w.childrenDue.IsZero() && !w.childrenDue.After(now)
+// needsCorrection reports whether the register has records that have not reached the cases.
+func (w *districtWorker) needsCorrection() bool {
+	return w.correction.Progress.IsBehind(w.knownHead().Register)
+}
+
+// needsDelivery reports whether the log may have a message to deliver, or the delivery cursor should be saved.
+func (w *districtWorker) needsDelivery(now time.Time, summaryLag time.Duration) bool {
+	head := w.knownHead()
+	if w.delivery.Progress.IsBehind(head.Log) || w.delivery.Progress.NeedsSave() {
+		return true
+	}
+
+	// The node knows that its own commits hold no message, but every query reads the log from the stored cursor. That
+	// is saved as seldom as the summaries are written, so that one visit usually does both.
+	return head.Delivered < head.Log && w.timeSinceRenewal(now) >= summaryLag
+}
+
+// childrenAreDue reports whether the deferred children are to be tried now. The node may not know what they wait for,
+// as after a restart, so they are also tried once in every summary.RenewalInterval.
+func (w *districtWorker) childrenAreDue(now time.Time) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	isExpected := !w.childrenDue.IsZero() && !w.childrenDue.After(now)
+	wasTriedLately := now.Sub(w.childrenTriedAt).Abs() < summary.RenewalInterval // the clock may have been set back
+	return isExpected || (w.head.HasDeferredChildren && !wasTriedLately)
 }
 
 // expectChildren has the district's deferred children tried at an instant, unless they are due sooner.
@@ -170,43 +163,104 @@ func (w *districtWorker) expectChildren(at time.Time) {
 	w.childrenDue = calendar.Sooner(w.childrenDue, at)
 }
 
-// knownLogEnd returns where the log ended when the district was last observed.
-func (w *districtWorker) knownLogEnd() int64 {
+// knownHead returns the head of the district as it was last observed.
+func (w *districtWorker) knownHead() store.District {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.logEnd
+	return w.head
 }
 
-// summariesAreStale reports whether the summaries must be brought up to date. They may be
-// older by up to lag, so that entries can accumulate.
-func (w *districtWorker) summariesAreStale(now time.Time, lag time.Duration) bool {
+// noteDamage has the summary of a damaged case rebuilt, unless it was noted before.
+func (w *districtWorker) noteDamage(id uuid.UUID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if _, isKnown := w.damaged[id]; !isKnown {
+		w.damaged[id] = true
+	}
+}
 
-	age := now.Sub(w.renewedAt).Abs() // the clock may have been set back
-	if age < lag || w.logEnd <= 0 {
+// pendingDamage returns the cases of noteDamage that have not been summarised since, in no order.
+func (w *districtWorker) pendingDamage() (ids []uuid.UUID) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for id, isPending := range w.damaged {
+		if isPending {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// settleDamage records that some cases of pendingDamage were summarised.
+func (w *districtWorker) settleDamage(ids []uuid.UUID) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, id := range ids {
+		w.damaged[id] = false
+	}
+}
+
+// summariesAreStale reports whether the summaries must be brought up to date. They may be older by up to lag, so that
+// entries can accumulate. Without new entries, renewals are at least summary.RenewalInterval apart.
+func (w *districtWorker) summariesAreStale(now time.Time, lag time.Duration) bool {
+	head := w.knownHead()
+	if head.Log == 0 {
 		return false
 	}
-	return age >= summary.RenewalInterval || w.summary.Progress.IsBehind(w.logEnd)
+	if len(w.pendingDamage()) > 0 { // its provisional summary raises the alert
+		return true
+	}
+
+	age := w.timeSinceRenewal(now)
+	if age < lag {
+		return false
+	}
+	return w.summary.Progress.IsBehind(head.Log) || (age >= summary.RenewalInterval && w.needsRenewal(now))
 }
 
-func (w *districtWorker) setRenewed(at time.Time) {
+// needsRenewal reports whether summaries may be out of date although their cases have no new entry.
+func (w *districtWorker) needsRenewal(now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
+	// The head alone does not show that the lowest edition is an old one, as when a node that had not seen the last
+	// correction of the calendar has written a summary after the renewal.
+	return summary.NeedsRenewal(&w.head, now) || w.head.HasOutdated(w.edition, now)
+}
+
+// timeSinceRenewal returns how long ago this node brought the summaries up to date, which is very long if it never has.
+func (w *districtWorker) timeSinceRenewal(now time.Time) time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return now.Sub(w.renewedAt).Abs() // the clock may have been set back
+}
+
+func (w *districtWorker) setRenewed(at time.Time, edition int64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.edition = edition
 	w.renewedAt = at
 }
 
 // reset makes the next work start from the store's cursors, because another node may have
 // worked in the district meanwhile.
 func (w *districtWorker) reset() {
-	for _, c := range []*cursor.Cursor{&w.delivery.Cursor, &w.summary.Cursor, w.renewalTime, w.renewalEdition} {
-		c.Unload()
-	}
+	w.delivery.Unload()
+	w.summary.Unload()
+	w.renewal.Unload()
+}
 
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.sweptAt = time.Time{}
-	w.fullySweptAt = time.Time{}
+// unloadOvertaken makes the work start from the stored cursors that another node has moved, as one that needs no lease
+// does. Otherwise it would be done in vain, end in a conflict, and wait for another visit. The caller holds w.working.
+func (w *districtWorker) unloadOvertaken(head *store.District) {
+	unload := func(own *cursor.Cursor, stored int64) {
+		if stored > own.Value() {
+			own.Unload()
+		}
+	}
+	unload(&w.delivery.Cursor, head.Delivered)
+	unload(&w.summary.Cursor, head.Summarised)
+	unload(w.renewal, head.Renewed)
 }
 
 // lease takes the lease of a district, or renews it once half of it has passed. It returns

@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,123 +15,114 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Build builds the summaries of cases, sorted by id. It also returns those of ids for which it has none. It adds their
-// errors to errs, and those of the cases that get a provisional summary. It tries the voided cases that these cases
-// replace too, and skips in silence those that fail.
+// Build builds the summaries of some distinct cases, sorted by id. A damaged case gets a provisional one. Build also
+// returns those of ids for which it has none, and adds their errors and those of the damaged cases to errs.
+//
+// It tries the voided cases that these cases replace too, because a replacement changes their summaries without adding
+// an entry to their journals. It skips in silence those that fail, as one of another district does. Such a summary is
+// renewed at its RefreshAt.
 func (s *Summariser) Build(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
 ) (rows []store.Summary, failed []uuid.UUID) {
-	rows = make([]store.Summary, 0, len(ids))
-	handleFailure := func(id uuid.UUID, failure error) {
-		errs.Add(fmt.Errorf("summary of case %s: %w", id, failure))
-		// A corrupt journal stays corrupt, so its case gets a provisional summary instead of holding back the cursor.
-		if !errors.Is(failure, store.ErrCorrupt) {
-			failed = append(failed, id)
-			return
-		}
-		row, err := s.provisionalSummary(ctx, state, id, now)
-		if err != nil {
-			failed = append(failed, id)
-			return
-		}
-		rows = append(rows, row)
-	}
+	own := builder{Summariser: s, state: state, now: now, errs: errs}
+	own.addAll(ctx, ids)
 
-	var replaced []uuid.UUID
-	for page := range slices.Chunk(ids, cursor.PageSize) {
-		journals, pageErr := s.store.Journals(ctx, state.District, page)
-
-		// One corrupt journal fails the whole page. Read each alone, so that only that case suffers. A page of one has
-		// found that case, and ends the recursion.
-		if errors.Is(pageErr, store.ErrCorrupt) && len(page) > 1 {
-			for i := range page {
-				caseRows, caseFailed := s.Build(ctx, state, page[i:i+1], now, errs)
-				rows = append(rows, caseRows...)
-				failed = append(failed, caseFailed...)
-			}
-			continue
-		}
-
-		for i, id := range page {
-			if pageErr != nil {
-				handleFailure(id, pageErr)
-				continue
-			}
-			row, c, err := s.summaryOf(ctx, state, id, journals[i], now)
-			if err != nil {
-				handleFailure(id, err)
-				continue
-			}
-
-			rows = append(rows, row)
-			// c counts from the receipt of the voided case that it follows, so that case's summary depends on c.
-			if finding.ReplacementBy(c) != finding.NotReplaced {
-				replaced = append(replaced, record.CaseKey(c.District, c.Follows).Case)
-			}
-		}
-	}
+	replaced := builder{Summariser: s, state: state, now: now, errs: new(concurrent.Errors)}
+	replaced.addAll(ctx, store.Distinct(own.replaced, len(own.replaced)))
 
 	// A replaced case may be among ids too.
-	rows = append(rows, s.summariesOfReplaced(ctx, state, replaced, now)...)
+	rows = append(own.rows, replaced.rows...)
 	slices.SortStableFunc(rows, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
-	return slices.CompactFunc(rows, func(a, b store.Summary) bool { return a.Case == b.Case }), failed
+	return slices.CompactFunc(rows, func(a, b store.Summary) bool { return a.Case == b.Case }), own.failed
 }
 
-// summariesOfReplaced builds the summaries of voided cases that other cases replace. A replacement changes such a
-// summary without adding an entry to its journal.
-//
-// It skips a case that fails, as one of another district does. That summary is renewed at its RefreshAt.
-func (s *Summariser) summariesOfReplaced(
-	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time,
-) (rows []store.Summary) {
-	for _, id := range ids {
-		journals, err := s.store.Journals(ctx, state.District, []uuid.UUID{id})
-		if err != nil {
-			continue
+// builder collects the summaries of some cases of one district.
+type builder struct {
+	*Summariser
+	state *register.State
+	now   time.Time
+	errs  *concurrent.Errors
+
+	rows     []store.Summary
+	failed   []uuid.UUID // the cases without a summary
+	replaced []uuid.UUID // the voided cases from whose receipt one of the cases counts
+}
+
+// addAll adds the summaries of cases, which it loads a page at a time. It reads their journals from the store even if
+// the node has them, so that a renewal finds damage.
+func (b *builder) addAll(ctx context.Context, ids []uuid.UUID) {
+	for page := range slices.Chunk(ids, cursor.PageSize) {
+		stored, pageErr := b.store.Load(ctx, store.Keys(b.state.District, page))
+		for i, id := range page {
+			err := pageErr
+			if err == nil {
+				err = b.add(ctx, id, &stored[i])
+			}
+			if err != nil {
+				b.errs.Add(fmt.Errorf("summary of case %s: %w", id, err))
+				b.failed = append(b.failed, id)
+			}
 		}
-		row, _, err := s.summaryOf(ctx, state, id, journals[0], now)
-		if err != nil {
-			continue
-		}
-		rows = append(rows, row)
 	}
-	return rows
 }
 
-// provisionalSummary builds the summary of a case with a corrupt journal from its row, so that
-// the cursor can pass it. The summary lacks findings, and every renewal tries the journal again.
+// add adds the summary of one case.
+func (b *builder) add(ctx context.Context, id uuid.UUID, stored *store.Loaded) error {
+	row, file, err := b.summaryOf(ctx, b.state, stored, b.now)
+	// A damaged journal stays damaged, so its case gets a provisional summary instead of holding back the cursor.
+	if errors.Is(err, store.ErrCorrupt) {
+		b.errs.Add(fmt.Errorf("summary of case %s: %w", id, err))
+		b.cases.Forget(store.Key{District: b.state.District, Case: id})
+		row, err = b.provisionalSummary(ctx, b.state.District, id, &stored.Row)
+	}
+	if err != nil {
+		return err
+	}
+
+	b.rows = append(b.rows, row)
+	if file != nil && finding.ReplacementBy(file) != finding.NotReplaced {
+		b.replaced = append(b.replaced, record.CaseKey(file.District, file.Follows).Case)
+	}
+	return nil
+}
+
+// provisionalSummary returns the summary of a damaged case: the stored one, so that the case still counts in the
+// figures, or else the little that its row says. See [record.ProvisionalEdition].
 func (s *Summariser) provisionalSummary(
-	ctx context.Context, state *register.State, id uuid.UUID, now time.Time,
+	ctx context.Context, district string, id uuid.UUID, row *store.Row,
 ) (store.Summary, error) {
-	loaded, err := s.cases.ReadCase(ctx, store.Key{District: state.District, Case: id})
-	if err != nil {
-		return store.Summary{}, err
-	}
-	row, err := record.Summary(loaded.Machine, loaded.Case)
+	dependents, err := s.store.Dependents(ctx, district, []uuid.UUID{id})
 	if err != nil {
 		return store.Summary{}, err
 	}
 
-	row.Edition = record.SummaryEdition(state)
-	row.RefreshAt = now.Add(RenewalInterval)
-	return row, nil
+	summary := dependents[0].Summary
+	if summary.Case == uuid.Nil {
+		at := cmp.Or(row.At, time.Unix(0, 0).UTC()) // a summary needs its times, and the row may be damaged too
+		summary = store.Summary{Case: id, Seq: row.Seq, Outcome: row.Outcome, Opened: at, Changed: at}
+		if row.Number.IsConfidential() {
+			summary.Found = store.ConfidentialMark
+		}
+	}
+	summary.Edition = record.ProvisionalEdition
+	return summary, nil
 }
 
 // summaryOf builds the summary of a case from its journal, as of an instant. It also returns the case.
 func (s *Summariser) summaryOf(
-	ctx context.Context, state *register.State, id uuid.UUID, records []store.Record, now time.Time,
+	ctx context.Context, state *register.State, stored *store.Loaded, now time.Time,
 ) (store.Summary, *casefile.Case, error) {
-	file, entries, err := foldJournal(store.Key{District: state.District, Case: id}, records)
+	folded, err := record.Fold(stored)
 	if err != nil {
 		return store.Summary{}, nil, err
 	}
+	file := folded.Case
 	machine, err := s.machines.Get(ctx, file.RulesHash)
 	if err != nil {
 		return store.Summary{}, nil, err
@@ -141,13 +133,14 @@ func (s *Summariser) summaryOf(
 	}
 
 	now = calendar.Later(now, file.At) // the case may have got entries since the caller read the clock
-	hist, err := history.Of(state, machine, entries, now, former...)
+	hist, err := history.Of(state, machine, folded.Entries, now, former...)
 	if err != nil {
 		return store.Summary{}, nil, err
 	}
 	findings, nextFinding := finding.FindWithNext(state, hist)
 	replacement, err := s.cases.ReplacementOf(ctx, state, file)
-	if err != nil {
+	// A damaged follower replaces nothing. Its own summary is tried again, and after a repair Build renews this one too.
+	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return store.Summary{}, nil, err
 	}
 
@@ -168,35 +161,20 @@ func (s *Summariser) summaryOf(
 	case dependsOnReplacement && file.MayBeReplaced(state.LatestCalendar(), now):
 		row.RefreshAt = now.Add(RenewalInterval)
 	case !file.Ended(), isLateVoid && isReplaced:
-		// These are renewed at least once in summaryLife. Whether a late voided case counts can still change, because it
+		// These are renewed every day, which bounds the harm of a detector that fails to say when it could fire.
+		// Whether a late voided case counts can still change, because it
 		// depends on whether the replacing case is answered or becomes late. Findings with UntilReplaced need no such
 		// renewal, because any replacement drops them.
-		row.RefreshAt = calendar.Sooner(now.Add(summaryLife), nextFinding)
+		row.RefreshAt = calendar.Sooner(nextMidnight(state, now), nextFinding)
 	default: // the case has ended, so time changes its summary only if a finding is still to come
 		row.RefreshAt = nextFinding
 	}
 	return row, file, nil
 }
 
-// foldJournal decodes the records of a case's journal and applies them. It returns the case and its entries, or
-// [store.ErrNotFound] if there are none, which is what the store gives for a case that the district does not have.
-func foldJournal(key store.Key, records []store.Record) (*casefile.Case, []casefile.Entry, error) {
-	if len(records) == 0 {
-		return nil, nil, store.ErrNotFound
-	}
-
-	c := record.EmptyCase(key)
-	entries := make([]casefile.Entry, len(records))
-	for i, rec := range records {
-		var err error
-		entries[i], err = record.DecodeEntry(rec)
-		if err != nil {
-			return nil, nil, err
-		}
-		if err := casefile.Apply(c, &entries[i]); err != nil {
-			why := journal.Unreadable(err)
-			return nil, nil, &store.CorruptError{District: key.District, Case: key.Case, Seq: rec.Seq, Why: why}
-		}
-	}
-	return c, entries, nil
+// nextMidnight returns when a district's day ends. The daily renewal falls due then for all its cases, and so takes one
+// visit.
+func nextMidnight(state *register.State, now time.Time) time.Time {
+	zone := state.Zone()
+	return zone.At(zone.DateOf(now)+1, 0)
 }

@@ -22,14 +22,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-const (
-	// RenewalInterval is how often a district is asked for summaries that time alone, or a
-	// change of its register, has made out of date.
-	RenewalInterval = 15 * time.Minute
-	// summaryLife is how long the summary of an open case is kept at most. It bounds the harm of
-	// a detector that fails to say when it could fire.
-	summaryLife = 24 * time.Hour
-)
+// RenewalInterval is the least time between two renewals of a district's summaries that no new entry has caused.
+const RenewalInterval = 15 * time.Minute
 
 // EditionUpTo returns the highest edition that is possible with a register of that length,
 // without reading the register.
@@ -47,20 +41,41 @@ func New(s store.Store, machines *catalogue.Machines, cases *txn.Cases) *Summari
 	return &Summariser{store: s, machines: machines, cases: cases}
 }
 
-// Unsummarised returns the cases of a district that have entries after the summary cursor, or a summary that an older
-// program wrote, sorted by id. A query must read these cases themselves.
+// Unsummarised returns the cases of a district that have entries after the summary cursor, or a summary that is
+// provisional or that an older program wrote, sorted by id. A query must read these cases themselves.
 func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, error) {
-	summarised, err := s.store.Cursor(ctx, district, cursor.Summary)
+	heads, err := s.store.Districts(ctx, district)
 	if err != nil {
 		return nil, err
 	}
+	var summarised, end int64
+	if len(heads) > 0 {
+		summarised = heads[0].Summarised
+		end = heads[0].Log
+	}
 
 	cases := map[uuid.UUID]bool{}
+	unseen := end - summarised
 	for rec, err := range s.store.Log(ctx, district, summarised) {
 		if err != nil {
 			return nil, err
 		}
 		cases[rec.Case] = true
+		if rec.Position <= end {
+			unseen--
+		}
+	}
+
+	// An entry that is lost leaves a gap in the log, which does not say whose it was. In the past, the entries that came
+	// later leave gaps too, but such a query reads the whole log anyway.
+	if unseen > 0 {
+		damaged, err := record.AllDamaged(ctx, s.store, district)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range damaged {
+			cases[id] = true
+		}
 	}
 
 	// Summaries of an older program count as missing until a writer has renewed them. The zero time leaves out those
@@ -72,16 +87,17 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 	return slices.SortedFunc(maps.Keys(cases), record.CompareIDs), err
 }
 
-// Cursors returns the positions of a district's log and register up to which queries trust the summaries.
-// The second is 0 as long as summaries of an older program may remain.
-func Cursors(ctx context.Context, s store.Cursors, district string) (log, register int64, err error) {
-	all, err := s.Cursors(ctx, district)
-	return all[district][cursor.Summary], RenewedUpTo(all[district]), err
-}
+// RenewedUpTo returns the position of the register that all of a district's summaries reflect. It is 0 as long as
+// summaries of an older program may remain.
+func RenewedUpTo(head *store.District) int64 { return max(0, head.Renewed-EditionUpTo(0)) }
 
-// RenewedUpTo returns the position of the register that all of a district's summaries reflect, by its cursors.
-func RenewedUpTo(cursors map[string]int64) int64 {
-	return max(0, cursors[cursor.RenewalEdition]-EditionUpTo(0))
+// NeedsRenewal reports whether the head of a district shows summaries that may be out of date although their cases have
+// no new entry: because of the time, the register, the program's edition, or damage that may have been repaired.
+func NeedsRenewal(head *store.District, now time.Time) bool {
+	// A renewal leaves no summary below the register's edition. So once it has reached the end of the register, the
+	// lowest edition is the current one, unless it is below all of this program's.
+	edition := max(head.Edition, record.LowestSummaryEdition)
+	return RenewedUpTo(head) < head.Register || head.HasOutdated(edition, now)
 }
 
 // HasObsolete reports whether a log has summaries that an older program wrote. No audit can check those, so

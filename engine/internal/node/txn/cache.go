@@ -6,88 +6,63 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/store"
 )
 
 const (
-	// generationSize is how many rows a generation holds. At about 1.5 KB a row, the two
-	// generations take at most 25 MB.
-	generationSize = 8192
-	// sharedPause is how long the rows of a district are not cached after another node has
-	// changed one of them. Each stale row would cost a failed commit.
+	// writtenGeneration is how many cases a generation of the write cache holds. At about 5 KB a case, the two
+	// generations take some 40 MB.
+	writtenGeneration = 4096
+	// sharedPause is how long the cases of a district are not cached after another node has
+	// changed one of them. Each stale case would cost a failed commit.
 	sharedPause = time.Minute
 )
 
-// rowCache keeps the rows that this node wrote last, so that the next command to a case needs
-// no read. A cached row may be stale. Only a commit detects that, so a decision that
+// writtenCase is a case as this node wrote it last.
+type writtenCase struct {
+	file   *casefile.Case
+	number store.Number
+	head   [32]byte // the hash of the last entry
+}
+
+// writeCache keeps the cases that this node wrote last, folded, so that the next command to a case needs
+// no read. A cached case may be stale. Only a commit detects that, so a decision that
 // commits nothing must be verified against the store.
-type rowCache struct {
+type writeCache struct {
+	*cache.Recent[store.Key, writtenCase]
+
 	mu          sync.Mutex
-	young, old  map[store.Key]store.Row
 	sharedUntil map[string]time.Time // by district; see sharedPause
 }
 
-// get returns the row of a case as this node wrote it last.
-func (c *rowCache) get(k store.Key) (store.Row, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	row, ok := c.young[k]
-	if !ok {
-		row, ok = c.old[k]
-	}
-	return row, ok
+func newWriteCache() *writeCache {
+	return &writeCache{Recent: cache.NewRecent[store.Key, writtenCase](writtenGeneration)}
 }
 
-// put caches a committed row, unless its case has ended and so is unlikely to change again.
-func (c *rowCache) put(row store.Row, now time.Time) {
-	key := record.KeyOf(&row)
+// remember caches a committed case, unless it has ended and so is unlikely to change again.
+func (c *writeCache) remember(key store.Key, written writtenCase, now time.Time) {
 	c.mu.Lock()
-	defer c.mu.Unlock()
+	isShared := now.Before(c.sharedUntil[key.District])
+	c.mu.Unlock()
 
-	hasEnded := row.Outcome != ""
-	isShared := now.Before(c.sharedUntil[row.District])
-	if hasEnded || isShared {
-		c.removeLocked(key)
+	if written.file.Ended() || isShared {
+		c.Delete(key)
 		return
 	}
-
-	// A full generation replaces the old one, which evicts the rows that were not written since.
-	if c.young == nil || len(c.young) >= generationSize {
-		c.old = c.young
-		c.young = make(map[store.Key]store.Row, generationSize)
-	}
-	c.young[key] = row
+	c.Put(key, written, 1)
 }
 
-// remove drops a row that may be stale.
-func (c *rowCache) remove(k store.Key) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.removeLocked(k)
-}
-
-func (c *rowCache) clear() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.young = nil
-	c.old = nil
-}
-
-// markShared stops caching the rows of a district for a while, because another node
-// has replaced one of them.
-func (c *rowCache) markShared(district string, now time.Time) {
+// markShared stops caching the cases of a district for a while, because another node
+// has changed one of them.
+func (c *writeCache) markShared(district string, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.sharedUntil == nil {
 		c.sharedUntil = map[string]time.Time{}
 	}
 	c.sharedUntil[district] = now.Add(sharedPause)
-}
-
-func (c *rowCache) removeLocked(k store.Key) {
-	delete(c.young, k)
-	delete(c.old, k)
 }
 
 // caseLocks allows one transaction per case in this process. A second one would decide on

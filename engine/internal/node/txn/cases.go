@@ -1,8 +1,9 @@
 // Package txn loads one case, has a command decided, and commits the result. It is the only path on which a case
 // changes; read [Txn] first.
 //
-// The commits and row reads of concurrent callers are batched into single store calls, and the rows that the node
-// wrote last are cached. [Cases] also reads cases and journals outside a transaction, and erases personal values.
+// A case is stored only as its journal, and is folded when it is read. The commits and reads of concurrent callers are
+// batched into single store calls. The cases that the node wrote last are cached, and so are unusually long journals.
+// [Cases] also reads cases and journals outside a transaction, and erases personal values.
 //
 // The package checks no right and holds no rule of procedures, which are in package casefile. It does none of the
 // work that follows a commit, and only reports each one to Config.OnCommit.
@@ -16,11 +17,13 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/batch"
+	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/epoch"
 	"github.com/motcua/motcua/engine/internal/node/health"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -49,6 +52,10 @@ type Config struct {
 	InstantDelivery bool
 	// OnCommit is called after each commit that has won, while its case is still locked. It must not wait.
 	OnCommit func(Committed)
+	// OnDamage is called whenever the journal of a case cannot be folded. It must not wait.
+	OnDamage func(store.Key)
+	// Below is set if Store is the overlay of one query. These are then the cases of the node that the query asks.
+	Below *Cases
 }
 
 // Cases loads, decides and commits the cases of one store. It is safe for concurrent use.
@@ -64,17 +71,21 @@ type Cases struct {
 	localNow        func() time.Time
 	instantDelivery bool
 	onCommit        func(Committed)
+	onDamage        func(store.Key)
 
 	committer        *batch.Committer
-	rows             *batch.RowLoader
-	cache            rowCache
+	reader           store.Store // see Reader
+	loader           *batch.Loader
+	written          *writeCache
+	long             *longJournals                             // of the stored data, and so shared with queries
+	page             *cache.Recent[store.Key, *record.Journal] // what a query has folded last; nil outside a query
 	locks            caseLocks
 	uploadsCleanedAt atomic.Pointer[time.Time] // when unattached uploads were last removed
 }
 
 // New returns the cases of a store, with an empty cache.
 func New(config Config) *Cases {
-	return &Cases{
+	cs := &Cases{
 		store:           config.Store,
 		attachments:     config.Attachments,
 		machines:        config.Machines,
@@ -86,11 +97,29 @@ func New(config Config) *Cases {
 		localNow:        config.LocalNow,
 		instantDelivery: config.InstantDelivery,
 		onCommit:        config.OnCommit,
+		onDamage:        config.OnDamage,
 		committer:       batch.NewCommitter(config.Store, config.Health.BeginCommit),
-		rows:            batch.NewRowLoader(config.Store),
+		written:         newWriteCache(),
 		locks:           caseLocks{held: map[store.Key]*caseLock{}},
 	}
+
+	if below := config.Below; below != nil {
+		// An overlay has entries that may never be stored, so nothing that it returns is kept as a long journal.
+		cs.reader = config.Store
+		cs.long = below.long
+		cs.page = cache.NewRecent[store.Key, *record.Journal](PageWithRelatives)
+		cs.onDamage = below.noteDamage
+	} else {
+		cs.long = newLongJournals(config.Store)
+		cs.reader = cs.long
+		cs.loader = batch.NewLoader(cs.reader)
+	}
+	return cs
 }
+
+// Reader returns the store as the cases are read from it: its Load does not read again what the node keeps of a long
+// journal. A query lays its overlay over it.
+func (cs *Cases) Reader() store.Store { return cs.reader }
 
 // Committed is a change of a case that this node has made durable. All that it refers to is shared, and must not
 // be changed.
@@ -117,8 +146,24 @@ func (c *Committed) Record(i int) store.Record {
 	return rec
 }
 
-// ClearCache drops the cached rows.
-func (cs *Cases) ClearCache() { cs.cache.clear() }
+// ClearCache drops the cached cases and journals.
+func (cs *Cases) ClearCache() {
+	cs.written.Clear()
+	cs.long.kept.Clear()
+}
+
+// Forget drops what the node has cached of a case that is damaged in the store. Otherwise it would go on accepting
+// commands for a case that nobody else can read.
+func (cs *Cases) Forget(key store.Key) {
+	cs.written.Delete(key)
+	cs.long.kept.Delete(key)
+}
+
+// noteDamage forgets a case whose journal cannot be folded, and reports it to Config.OnDamage.
+func (cs *Cases) noteDamage(key store.Key) {
+	cs.Forget(key)
+	cs.onDamage(key)
+}
 
 // Commits returns how often the node has asked the store to commit, and how long that took in all.
 func (cs *Cases) Commits() (int64, time.Duration) { return cs.committer.Totals() }

@@ -103,7 +103,7 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.En
 // names that they have in that case. It adds the earlier and later values of those names,
 // because a store erases by name, and the case's journal must record all that is gone.
 func (cs *Cases) erasedValues(ctx context.Context, key store.Key, entry *casefile.Entry) ([]casefile.Document, error) {
-	private, err := cs.store.Private(ctx, key.District, key.Case)
+	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
 	if err != nil {
 		return nil, err
 	}

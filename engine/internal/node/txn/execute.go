@@ -56,9 +56,7 @@ func (cs *Cases) Send(
 		at = calendar.Later(at, now)
 	}
 
-	// A parent's reopening may take back a move of the child, and only the journal has what that needs.
-	req := Request{Key: to, At: at, Refold: cmd.Event == casefile.EventParentReopened}
-	_, err := cs.Execute(ctx, req, cmd, inherited)
+	_, err := cs.Execute(ctx, Request{Key: to, At: at}, cmd, inherited)
 	// The recipient does not know the sender, as when a restore has lost a parent's request for a child in another
 	// district. Sending the message again would not help, and its failure would hold up the sender's later messages.
 	if errors.Is(err, casefile.ErrNotRelated) {

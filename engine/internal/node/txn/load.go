@@ -23,73 +23,68 @@ func (cs *Cases) Peek(ctx context.Context, req Request) (*LoadedCase, error) {
 	return cs.newCase(ctx, &req, reg)
 }
 
-// load returns the case of a request. Unless mustRead is set it avoids the store where it
-// can: it trusts the cache and req.Row, and assumes that a case to be opened does not exist.
+// load returns the case of a request. Unless mustRead is set it avoids the store where it can: it trusts the cache, and
+// assumes that a case to be opened does not exist. A wrong guess does no harm, because Txn.Commit detects it and loads
+// again with mustRead.
 func (cs *Cases) load(ctx context.Context, req *Request, mustRead bool) (*LoadedCase, error) {
 	reg, err := cs.registers.Get(ctx, req.District)
 	if err != nil {
 		return nil, err
 	}
 
-	// A stale row does no harm here, because Txn.Commit detects it and loads again with mustRead. The cache is
-	// preferred to req.Row, which was read before the case was locked and may lack a commit of this node.
-	row, isCached := cs.cache.get(req.Key)
-	canSkipRead := isCached || req.Row != nil || req.Open != nil
-	fromStore := mustRead || !canSkipRead
-	if fromStore {
-		row, err = cs.requestedRow(ctx, req)
-		if err != nil {
-			return nil, err
+	if !mustRead {
+		if written, isCached := cs.written.Get(req.Key); isCached {
+			return cs.cachedCase(ctx, req, reg, written)
 		}
-	} else if !isCached && req.Row != nil {
-		row = *req.Row
+		if req.Open != nil {
+			return cs.newCase(ctx, req, reg)
+		}
 	}
 
-	// A case to be opened may turn out to exist, as when an opening is retried. It is then
-	// loaded like any other.
-	var loaded *LoadedCase
-	if row.Seq == 0 && req.Open != nil {
+	// A case to be opened may turn out to exist, as when an opening is retried. It is then loaded like any other.
+	loaded, err := cs.ReadCase(ctx, req.Key)
+	if req.Open != nil && errors.Is(err, store.ErrNotFound) {
 		loaded, err = cs.newCase(ctx, req, reg)
-	} else {
-		loaded, err = cs.existingCase(ctx, req, reg, &row)
+	} else if err == nil {
+		err = cs.addCalendar(ctx, req.Key, loaded, reg)
 	}
 	if err != nil {
 		return nil, err
 	}
-
-	loaded.fromStore = fromStore
-	loaded.fromCache = isCached && !fromStore
+	loaded.fromStore = true
 	return loaded, nil
 }
 
-// requestedRow reads the row of a request's case. It returns the zero row for a case that is yet to be opened.
-func (cs *Cases) requestedRow(ctx context.Context, req *Request) (store.Row, error) {
-	row, err := cs.CaseRow(ctx, req.Key)
-	if req.Open != nil && errors.Is(err, store.ErrNotFound) {
-		return store.Row{}, nil
-	}
-	return row, err
-}
-
-// existingCase decodes a row and finds the calendar of its case.
-func (cs *Cases) existingCase(
-	ctx context.Context, req *Request, reg *register.State, row *store.Row,
-) (loaded *LoadedCase, err error) {
-	if req.Refold {
-		loaded, err = cs.refold(ctx, row)
-	} else {
-		loaded, err = cs.decode(ctx, row)
-	}
+// cachedCase returns the case of a request as this node wrote it last.
+func (cs *Cases) cachedCase(
+	ctx context.Context, req *Request, reg *register.State, written writtenCase,
+) (*LoadedCase, error) {
+	machine, err := cs.machines.Of(ctx, written.file)
 	if err != nil {
 		return nil, err
 	}
 
+	loaded := &LoadedCase{
+		Case:      written.file,
+		Machine:   machine,
+		Number:    written.number,
+		head:      written.head,
+		fromCache: true,
+	}
+	if err := cs.addCalendar(ctx, req.Key, loaded, reg); err != nil {
+		return nil, err
+	}
+	return loaded, nil
+}
+
+// addCalendar gives an existing case its calendar, and a register that has that calendar.
+func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedCase, reg *register.State) (err error) {
 	// The node that wrote the case may have seen more of the register than this one.
 	version := loaded.Case.Calendar
 	if reg.Calendar(version) == nil {
-		reg, err = cs.registers.Refresh(ctx, req.District)
+		reg, err = cs.registers.Refresh(ctx, key.District)
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
 
@@ -97,9 +92,9 @@ func (cs *Cases) existingCase(
 	loaded.Calendar = reg.Calendar(version)
 	if loaded.Calendar == nil {
 		why := i18n.T("calendar %s is not in the district's register", version)
-		return nil, &store.CorruptError{District: req.District, Case: req.Case, Why: why}
+		return &store.CorruptError{District: key.District, Case: key.Case, Why: why}
 	}
-	return loaded, nil
+	return nil
 }
 
 // newCase returns req.Open with its procedure version and the calendar in force. It may move req.At forward.

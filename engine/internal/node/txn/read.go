@@ -1,10 +1,13 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -12,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -20,7 +22,16 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// LoadedCase is a case with everything that a decision about it reads.
+const (
+	// PageSize is the most cases that are loaded at a time.
+	PageSize = 500
+	// PageWithRelatives is how many cases a query must be able to keep, so that it reads each of them once: a page, and
+	// as many parents and children again.
+	PageWithRelatives = 2 * PageSize
+)
+
+// LoadedCase is a case with everything that a decision about it reads. Caches share its Case, which must not be
+// changed.
 type LoadedCase struct {
 	Case    *casefile.Case
 	Machine *procedure.Machine
@@ -30,41 +41,139 @@ type LoadedCase struct {
 
 	head      [32]byte // hash of the last entry; zero before the opening
 	register  *register.State
-	fromStore bool // the row was read for this decision, so it is not stale
-	fromCache bool // the row is the one that this node wrote last
+	fromStore bool // the case was read for this decision, so it is not stale
+	fromCache bool // the case is the one that this node wrote last
 }
 
-// decode returns the case that a row holds. It refolds a row of an older encoding.
-func (cs *Cases) decode(ctx context.Context, row *store.Row) (loaded *LoadedCase, err error) {
-	if record.IsOutdated(row) {
-		return cs.refold(ctx, row)
-	}
-
-	loaded = &LoadedCase{Number: row.Number}
-	loaded.Case, loaded.head, err = record.DecodeCase(row)
-	if err != nil {
-		return loaded, err
-	}
-	loaded.Machine, err = cs.machines.Of(ctx, loaded.Case)
-	return loaded, err
+// Read is what reading one case of several has found.
+type Read struct {
+	// LoadedCase is nil if there is an Err.
+	*LoadedCase
+	// Row is zero if the case does not exist.
+	Row store.Row
+	// Err is store.ErrNotFound if the case does not exist, and store.ErrCorrupt if it is damaged.
+	Err error
 }
 
-// Read returns the case that a row holds, and its procedure.
-func (cs *Cases) Read(ctx context.Context, row *store.Row) (*casefile.Case, *procedure.Machine, error) {
-	c, err := cs.decode(ctx, row)
+// ReadCase reads a case from the store. It returns store.ErrNotFound if there is none, and store.ErrCorrupt if its
+// journal cannot be folded.
+func (cs *Cases) ReadCase(ctx context.Context, key store.Key) (*LoadedCase, error) {
+	stored, err := cs.loadOne(ctx, key)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	return c.Case, c.Machine, nil
+	return cs.caseOf(ctx, key, &stored)
 }
 
-// Stored is Read with the number of the case and the hash of its last entry.
-func (cs *Cases) Stored(ctx context.Context, row *store.Row) (StoredCase, error) {
-	c, err := cs.decode(ctx, row)
-	if err != nil {
-		return StoredCase{}, err
+// ReadCases returns case i for key i, with one read for each district. A case that is missing or damaged does not fail
+// the call. The keys must be distinct, and at most [PageSize].
+func (cs *Cases) ReadCases(ctx context.Context, keys []store.Key) ([]Read, error) {
+	if len(keys) == 0 {
+		return nil, nil
 	}
-	return c.Stored(), nil
+	stored, err := readByDistrict(ctx, cs.store, keys, cs.reader.Load)
+	if err != nil {
+		return nil, err
+	}
+
+	all := make([]Read, len(keys))
+	for i, key := range keys {
+		loaded, err := cs.caseOf(ctx, key, &stored[i])
+		all[i] = Read{LoadedCase: loaded, Row: stored[i].Row, Err: err}
+		if isOfThisCase := errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrCorrupt); isOfThisCase {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// Each yields the cases of some rows, which it reads a page at a time. The sequence ends at the first error. A case
+// that is damaged is no such error; see [Read].
+func (cs *Cases) Each(ctx context.Context, rows iter.Seq2[store.Row, error]) iter.Seq2[Read, error] {
+	return func(yield func(Read, error) bool) {
+		var keys []store.Key
+		yieldPage := func() (goesOn bool) {
+			page, err := cs.ReadCases(ctx, keys)
+			keys = keys[:0]
+			if err != nil {
+				yield(Read{}, err)
+				return false
+			}
+			return !slices.ContainsFunc(page, func(read Read) bool { return !yield(read, nil) })
+		}
+
+		for row, err := range rows {
+			if err != nil {
+				yield(Read{}, err)
+				return
+			}
+			keys = append(keys, record.KeyOf(&row))
+			if len(keys) == PageSize && !yieldPage() {
+				return
+			}
+		}
+		yieldPage()
+	}
+}
+
+// loadOne loads one case. On a node it shares the read with concurrent callers. A query has none, and usually has the
+// case at hand.
+func (cs *Cases) loadOne(ctx context.Context, key store.Key) (store.Loaded, error) {
+	if cs.loader != nil {
+		return cs.loader.Load(ctx, key)
+	}
+
+	stored, err := cs.reader.Load(ctx, []store.Key{key})
+	if err != nil {
+		return store.Loaded{}, err
+	}
+	return stored[0], nil
+}
+
+// caseOf folds a stored case, and finds its procedure.
+func (cs *Cases) caseOf(ctx context.Context, key store.Key, stored *store.Loaded) (*LoadedCase, error) {
+	folded, err := cs.fold(key, stored)
+	if err != nil {
+		return nil, err
+	}
+	machine, err := cs.machines.Of(ctx, folded.Case)
+	if err != nil {
+		return nil, err
+	}
+	return &LoadedCase{Case: folded.Case, Machine: machine, Number: stored.Number, head: folded.Head}, nil
+}
+
+// fold is [record.Fold] that goes on from an earlier fold of the case, if the query or the node has one. It reports
+// damage to Config.OnDamage.
+func (cs *Cases) fold(key store.Key, stored *store.Loaded) (*record.Journal, error) {
+	var earlier *record.Journal
+	if cs.page != nil {
+		earlier, _ = cs.page.Get(key)
+	}
+	if earlier == nil {
+		earlier = cs.long.folded(key)
+	}
+
+	folded, err := record.Resume(earlier, stored)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil, errNoCase(key)
+	}
+	if err != nil {
+		cs.noteDamage(key)
+		return nil, err
+	}
+
+	if cs.page != nil {
+		cs.page.Put(key, folded, 1)
+	}
+	return folded, nil
+}
+
+func errNoCase(key store.Key) error {
+	return fmt.Errorf("case %s of district %q: %w", key.Case, key.District, store.ErrNotFound)
 }
 
 // Stored returns what a response needs of the case.
@@ -72,11 +181,18 @@ func (c *LoadedCase) Stored() StoredCase {
 	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head}
 }
 
-// Rows is [store.Cases.Rows]. Unless the store mixes districts, it asks for each in a call of its own, because such a
-// store gains nothing from a mixed call, or could let one district hold it up; see [store.Committer.MixesDistricts].
+// Rows is [store.Cases.Rows], in the calls that suit the store.
 func (cs *Cases) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	if cs.store.MixesDistricts() {
-		return cs.store.Rows(ctx, keys)
+	return readByDistrict(ctx, cs.store, keys, cs.store.Rows)
+}
+
+// readByDistrict returns value i for key i. Unless s mixes districts, it calls read for each of them, because such a
+// store gains nothing from a mixed call, or could let one district hold it up; see [store.Committer.MixesDistricts].
+func readByDistrict[V any](
+	ctx context.Context, s store.Store, keys []store.Key, read func(context.Context, []store.Key) ([]V, error),
+) ([]V, error) {
+	if s.MixesDistricts() {
+		return read(ctx, keys)
 	}
 
 	byDistrict := map[string][]store.Key{}
@@ -84,106 +200,63 @@ func (cs *Cases) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error
 		byDistrict[key.District] = append(byDistrict[key.District], key)
 	}
 
-	// The rows of a district come in the order of its keys, so each key takes the first that is left.
-	rows := make([]store.Row, len(keys))
-	remaining := map[string][]store.Row{}
+	// The values of a district come in the order of its keys, so each key takes the first that is left.
+	values := make([]V, len(keys))
+	remaining := map[string][]V{}
 	for i, key := range keys {
 		district := key.District
 		if remaining[district] == nil {
-			found, err := cs.store.Rows(ctx, byDistrict[district])
+			found, err := read(ctx, byDistrict[district])
 			if err != nil {
 				return nil, err
 			}
 			remaining[district] = found
 		}
-		rows[i] = remaining[district][0]
+		values[i] = remaining[district][0]
 		remaining[district] = remaining[district][1:]
 	}
-	return rows, nil
+	return values, nil
 }
 
 // CaseRow returns the row of a case, or store.ErrNotFound.
 func (cs *Cases) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
-	row, err := cs.rows.Load(ctx, k)
-	if err != nil {
-		return row, err
-	}
-	if row.Seq == 0 {
-		return row, fmt.Errorf("case %s of district %q: %w", k.Case, k.District, store.ErrNotFound)
-	}
-	return row, nil
+	return store.Case(ctx, cs.store, k.District, k.Case)
 }
 
-// Number returns the number of a case. A number never changes, so a cached row will do.
+// Number returns the number of a case. A number never changes, so a cached case will do.
 func (cs *Cases) Number(ctx context.Context, k store.Key) (store.Number, error) {
-	if row, isCached := cs.cache.get(k); isCached {
-		return row.Number, nil
+	if written, isCached := cs.written.Get(k); isCached {
+		return written.number, nil
 	}
 	row, err := cs.CaseRow(ctx, k)
 	return row.Number, err
 }
 
-// ReadCase reads a case from the store.
-func (cs *Cases) ReadCase(ctx context.Context, k store.Key) (*LoadedCase, error) {
-	row, err := cs.CaseRow(ctx, k)
+// Fold builds a case from its journal, up to and including entry seq. The result has no Number. It returns
+// store.ErrNotFound if there is no such entry. Damage after that entry does not matter.
+func (cs *Cases) Fold(ctx context.Context, key store.Key, seq int64) (*LoadedCase, error) {
+	stored, err := cs.loadOne(ctx, key)
 	if err != nil {
 		return nil, err
 	}
-	return cs.decode(ctx, &row)
+	if seq < 1 || seq > int64(len(stored.Journal)) {
+		return nil, cmp.Or(stored.Damage, fmt.Errorf("entry %d of case %s: %w", seq, key.Case, store.ErrNotFound))
+	}
+
+	earlier := store.Loaded{
+		Row:     store.Row{District: key.District, Case: key.Case, Seq: seq},
+		Journal: stored.Journal[:seq],
+	}
+	return cs.caseOf(ctx, key, &earlier)
 }
 
-// refold builds the case of a row from its journal.
-func (cs *Cases) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) {
-	c, err := cs.Fold(ctx, record.KeyOf(row), row.Seq)
+// ReadJournal reads and folds the whole journal of a case. Its errors are those of [Cases.ReadCase].
+func (cs *Cases) ReadJournal(ctx context.Context, key store.Key) (*record.Journal, error) {
+	stored, err := cs.loadOne(ctx, key)
 	if err != nil {
-		return c, err
+		return nil, err
 	}
-	c.Number = row.Number
-	return c, nil
-}
-
-// Fold builds a case from its journal, up to and including entry seq. The result has no
-// Number. It returns store.ErrNotFound if there is no such entry.
-func (cs *Cases) Fold(ctx context.Context, key store.Key, seq int64) (loaded *LoadedCase, err error) {
-	loaded = &LoadedCase{Case: record.EmptyCase(key)}
-	apply := func(e *casefile.Entry) error { return casefile.Apply(loaded.Case, e) }
-	loaded.head, err = WalkJournal(ctx, cs.store, key, seq, apply)
-	if err != nil {
-		return loaded, err
-	}
-	if loaded.Case.Seq == 0 || loaded.Case.Seq < seq {
-		return loaded, fmt.Errorf("entry %d of case %s: %w", seq, key.Case, store.ErrNotFound)
-	}
-
-	loaded.Machine, err = cs.machines.Of(ctx, loaded.Case)
-	return loaded, err
-}
-
-// Journal is the whole history of a case.
-type Journal struct {
-	Entries []casefile.Entry
-	// Case is the fold of the entries.
-	Case *casefile.Case
-	// Head is the hash of the last entry.
-	Head [32]byte
-}
-
-// ReadJournal reads and folds the whole journal of a case.
-func (cs *Cases) ReadJournal(ctx context.Context, key store.Key) (Journal, error) {
-	journal := Journal{Case: record.EmptyCase(key)}
-	head, err := WalkJournal(ctx, cs.store, key, math.MaxInt64, func(e *casefile.Entry) error {
-		journal.Entries = append(journal.Entries, *e)
-		return casefile.Apply(journal.Case, e)
-	})
-	journal.Head = head
-	if err != nil {
-		return journal, err
-	}
-
-	if len(journal.Entries) == 0 {
-		return journal, &store.CorruptError{District: key.District, Case: key.Case, Why: i18n.T("the case has no journal")}
-	}
-	return journal, nil
+	return cs.fold(key, &stored)
 }
 
 // WalkJournal calls step for each entry of a case up to and including seq, and returns
@@ -235,6 +308,8 @@ func (cs *Cases) Predecessor(
 
 // ReplacementOf says whether c was voided and another case counts from its receipt. state is the
 // register of c's district. That case may be in the district that continues it.
+//
+// If a follower is damaged, ReplacementOf returns store.ErrCorrupt together with what the other followers say.
 func (cs *Cases) ReplacementOf(
 	ctx context.Context, state *register.State, c *casefile.Case,
 ) (finding.Replacement, error) {
@@ -242,6 +317,7 @@ func (cs *Cases) ReplacementOf(
 		return finding.NotReplaced, nil
 	}
 
+	var damage error
 	replacement := finding.NotReplaced
 	successor := state.Timeline.Latest().ContinuedBy()
 	for _, district := range []string{c.District, successor} {
@@ -258,16 +334,20 @@ func (cs *Cases) ReplacementOf(
 		// The values of Replacement are ordered, so a follower that counts prevails over one that was dropped.
 		for _, id := range followers {
 			follower, err := cs.ReadCase(ctx, store.Key{District: district, Case: id})
+			if errors.Is(err, store.ErrCorrupt) {
+				damage = err
+				continue
+			}
 			if err != nil {
 				return finding.NotReplaced, err
 			}
 			replacement = max(replacement, finding.ReplacementBy(follower.Case))
 		}
 	}
-	return replacement, nil
+	return replacement, damage
 }
 
-// StoredCase is one of our own cases, as its row has it.
+// StoredCase is one of our own cases, as its journal has it. Caches share its Case, which must not be changed.
 type StoredCase struct {
 	*casefile.Case
 	Machine *procedure.Machine

@@ -24,8 +24,6 @@ type Request struct {
 	// At is the instant of the decision, the same for all retries. A case whose last
 	// entry is later is decided at the instant of that entry.
 	At time.Time
-	// Row is the case row if the caller has just read it, else nil.
-	Row *store.Row
 	// Open is the empty case to open. It is nil for an existing case.
 	Open *casefile.Case
 	// Procedure is the name of the procedure under which Open is opened.
@@ -34,8 +32,6 @@ type Request struct {
 	Version int
 	// Number is the number of a child case to open. The store numbers all other cases.
 	Number store.Number
-	// Refold builds the case from its journal, because the row lacks what taking a move back needs.
-	Refold bool
 	// Fence is the lease's fencing token for background work, and 0 for a caller's command.
 	Fence int64
 	// InTx, if set, is called in the transaction of an accepted command. [Cases.CheckJoin] must allow it.
@@ -136,8 +132,8 @@ func (tx *Txn) HasEntry(ctx context.Context, base record.Base) (bool, error) {
 	}
 }
 
-// hasEarlierEntry is HasEntry for an entry before the last. The row has only the hash of the last, so it reads the
-// journal.
+// hasEarlierEntry is HasEntry for an entry before the last. The loaded case has only the hash of the last, so it reads
+// the journal.
 func (tx *Txn) hasEarlierEntry(ctx context.Context, base record.Base) (bool, error) {
 	for rec, err := range tx.cases.store.Journal(ctx, tx.request.District, tx.request.Case, base.Seq-1) {
 		if err != nil {
@@ -269,18 +265,18 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 	logEnd := cases.epochs.LastSeen(key.District)
 	outcome, err := tx.send(ctx, change)
 	if err != nil {
-		cases.cache.remove(key) // the change may have been stored all the same
+		cases.written.Delete(key) // the change may have been stored all the same
 		return false, err
 	}
 
 	switch outcome.Kind {
 	case store.Replayed:
-		// The first acceptance may be missing from the cached row, as when another node has made it.
-		cases.cache.remove(key)
+		// The first acceptance may be missing from the cached case, as when another node has made it.
+		cases.written.Delete(key)
 		tx.Result = Result{First: new(outcome.First)}
 		return false, nil
 	case store.Conflict:
-		cases.cache.remove(key)
+		cases.written.Delete(key)
 		return true, tx.prepareRetry(ctx, &change, &outcome)
 	default: // store.Won, because send returns store.Failed as an error
 		lastPosition := outcome.Position + int64(len(change.Entries)) - 1
@@ -296,9 +292,9 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 	district := tx.request.District
 	known := tx.Loaded.register
 
-	// If other nodes write to this district too, cached rows would cause more conflicts.
+	// If other nodes write to this district too, cached cases would cause more conflicts.
 	if tx.Loaded.fromCache {
-		cases.cache.markShared(district, cases.localNow())
+		cases.written.markShared(district, cases.localNow())
 	}
 
 	// A conflict usually means that another writer changed the case. If the case is still at the
@@ -316,19 +312,22 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 	return err
 }
 
-// finish completes tx.Result for a change that is durable, caches its row, and reports it to Config.OnCommit.
+// finish completes tx.Result for a change that is durable, caches its case, and reports it to Config.OnCommit.
 func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	if isOpening := change.Expect == 0; isOpening {
 		change.Row.Number.Count = won.Count // the store numbers a new case, or returns the count that a child brought
 	}
 
 	tx.Result.Entries = tx.decision.Entries
-	tx.Result.After = tx.decision.After()
+	// The case outlives the transaction in the cache. A pointer into tx would keep tx alive, and with it every earlier
+	// state of the case. The copy takes over the slices of the decision, which is not used again.
+	tx.Result.After = new(*tx.decision.After())
 	tx.Result.Number = change.Row.Number
 	tx.Result.Head = change.Entries[len(change.Entries)-1].Hash
 
 	cases := tx.cases
-	cases.cache.put(change.Row, cases.localNow())
+	written := writtenCase{file: tx.Result.After, number: tx.Result.Number, head: tx.Result.Head}
+	cases.written.remember(tx.request.Key, written, cases.localNow())
 	cases.onCommit(Committed{
 		Key:     record.KeyOf(&change.Row),
 		First:   won.Position,
@@ -348,7 +347,7 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 		return nil
 	}
 
-	private, err := tx.cases.store.Private(ctx, tx.request.District, tx.request.Case)
+	private, err := store.PrivateOf(ctx, tx.cases.store, tx.request.District, tx.request.Case)
 	if err != nil {
 		return err
 	}
@@ -371,7 +370,7 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 // count as stale unless the case was read from the store for this decision. Then, if a rejected command was accepted
 // before, verify sets Result.First. Any other rejection is stale if the register has grown.
 func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
-	// A row from the cache or from the caller may be outdated, and a case to be opened may exist already. Reload
+	// A case from the cache may be outdated, and a case to be opened may exist already. Reload
 	// always reads the store, so this happens at most once in a transaction.
 	if !tx.Loaded.fromStore {
 		return true, nil
@@ -425,7 +424,7 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 		change.Entries = append(change.Entries, rec)
 	}
 
-	row, err := record.EncodeCase(tx.decision.After(), head)
+	row, err := record.RowOf(tx.decision.After())
 	if err != nil {
 		return store.Change{}, err
 	}
@@ -500,7 +499,7 @@ func (tx *Txn) Reload(ctx context.Context) (err error) {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	}
-	if tx.reloads > concurrent.Retries { // the first reload may only have replaced a cached row
+	if tx.reloads > concurrent.Retries { // the first reload may only have replaced a cached case
 		return fmt.Errorf("case %s: %w", tx.request.Case, concurrent.ErrOvertaken)
 	}
 

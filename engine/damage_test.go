@@ -1,0 +1,296 @@
+package engine_test
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// damages are statements that damage the entry of the case ?1 with the seq ?2.
+var damages = map[string]string{
+	"garbage": `UPDATE journal SET bytes = x'ff00ff' WHERE case_id = ?1 AND seq = ?2`,
+	"deleted": `DELETE FROM journal WHERE case_id = ?1 AND seq = ?2`,
+	// This byte is in the hash of the previous entry, so the entry can still be decoded.
+	"flipped": `UPDATE journal SET bytes = CAST(substr(bytes, 1, 19) ||
+		iif(substr(bytes, 20, 1) = x'41', x'42', x'41') || substr(bytes, 21) AS BLOB) WHERE case_id = ?1 AND seq = ?2`,
+}
+
+// damageCity is a city in a SQLite file, whose entries a test alters behind the engine's back.
+type damageCity struct {
+	*City
+	config engine.Config
+	db     *sql.DB
+}
+
+// newDamageCity returns a city whose procedures have the given line added.
+func newDamageCity(t *testing.T, line string) *damageCity {
+	path := filepath.Join(t.TempDir(), "city.db")
+	s, err := sqlite.Open(t.Context(), sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true})
+	Must(t, err)
+	t.Cleanup(func() { _ = s.Close() })
+
+	db, err := sql.Open("sqlite", path+"?_pragma=busy_timeout(5000)")
+	Must(t, err)
+	t.Cleanup(func() { _ = db.Close() })
+
+	config := engine.Config{Store: s, Calendars: procedures.Calendar}
+	config.Procedures = func(name string) ([]byte, error) {
+		text, err := ProcedureFile(name)
+		return append(text, line...), err
+	}
+	c := &damageCity{City: OpenCity(t, config), config: config, db: db}
+	Must(t, c.Advance(t.Context(), Monday.Add(-time.Hour)))
+	c.Load(Ward)
+	c.Load(Police)
+	return c
+}
+
+func (c *damageCity) restart() { c.City = OpenCity(c.T, c.config) }
+
+// damage damages an entry, and returns the function that repairs it.
+func (c *damageCity) damage(kind, id string, seq int64) (repair func()) {
+	key := uuid.MustParse(id)
+	Must(c.T, ErrOf(c.db.Exec(`CREATE TABLE kept AS SELECT * FROM journal WHERE case_id = ? AND seq = ?`, key[:], seq)))
+	result, err := c.db.Exec(damages[kind], key[:], seq)
+	Must(c.T, err)
+	if n, _ := result.RowsAffected(); n != 1 {
+		c.T.Fatalf("%d entries were damaged", n)
+	}
+
+	return func() {
+		Must(c.T, ErrOf(c.db.Exec(`INSERT OR REPLACE INTO journal SELECT * FROM kept; DROP TABLE kept`)))
+	}
+}
+
+// work does the background work, in which only the damaged case may fail.
+func (c *damageCity) work() {
+	c.T.Helper()
+	if err := c.RunOnce(c.T.Context()); err != nil && !errors.Is(err, engine.ErrCorrupt) {
+		c.T.Errorf("background work: %v", err)
+	}
+}
+
+func (c *damageCity) hasAlert() bool {
+	alerts, err := admin.Alerts(c.T.Context(), c.Engine)
+	Must(c.T, err)
+	return slices.ContainsFunc(alerts, func(a view.Alert) bool {
+		return a.What == "damage" && a.District == "ward" && a.Left < 0
+	})
+}
+
+// checkQueries checks that every query over the ward answers, that the lists have the case sound, and that each
+// response lacks the wanted cases.
+func (c *damageCity) checkQueries(when, sound string, want view.Damaged) {
+	c.T.Helper()
+	ctx := c.T.Context()
+	check := func(what string, got view.Damaged, err error) {
+		c.T.Helper()
+		if err != nil || !slices.Equal(got, want) {
+			c.T.Errorf("%s, %s: damaged %v, want %v; error %v", when, what, got, want, err)
+		}
+	}
+
+	an := c.AsOfficer("ward", "an")
+	for what, query := range map[string]engine.Query{
+		"list": {Applicants: true, Details: true}, "work": {Mine: "an", Details: true},
+	} {
+		found, err := an.Cases(ctx, query)
+		check(what, found.AsOf.Damaged, err)
+		if !slices.ContainsFunc(found.Cases, func(listed view.ListedCase) bool { return listed.ID == sound }) {
+			c.T.Errorf("%s, %s: the sound case is missing", when, what)
+		}
+	}
+
+	// Its number would tell An, who may read only her own cases, whose name a damaged case has.
+	found, err := an.Cases(ctx, engine.Query{Text: "Trần"})
+	isNamed := func(damaged view.DamagedCase) bool { return damaged.Number != "" }
+	if err != nil || len(found.Cases) == 0 || slices.ContainsFunc(found.AsOf.Damaged, isNamed) {
+		c.T.Errorf("%s, search: %d cases, damaged %v; error %v", when, len(found.Cases), found.AsOf.Damaged, err)
+	}
+
+	now, err := c.Engine.Now(ctx)
+	Must(c.T, err)
+	past, err := c.AsOf(now.Add(-time.Minute)).Cases(ctx, engine.Query{})
+	check("past list", past.AsOf.Damaged, err)
+	register, err := an.Slip(ctx, engine.SlipQuery{Kind: view.SlipRegister, From: April - 31, Until: April})
+	check("register", register.Damaged, err)
+
+	reports := report.For(c.Client)
+	overview, err := reports.Overview(ctx, report.OverviewQuery{Rows: true, Findings: true})
+	check("overview", overview.Damaged, err)
+	for _, from := range []string{"", "2026-03-01"} {
+		doc, err := reports.Report(ctx, report.ReportQuery{From: from})
+		check("report from "+from, doc.AsOf.Damaged, err)
+	}
+	log, err := reports.WorkLog(ctx, "an", "2026-03")
+	check("work log", log.AsOf.Damaged, err)
+
+	if _, err := c.Feed(ctx, view.FeedID{}, 100); err != nil {
+		c.T.Errorf("%s, feed: %v", when, err)
+	}
+}
+
+func TestADamagedJournalHidesOnlyItsOwnCase(t *testing.T) {
+	for kind := range damages {
+		for _, isSummarised := range []bool{false, true} {
+			for _, isRestarted := range []bool{false, true} {
+				name := fmt.Sprintf("%s/summarised=%v/restarted=%v", kind, isSummarised, isRestarted)
+				t.Run(name, func(t *testing.T) { testDamagedJournal(t, kind, isSummarised, isRestarted) })
+			}
+		}
+	}
+}
+
+func testDamagedJournal(t *testing.T, kind string, isSummarised, isRestarted bool) {
+	ctx := t.Context()
+	c := newDamageCity(t, "")
+	broken := c.Open("")
+	sound := c.Open("")
+	Must(t, c.Store.Advance(ctx, Monday.Add(time.Hour)))
+	if isSummarised {
+		Must(t, c.RunOnce(ctx))
+	}
+	repair := c.damage(kind, broken.Case, 1) // its only entry, so after a deletion the log has no trace of it
+	if isRestarted {
+		c.restart()
+	}
+
+	want := view.Damaged{{District: "ward", Number: broken.Number}}
+	c.checkQueries("at once", sound.Case, want)
+	c.work()
+	c.checkQueries("after background work", sound.Case, want)
+	if !c.hasAlert() {
+		t.Error("there is no alert")
+	}
+	for text, want := range map[string]view.Damaged{broken.Number: want, "Trần": {{District: "ward"}}} {
+		found, err := c.AsOfficer("ward", "an").Cases(ctx, engine.Query{Text: text})
+		if err != nil || !slices.Equal(found.AsOf.Damaged, want) {
+			t.Errorf("a search for %s: damaged %v, want %v; error %v", text, found.AsOf.Damaged, want, err)
+		}
+	}
+
+	if _, err := c.Case(ctx, broken.Number); !errors.Is(err, engine.ErrCorrupt) {
+		t.Errorf("its page: %v", err)
+	}
+	if _, err := c.Do(ctx, broken.Case, engine.Command{Event: "pass", Actor: "an"}); !errors.Is(err, engine.ErrCorrupt) {
+		t.Errorf("its command: %v", err)
+	}
+	verdict, err := audit.Store(ctx, c.Store, nil)
+	Must(t, err)
+	if found := Deref(verdict.FirstDiscrepancy); found.Case != broken.Case || found.Seq != 1 {
+		t.Errorf("the audit: %+v", found)
+	}
+
+	again := PermitOpening("")
+	again.At = time.Time{}
+	if numbers, err := c.Duplicates(ctx, again); err != nil || !slices.Equal(numbers, []string{sound.Number}) {
+		t.Errorf("duplicates: %v, %v", numbers, err)
+	}
+	Must(t, ErrOf(c.OpenCase(ctx, again)))
+	c.Act(sound.Case, "more", "an")
+	c.Load(Replaced(Ward, "units:", PowerCut))
+	c.work()
+
+	repair()
+	Must(t, c.Advance(ctx, Monday.Add(2*time.Hour)))
+	Must(t, c.RunOnce(ctx))
+	if c.hasAlert() {
+		t.Error("the alert outlasts the repair")
+	}
+	c.checkQueries("after the repair", broken.Case, nil)
+	c.Act(broken.Case, "pass", "an")
+	c.CheckAudit()
+}
+
+// Nobody need read a case for the alert to fire, even if its lost entry leaves only a gap in the log.
+func TestBackgroundWorkAloneFindsDamage(t *testing.T) {
+	for kind := range damages {
+		c := newDamageCity(t, "")
+		broken := c.Open("")
+		c.Open("")
+		c.damage(kind, broken.Case, 1)
+		c.restart()
+
+		c.work()
+		if !c.hasAlert() {
+			t.Errorf("%s: there is no alert", kind)
+		}
+	}
+}
+
+func TestTheRelativesOfADamagedCaseStayUsable(t *testing.T) {
+	for _, relative := range []string{"parent", "child", "voided", "follower"} {
+		t.Run(relative, func(t *testing.T) {
+			ctx := t.Context()
+			c := newDamageCity(t, "")
+			c.Load(strings.NewReplacer(`"police:hq"]`, "desk]\n  expert: [desk]", "an: [desk]", "an: [desk, expert]",
+				"procedures:", "procedures:\n  opinion: {version: 1}").Replace(Ward))
+
+			ids := map[string]string{}
+			ids["parent"], ids["child"] = c.Consult(Monday.Add(time.Hour))
+			ids["voided"] = c.OpenNow()
+			Must(t, ErrOf(c.Do(ctx, ids["voided"], engine.Command{Event: engine.Void, Actor: "an", Values: anyReason})))
+			ids["follower"] = c.OpenNow()
+			if follows := c.Row("ward", ids["follower"]).Follows; follows != ids["voided"] {
+				t.Fatalf("the follower follows %q", follows)
+			}
+			numbers := map[string]string{}
+			for name, id := range ids {
+				numbers[name] = c.CaseOf("ward", id).Number
+			}
+
+			c.damage("flipped", ids[relative], 1)
+			c.restart()
+			c.work()
+			an := c.AsOfficer("ward", "an")
+			for name, number := range numbers {
+				var want error
+				if name == relative {
+					want = engine.ErrCorrupt
+				}
+				if _, err := an.Case(ctx, number); !errors.Is(err, want) {
+					t.Errorf("the page of the %s: %v, want %v", name, err, want)
+				}
+			}
+
+			sound := c.OpenNow()
+			Must(t, c.Store.Advance(ctx, Monday.Add(2*time.Hour)))
+			c.checkQueries("later", sound, view.Damaged{{District: "ward", Number: numbers[relative]}})
+			if relative != "child" {
+				c.MustDo(ids["child"], "agree", "an", Monday.Add(3*time.Hour))
+			} else {
+				c.MustDo(ids["parent"], "withdraw", "an", Monday.Add(3*time.Hour))
+			}
+		})
+	}
+}
+
+func TestADamagedConfidentialCaseIsNotNamed(t *testing.T) {
+	ctx := t.Context()
+	c := newDamageCity(t, "confidential: true\n")
+	broken := c.Open("")
+	sound := c.Open("")
+	Must(t, c.Store.Advance(ctx, Monday.Add(time.Hour)))
+	c.damage("garbage", broken.Case, 1)
+
+	want := view.Damaged{{District: "ward"}}
+	c.checkQueries("at once", sound.Case, want)
+	c.work()
+	c.checkQueries("after background work", sound.Case, want)
+}

@@ -1,0 +1,44 @@
+package snapshot
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// damagedCase is a case that a response leaves out.
+type damagedCase struct {
+	number string // "" if the caller may not learn it
+	cause  error
+}
+
+// LeaveOutDamaged records that the response lacks a case because its journal cannot be folded. number is "" if the
+// caller may not learn which case that is.
+func (s *Snapshot) LeaveOutDamaged(key store.Key, number string, cause error) {
+	s.damaged[key] = damagedCase{number: number, cause: cause}
+}
+
+// DamagedCases returns the cases of [Snapshot.LeaveOutDamaged], sorted by district and number, and their errors.
+func (s *Snapshot) DamagedCases() (doc view.Damaged, err error) {
+	byNumber := func(a, b store.Key) int {
+		return cmp.Or(
+			cmp.Compare(a.District, b.District),
+			cmp.Compare(s.damaged[a].number, s.damaged[b].number),
+			record.CompareIDs(a.Case, b.Case),
+		)
+	}
+
+	var causes []error
+	for _, key := range slices.SortedFunc(maps.Keys(s.damaged), byNumber) {
+		damaged := s.damaged[key]
+		doc = append(doc, view.DamagedCase{District: key.District, Number: damaged.number})
+		causes = append(causes, errmap.Wrap(damaged.cause))
+	}
+	return doc, errors.Join(causes...)
+}

@@ -1,0 +1,137 @@
+package record
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Journal is the history of a case, decoded and folded. Caches share it, so nothing that it refers to may be changed.
+type Journal struct {
+	Entries []casefile.Entry
+	// Case is the fold of the entries.
+	Case *casefile.Case
+	// Head is the hash of the last entry.
+	Head [32]byte
+}
+
+// Fold returns the case that a stored journal describes. It returns store.ErrNotFound for a case that does not exist.
+// Any other error is a *store.CorruptError that names the first entry which is lost, altered or cannot be applied.
+//
+// The journal is the only copy of a case, so Fold also checks the hash chain. That finds accidental damage. It does not
+// find a history that was rewritten with new hashes, which takes an audit.
+func Fold(stored *store.Loaded) (*Journal, error) { return Resume(nil, stored) }
+
+// Resume is [Fold] for a caller that may have folded the case before. If stored begins with the entries of earlier,
+// Resume folds only the others, and if there are none it returns earlier itself. earlier may be nil.
+func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
+	if err := checkComplete(stored); err != nil {
+		return nil, err
+	}
+	key := KeyOf(&stored.Row)
+	if !earlier.Begins(stored.Journal) {
+		return FoldRecords(key, stored.Journal)
+	}
+
+	later := stored.Journal[len(earlier.Entries):]
+	if len(later) == 0 {
+		return earlier, nil
+	}
+	folded := &Journal{Entries: slices.Clip(earlier.Entries), Case: earlier.Case.Clone(), Head: earlier.Head}
+	if err := folded.add(key, later); err != nil {
+		return nil, err
+	}
+	return folded, nil
+}
+
+// IsIntact reports whether a stored journal has all its entries, and each matches its hash. That finds nearly all the
+// damage that [Fold] does, without decoding anything.
+func IsIntact(stored *store.Loaded) bool {
+	isAltered := func(rec store.Record) bool { return rec.Hash != journal.Hash(rec.Bytes) }
+	return checkComplete(stored) == nil && !slices.ContainsFunc(stored.Journal, isAltered)
+}
+
+// checkComplete returns an error unless a case exists, and has as many records as its row says.
+func checkComplete(stored *store.Loaded) error {
+	if stored.Damage != nil {
+		return stored.Damage
+	}
+	if stored.Seq == 0 {
+		return fmt.Errorf("the case: %w", store.ErrNotFound)
+	}
+
+	length := int64(len(stored.Journal))
+	if length == stored.Seq {
+		return nil
+	}
+
+	// Name the first entry that is lost. If none is, the row is at fault.
+	damage := &store.CorruptError{District: stored.District, Case: stored.Case, Seq: 1, Why: journal.Missing}
+	for damage.Seq <= length && stored.Journal[damage.Seq-1].Seq == damage.Seq {
+		damage.Seq++
+	}
+	if damage.Seq > stored.Seq {
+		damage.Seq = 0
+		damage.Why = journal.Differs("seq", stored.Seq, length)
+	}
+	return damage
+}
+
+// FoldRecords folds the first records of a case's journal, whatever its row says. The error is a *store.CorruptError.
+func FoldRecords(key store.Key, records []store.Record) (*Journal, error) {
+	folded := &Journal{Case: EmptyCase(key)}
+	if err := folded.add(key, records); err != nil {
+		return nil, err
+	}
+	return folded, nil
+}
+
+// Begins reports whether j is the fold of the first of some records. It is false for a nil j. The hash of an entry
+// covers all earlier ones, so only the last is compared.
+func (j *Journal) Begins(records []store.Record) bool {
+	if j == nil || len(j.Entries) == 0 || len(j.Entries) > len(records) {
+		return false
+	}
+	return records[len(j.Entries)-1].Hash == j.Head
+}
+
+// add decodes and applies the records that follow those of j.
+func (j *Journal) add(key store.Key, records []store.Record) error {
+	j.Entries = slices.Grow(j.Entries, len(records))
+	for i := range records {
+		seq := j.Case.Seq + 1 // the record's own number may be what is damaged
+		if why := j.addOne(&records[i]); !why.IsZero() {
+			return &store.CorruptError{District: key.District, Case: key.Case, Seq: seq, Why: why}
+		}
+	}
+	return nil
+}
+
+// addOne decodes and applies the next record, or returns why it cannot.
+func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
+	if rec.Seq != j.Case.Seq+1 {
+		return journal.Missing
+	}
+
+	prev, entry, err := casefile.DecodeEntry(rec.Bytes)
+	if err != nil {
+		return journal.Unreadable(err)
+	}
+	if hash := journal.Hash(rec.Bytes); rec.Hash != hash {
+		return journal.Differs("hash", rec.Hash, hash)
+	}
+	if prev != j.Head {
+		return journal.Differs("prev", prev, j.Head)
+	}
+
+	j.Entries = append(j.Entries, entry)
+	if err := casefile.Apply(j.Case, &j.Entries[len(j.Entries)-1]); err != nil {
+		return journal.Unreadable(err)
+	}
+	j.Head = rec.Hash
+	return i18n.Text{}
+}

@@ -1,0 +1,160 @@
+package record_test
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+var caseID = record.KeyID("ward", "a")
+
+// storedCase returns a case that was opened and then moved, with a sound chain of some entries. forge, if it is not
+// nil, alters each entry before it is hashed.
+func storedCase(t *testing.T, length int64, forge func(*casefile.Entry)) *store.Loaded {
+	stored := &store.Loaded{Row: store.Row{District: "ward", Case: caseID, Seq: length}}
+	var prev [32]byte
+	for seq := int64(1); seq <= length; seq++ {
+		at := time.Date(2026, 3, 2, 9, int(seq), 0, 0, time.UTC)
+		entry := casefile.Entry{Seq: seq, At: at, Kind: casefile.Moved, Event: "pass", To: "check"}
+		if seq == 1 {
+			entry.Kind = casefile.Opened
+			entry.Opening = &casefile.Opening{Case: caseID.String(), District: "ward"}
+		}
+		if forge != nil {
+			forge(&entry)
+		}
+
+		rec, err := record.EncodeEntry(prev, &entry)
+		if err != nil {
+			t.Fatal(err)
+		}
+		stored.Journal = append(stored.Journal, rec)
+		prev = rec.Hash
+	}
+	return stored
+}
+
+// otherFrom makes a history differ from the usual one, beginning at an entry.
+func otherFrom(seq int64) func(*casefile.Entry) {
+	return func(e *casefile.Entry) {
+		if e.Seq >= seq {
+			e.To = "other"
+		}
+	}
+}
+
+func mustResume(t *testing.T, earlier *record.Journal, stored *store.Loaded) *record.Journal {
+	t.Helper()
+	folded, err := record.Resume(earlier, stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return folded
+}
+
+func TestFoldReturnsTheCaseOrThatThereIsNone(t *testing.T) {
+	stored := storedCase(t, 5, nil)
+	folded, err := record.Fold(stored)
+	if err != nil || len(folded.Entries) != 5 || folded.Case.Visits != 5 || folded.Head != stored.Journal[4].Hash {
+		t.Errorf("%+v, %v", folded, err)
+	}
+
+	if _, err := record.Fold(new(store.Loaded)); !errors.Is(err, store.ErrNotFound) {
+		t.Errorf("a case that does not exist: %v", err)
+	}
+}
+
+func TestDamageNamesItsEntry(t *testing.T) {
+	without := func(i int) func(*store.Loaded) {
+		return func(s *store.Loaded) { s.Journal = slices.Delete(s.Journal, i, i+1) }
+	}
+	forged := func(seq int64, forge func(*casefile.Entry)) func(*store.Loaded) {
+		return func(s *store.Loaded) {
+			*s = *storedCase(t, 5, func(e *casefile.Entry) {
+				if e.Seq == seq {
+					forge(e)
+				}
+			})
+		}
+	}
+	const missing, unreadable, unchained = "it is missing", "it cannot be read", "of the previous entry"
+	other := storedCase(t, 5, otherFrom(3)).Journal
+
+	for name, x := range map[string]struct {
+		damage func(*store.Loaded)
+		seq    int64 // 0 for the row
+		why    string
+	}{
+		"the first is lost":   {without(0), 1, missing},
+		"the third is lost":   {without(2), 3, missing},
+		"the last is lost":    {without(4), 5, missing},
+		"all are lost":        {func(s *store.Loaded) { s.Journal = nil }, 1, missing},
+		"the row is ahead":    {func(s *store.Loaded) { s.Seq = 9 }, 6, missing},
+		"the row is behind":   {func(s *store.Loaded) { s.Seq = 4 }, 0, "the entry number is 4, not 5"},
+		"lost and recounted":  {func(s *store.Loaded) { without(2)(s); s.Seq = 4 }, 3, missing},
+		"the last renumbered": {func(s *store.Loaded) { s.Journal[4].Seq = 9 }, 5, missing},
+		"truncated bytes":     {func(s *store.Loaded) { s.Journal[2].Bytes = s.Journal[2].Bytes[:9] }, 3, unreadable},
+		"other bytes":         {func(s *store.Loaded) { s.Journal[2].Bytes = other[2].Bytes }, 3, "the fingerprint is"},
+		"another hash":        {func(s *store.Loaded) { s.Journal[4].Hash[0]++ }, 5, "the fingerprint is"},
+		"from another chain":  {func(s *store.Loaded) { s.Journal[3] = other[3] }, 4, unchained},
+		"an impossible entry": {forged(3, func(e *casefile.Entry) { e.Kind = casefile.Resumed }), 3, unreadable},
+		"of another case":     {forged(1, func(e *casefile.Entry) { e.Opening.Case = "b" }), 1, "opens another case"},
+		"found by the store": {func(s *store.Loaded) {
+			s.Journal = s.Journal[:3]
+			s.Damage = &store.CorruptError{District: "ward", Case: caseID, Seq: 4, Why: journal.Differs("at", 1, 2)}
+		}, 4, "the time is"},
+	} {
+		earlierFolds := map[string]*record.Journal{"Fold": nil, "Resume": mustResume(t, nil, storedCase(t, 2, nil))}
+		for how, earlier := range earlierFolds {
+			stored := storedCase(t, 5, nil)
+			x.damage(stored)
+			folded, err := record.Resume(earlier, stored)
+
+			var got *store.CorruptError
+			if folded != nil || !errors.As(err, &got) {
+				t.Errorf("%s, by %s: %v", name, how, err)
+				continue
+			}
+			if got.District != "ward" || got.Case != caseID || got.Seq != x.seq || !strings.Contains(got.Why.EN, x.why) {
+				t.Errorf("%s, by %s: %v; want entry %d: %s", name, how, got, x.seq, x.why)
+			}
+		}
+	}
+}
+
+func TestResumeGivesWhatFoldGives(t *testing.T) {
+	earlier := mustResume(t, nil, storedCase(t, 3, nil))
+	earlier.Entries = slices.Grow(earlier.Entries, 8) // room that two later folds must not share
+	if mustResume(t, earlier, storedCase(t, 3, nil)) != earlier {
+		t.Error("an unchanged journal is folded again")
+	}
+
+	journals := map[string]*store.Loaded{
+		"longer":              storedCase(t, 5, nil),
+		"longer in other way": storedCase(t, 5, otherFrom(4)),
+		"rolled back":         storedCase(t, 2, nil),
+		"rewritten":           storedCase(t, 3, otherFrom(3)),
+		"rewritten, longer":   storedCase(t, 5, otherFrom(2)),
+	}
+	resumed := map[string]*record.Journal{}
+	for name, stored := range journals {
+		resumed[name] = mustResume(t, earlier, stored)
+	}
+	for name, stored := range journals {
+		if want := mustResume(t, nil, stored); !reflect.DeepEqual(resumed[name], want) {
+			t.Errorf("%s: %+v, want %+v", name, resumed[name].Case, want.Case)
+		}
+	}
+
+	if !reflect.DeepEqual(earlier, mustResume(t, nil, storedCase(t, 3, nil))) {
+		t.Error("the earlier fold was changed")
+	}
+}
