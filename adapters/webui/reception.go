@@ -390,7 +390,9 @@ func (req *request) postReception() error {
 
 	opened, err := competent.client.OpenCase(req.ctx(), opening)
 	if err != nil {
-		// Another district may not run the procedure, or not let this desk open it. The user then keeps their input.
+		// Another district may not run the procedure, or not let this desk open it. The input is then kept in the form
+		// of the user's own district. That one offers only what the user may open, so there these errors are no ordinary
+		// outcome, and no other form could take the input.
 		isForOtherDistrict := competent != req
 		isNotOffered := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrDenied)
 		if isRefusal(err) || (isForOtherDistrict && isNotOffered) {
@@ -407,7 +409,8 @@ func (req *request) postReception() error {
 		}
 	}
 
-	// With an earlier time of receipt, the date on the receipt waits for the head, so it is not printed yet.
+	// An earlier time of receipt changes the dates on the receipt, and usually waits for the head, so the receipt is not
+	// printed yet. That of a backlog needs no head, but is treated alike.
 	if hasReceipt && opening.Received == "" {
 		return req.redirect(caseURL(opened.Number) + "/" + string(view.SlipReceipt))
 	}

@@ -390,8 +390,8 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.FirstLimit = change.FirstLimit
 		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue) // only a migration for an earlier receipt changes it
 	case TimerRecompute:
-		// FirstDue belongs to run 1, so a later run leaves it alone. A later visit is a later run too, and so keeps the
-		// first due date that it had under the former calendar.
+		// A clock's FirstDue belongs to run 1, so a later run leaves it alone. A later visit is a later run too, and so
+		// keeps the date of the former calendar. That does no harm, because no lateness is judged by a visit's FirstDue.
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
 		}

@@ -73,7 +73,10 @@ func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string 
 
 	if staff := r.officers(old.Officers, now.Officers); len(staff) > 0 {
 		parts = append(parts, staff...)
-		r.addition = "" // the message no longer ends with the "before: none" of an earlier part
+		// nowAndBefore leaves in r.addition a wording without "before: none", which unit puts in place of the last part.
+		// An officer who joined or left does not reset it, so that of an earlier part would replace theirs. If it does
+		// belong to the last part, clearing it merely keeps the longer wording.
+		r.addition = ""
 	}
 	return parts
 }

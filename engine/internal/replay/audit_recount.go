@@ -82,7 +82,8 @@ const (
 func (r *recount) isWorseWithout(acts ...act) bool {
 	var premises casefile.Premises
 	for _, undone := range acts {
-		// correctionActs gives no undo to an act whose effect it has already seen in the journal.
+		// Only two acts have no undo: voiding an overdue case as a duplicate, and a reopening that took back an expiry.
+		// correctionActs lists them only if the journal shows that they removed lateness, so they need no recount.
 		if undone.undo == nil {
 			return true
 		}
