@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/lookup"
@@ -15,7 +16,8 @@ import (
 // Batch asks to send the same command to several cases.
 type Batch struct {
 	// Command is sent to each case. It may have an Event, an Actor, For, Unit, ChildUnits, Officer, At and the value
-	// [Reason]. Any other input belongs to a single case, and so do Base and InTx.
+	// [Reason]. [Rule] may have its values too, except "revoke". Any other input belongs to a single case, and so do
+	// Base and InTx.
 	//
 	// If it has an ID, the command to each case has that ID followed by "/" and the id of the case.
 	Command Command
@@ -42,7 +44,8 @@ type BatchResult struct {
 }
 
 // DoEach sends one ordinary command to each case of a batch, and returns their results in the same order. Each command
-// has its own transaction, check of rights and entry, so a refusal stops no other command and undoes nothing.
+// has its own transaction, check of rights and entry, so a refusal stops no other command and undoes nothing. A damaged
+// case is refused in the same way, with an ErrCorrupt.
 //
 // DoEach first looks up all the cases, and sends nothing if the batch is faulty. An unknown case is ErrNotFound. A case
 // that is named twice, and input that belongs to a single case, are ErrInvalid.
@@ -57,20 +60,23 @@ func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
 	}
 
 	var results []BatchResult
-	for i, found := range cases {
+	for i, target := range cases {
 		if err := ctx.Err(); err != nil {
 			return results, errmap.Wrap(err)
 		}
 
-		// Do is confined to the district in which the case was found, so that it need not search for the id again.
-		// After a merger, the case belongs to the district that continues the one whose log has it.
-		lineage := cmp.Or(c.engine.core.Districts.ContinuedBy(ctx, found.District), found.District)
-		result, err := c.Within(lineage).Do(ctx, found.ID(), b.commandFor(i, found.ID()))
-		if err != nil && !concernsOneCase(err) {
-			return results, err
+		result := BatchResult{Err: target.damage}
+		if target.damage == nil {
+			// Do is confined to the district in which the case was found, so that it need not search for the id again.
+			// After a merger, the case belongs to the district that continues the one whose log has it.
+			lineage := cmp.Or(c.engine.core.Districts.ContinuedBy(ctx, target.District), target.District)
+			result.Result, result.Err = c.Within(lineage).Do(ctx, target.ID(), b.commandFor(i, target.ID()))
+		}
+		if result.Err != nil && !concernsOneCase(result.Err) {
+			return results, result.Err
 		}
 
-		results = append(results, BatchResult{Result: result, Err: err})
+		results = append(results, result)
 		if b.Progress != nil {
 			b.Progress(len(results))
 		}
@@ -88,8 +94,14 @@ func (b *Batch) commandFor(i int, caseID string) Command {
 	return cmd
 }
 
+// batchTarget is a case of a batch, or else the damage that its lookup has met.
+type batchTarget struct {
+	lookup.Found
+	damage error
+}
+
 // findBatch checks the command of a batch without deciding anything, and returns its cases in order.
-func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, error) {
+func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]batchTarget, error) {
 	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
 		return nil, err
@@ -111,11 +123,15 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, e
 		return nil, err
 	}
 
-	var cases []lookup.Found
+	var cases []batchTarget
 	isNamed := map[[2]string]bool{} // by district and id, because different refs can name one case
 	for _, named := range batch.Cases {
 		// Seeing the case is enough here. Do checks the right to move it, and a denial there fails that case alone.
 		found, err := exec.Find.Case(ctx, named.Ref, auth.OpCaseShow)
+		if errs.IsDamagedCase(err) {
+			cases = append(cases, batchTarget{damage: err})
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -125,7 +141,7 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, e
 			return nil, errs.New(ErrInvalid, "case «%s» is named more than once", named.Ref)
 		}
 		isNamed[key] = true
-		cases = append(cases, found)
+		cases = append(cases, batchTarget{Found: found})
 	}
 	return cases, nil
 }
@@ -133,7 +149,8 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, e
 // isForOneCase reports whether a command has something that several cases cannot share.
 func (c *Command) isForOneCase() bool {
 	for name := range c.Values {
-		if name != Reason {
+		isTermOfRuling := c.Event == Rule && isRulingValue(name) && name != casefile.RulingRevoke
+		if name != Reason && !isTermOfRuling {
 			return true
 		}
 	}
@@ -150,5 +167,5 @@ func concernsOneCase(err error) bool {
 			return true
 		}
 	}
-	return false
+	return errs.IsDamagedCase(err)
 }

@@ -50,7 +50,7 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 		doc, err = call.caseDetail(ctx, found.Key)
 	}
 	if err != nil {
-		return view.CaseDetail{}, err
+		return view.CaseDetail{}, call.Rights.NameDamaged(ctx, err)
 	}
 
 	doc.AsOf, err = call.Read.AsOf(ctx, found.District)
@@ -94,6 +94,9 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 		if err := c.Read.AddParts(ctx, described); err != nil {
 			return doc, err
 		}
+		if err := c.Read.AddOthers(ctx, described); err != nil {
+			return doc, err
+		}
 		doc, err = described.Detail()
 		if err != nil { // the calendar could not count one of the case's time limits
 			return doc, errs.Invalid(err)
@@ -103,6 +106,9 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 	doc.Next, err = c.commands().nextMoves(ctx, described)
 	if err != nil {
 		return doc, err
+	}
+	if doc.Account != nil && slices.ContainsFunc(doc.Next, isPossibleRuling) {
+		described.OfferRulings(doc.Account, c.Who.Actor())
 	}
 	doc.Documents, err = c.documents(ctx, described)
 	if err != nil {
@@ -149,7 +155,7 @@ func (c call) addOfficeDetail(
 	}
 
 	// hideStaffing removes what a receiving desk may not see. It also edits the children, so they are added first.
-	if err := c.hideStaffing(ctx, doc); err != nil {
+	if err := c.hideStaffing(ctx, doc, described); err != nil {
 		return err
 	}
 	return c.addFollowers(ctx, doc, key)
@@ -284,6 +290,7 @@ func (c call) addChildren(ctx context.Context, doc *view.CaseDetail, described *
 
 	for i := range described.File.Children {
 		child := described.Child(i)
+		child.Account = described.ChildAccount(child.ID)
 		if err := c.completeChild(ctx, &child, described); err != nil {
 			return err
 		}

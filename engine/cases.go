@@ -96,7 +96,7 @@ func (c call) loadForCompletion(ctx context.Context, query *Query, items []listi
 			continue
 		}
 		needsParent := showsApplicants(query) && item.Own.File.Parent.Case != ""
-		if query.Details || item.View.Overdue || needsParent {
+		if query.Details || needsParent {
 			keys = append(keys, record.CaseKey(item.Own.File.District, item.Own.File.ID))
 		}
 	}
@@ -173,12 +173,6 @@ func (c call) completeExternal(
 func (c call) completeOwn(ctx context.Context, query *Query, doc *view.ListedCase, own *presenter.Case) (err error) {
 	doc.Calendar = own.Calendar()
 	doc.Queue = own.Queue()
-	if doc.Overdue { // it may have become late before its present holder got it, which only the journal shows
-		doc.Inherited, err = c.Read.Inherited(ctx, own)
-		if err != nil {
-			return err
-		}
-	}
 
 	if showsApplicants(query) {
 		if err := c.Read.AddPrivate(ctx, own); err != nil {

@@ -46,6 +46,13 @@ const (
 	// be given again. Nobody reviews their own answer, or one on a finding that names them.
 	AcceptAnswer = casefile.EventAcceptAnswer
 	ReturnAnswer = casefile.EventReturnAnswer
+	// Rule excuses a past period of the case, from the value "from" to the value "to", with a Reason. The value "charge"
+	// gives the time to a unit instead, and "held_by" selects only the time for which that officer held the case. The
+	// value "revoke", with a Reason alone, revokes the ruling that has this sequence number.
+	//
+	// The actor must head a unit above every unit that gains or loses time, or be the highest head. Nobody rules as a
+	// substitute. A ruling is possible after the case has ended. It changes whose excess the time is, but no due date.
+	Rule = casefile.EventRule
 	// Admit makes Command.Officer a reader of a confidential case, for as long as they keep their role. Any
 	// reader may do so, with a Reason. An auditor may if no reader is left, or if the case is open and all are on
 	// leave. The auditor must have been appointed before the case was opened, or belong to another district. On the
@@ -118,7 +125,7 @@ type Command struct {
 	// Base is for optimistic locking: the Base of the case or the options from which the command was
 	// prepared. The command fails with ErrConflict if someone has acted on the case since, or if a
 	// restore has lost that state. An empty Base skips the check, and is refused for [Program].
-	// Reminders, questions, answers, erasures, admissions and exclusions undo nobody's work, so they
+	// Reminders, questions, answers, rulings, erasures, admissions and exclusions undo nobody's work, so they
 	// fail only after such a loss.
 	Base string
 	// Unit is the next holder if several units are bound to the role, or the receiver of Forward.

@@ -14,6 +14,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -94,7 +95,7 @@ func TestASupplementCountsFromWhenItCameToEitherDesk(t *testing.T) {
 				t.Errorf("the picture says %q", heading)
 			}
 			overview, err := report.For(d.Within("ward")).Overview(t.Context(), report.OverviewQuery{Findings: true})
-			if err != nil || (len(overview.Lost) > 0) != isWardsFault {
+			if err != nil || len(overview.Lost) != 1 || Deref(overview.Lost[0].Party.District) != home {
 				t.Errorf("time lost: %+v, %v", overview.Lost, err)
 			}
 			d.CheckAudit()
@@ -121,7 +122,7 @@ func TestAReplacementRemembersTheDelayOfTheOtherDesk(t *testing.T) {
 	if c := d.CaseOf("ward", replacement); !c.ResultOverdue || len(c.Findings) > 0 {
 		t.Errorf("overdue: %t, with the findings %+v", c.ResultOverdue, c.Findings)
 	}
-	isTimeVoided := func(s view.TimelineSegment) bool { return s.From.Equal(march(6, 15)) && s.To.Equal(march(6, 16)) }
+	isTimeVoided := func(s swimlane.Segment) bool { return s.From.Equal(march(6, 15)) && s.To.Equal(march(6, 16)) }
 	if drawn := d.CaseOf("ward", replacement).Timeline.Segments; !slices.ContainsFunc(drawn, isTimeVoided) {
 		t.Errorf("the picture lacks the hour between the two cases: %+v", drawn)
 	}
@@ -163,20 +164,20 @@ func TestReportsShowTheDelayOfAnAskedDistrict(t *testing.T) {
 	if strings.Contains(text, "No office has") || !strings.Contains(text, "Office, Await the opinion: waiting for an answer from Safety") {
 		t.Errorf("the ward's report:\n%s", text)
 	}
-	checkLoss := func(district, want string) {
+	checkLoss := func(district string) {
 		t.Helper()
 		doc, err := report.For(d.Within(district)).Overview(t.Context(), report.OverviewQuery{Findings: true})
-		if err != nil || len(doc.Lost) != 1 || doc.Lost[0].ID != want || doc.Lost[0].Time != 17*time.Hour {
+		if err != nil || len(doc.Lost) != 1 || Deref(doc.Lost[0].Party.Unit) != "prevention" || doc.Lost[0].Seconds != 17*3600 {
 			t.Errorf("time lost in %q: %+v, %v", district, doc.Lost, err)
 		}
 	}
-	checkLoss("", "brigade")
+	checkLoss("")
 	Must(t, d.send("brigade", "hoa", d.Row("ward", id).Children[0].ID, "agree"))
 	Must(t, d.RunOnce(t.Context()))
 	Must(t, d.send("ward", "chi", id, "sign"))
 	Must(t, d.Advance(t.Context(), march(9, 9)))
-	checkLoss("", "brigade")
-	checkLoss("brigade", "prevention")
+	checkLoss("")
+	checkLoss("brigade")
 }
 
 func TestASlipNamesNoAbsentSigner(t *testing.T) {

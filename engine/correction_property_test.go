@@ -15,13 +15,11 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 // erring is a ward whose people work, make mistakes and correct them at random.
@@ -126,7 +124,7 @@ func (w *erring) work(id string) {
 // correct asks for a correction or answers the request, and checks that no lateness is lost by it.
 func (w *erring) correct(id string) {
 	late, counted := w.lateness()
-	steps := lateSteps(w.report())
+	steps := w.lateSteps(id)
 	before := w.Row("ward", id)
 	isAnswer := func(event string) bool { return event == engine.Confirm || event == engine.Decline }
 	if before.Pending == nil {
@@ -144,8 +142,8 @@ func (w *erring) correct(id string) {
 	still, countedNow := w.lateness()
 	// A voided duplicate counts nowhere, and a reopened case meets the closures declared since its end.
 	mayVanish := (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
-	if lateSteps(w.report()) < steps && !mayVanish {
-		w.r.Fatalf("a late step vanished from the report: %s", EntryKinds(w.Entries("ward", id)))
+	if w.lateSteps(id) < steps && !mayVanish {
+		w.r.Fatalf("a late step vanished from the account: %s", EntryKinds(w.Entries("ward", id)))
 	}
 	for _, x := range late {
 		if !slices.Contains(still, x) && !(mayVanish && strings.HasPrefix(x, id)) {
@@ -154,10 +152,12 @@ func (w *erring) correct(id string) {
 	}
 }
 
-// lateSteps returns the number of late steps of all units.
-func lateSteps(d report.DistrictReport) (n int) {
-	for _, u := range d.Units {
-		n += u.Late
+// lateSteps returns the number of steps in which a case has an excess of its own.
+func (w *erring) lateSteps(id string) (n int) {
+	for _, row := range w.CaseOf("ward", id).Account.Steps {
+		if row.Step != nil && row.Allowed != nil && row.Excess > 0 {
+			n++
+		}
 	}
 	return n
 }
@@ -204,31 +204,23 @@ func (w *erring) pass(d time.Duration) {
 	w.must(w.Advance(w.r.Context(), w.now))
 }
 
-// checkTime checks that every working moment from the receipt to the end is charged exactly once.
-func (w *erring) checkTime(id string, cal *calendar.Calendar) {
-	var ledger casefile.Ledger
-	for _, e := range w.Entries("ward", id) {
-		ledger.Step(&e)
-	}
-	c, until := w.Row("ward", id), w.now
-	if c.Ended() {
-		until = c.Visit.Stopped
-	}
-	var work, elapsed time.Duration
-	for _, s := range ledger.Shares(cal, w.now) {
-		if work, elapsed = work+s.Work, elapsed+s.Elapsed; s.Unit == "" || s.Elapsed < 0 {
-			w.r.Fatalf("%s: the share %+v", id, s)
-		}
-	}
+// checkTime checks that every second from the receipt to the result is in exactly one span.
+func (w *erring) checkTime(id string) {
 	shown := w.CaseOf("ward", id)
-	for _, h := range shown.Holders {
-		shown.Time -= h.Worked + h.Waited
+	w.CheckAccount(&shown)
+
+	var covered time.Duration
+	for _, span := range shown.Account.Spans {
+		covered += span.To.Sub(span.From)
 	}
-	if shown.Time != 0 {
-		w.r.Fatalf("%s: the holders' parts miss the whole by %d µs", id, shown.Time)
+
+	end := w.now
+	if shown.Settled != nil {
+		end = *shown.Settled
 	}
-	if want := cal.Between(c.Arrived, until); work != want || ledger.Total(cal, w.now) != want || elapsed != until.Sub(c.Arrived) {
-		w.r.Fatalf("%s: %v are charged in %v, of %v in %v", id, work, elapsed, want, until.Sub(c.Arrived))
+	start := w.Row("ward", id).CountsFrom()
+	if want := end.Truncate(time.Second).Sub(start.Truncate(time.Second)); covered != want {
+		w.r.Fatalf("%s: the spans cover %v of %v: %+v", id, covered, want, shown.Account.Spans)
 	}
 }
 
@@ -307,8 +299,6 @@ func (w *erring) checkListed(doc *report.DistrictReport) {
 // register. None of them hides lateness or wins time, and the audit decides each again.
 func TestCorrectionsHideNothing(t *testing.T) {
 	t.Parallel()
-	cal, err := procedures.Calendar("vietnam")
-	Must(t, err)
 	seen, runs := map[string]int{}, 0
 	rapid.Check(t, func(r *rapid.T) {
 		w := &erring{City: licenceCity(t), r: r, now: Monday, office: "office", officers: ", em: [boss]"}
@@ -333,7 +323,7 @@ func TestCorrectionsHideNothing(t *testing.T) {
 		}
 		report := w.report()
 		for _, id := range w.cases {
-			w.checkTime(id, cal)
+			w.checkTime(id)
 			w.checkDues(id, &report, seen)
 		}
 		w.checkListed(&report)

@@ -16,8 +16,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -26,7 +28,8 @@ import (
 var damages = map[string]string{
 	"garbage": `UPDATE journal SET bytes = x'ff00ff' WHERE case_id = ?1 AND seq = ?2`,
 	"deleted": `DELETE FROM journal WHERE case_id = ?1 AND seq = ?2`,
-	// This byte is in the hash of the previous entry, so the entry can still be decoded.
+	// Only after this one can an opening still be decoded.
+	"rehashed": `UPDATE journal SET hash = zeroblob(32) WHERE case_id = ?1 AND seq = ?2`,
 	"flipped": `UPDATE journal SET bytes = CAST(substr(bytes, 1, 19) ||
 		iif(substr(bytes, 20, 1) = x'41', x'42', x'41') || substr(bytes, 21) AS BLOB) WHERE case_id = ?1 AND seq = ?2`,
 }
@@ -293,4 +296,130 @@ func TestADamagedConfidentialCaseIsNotNamed(t *testing.T) {
 	c.checkQueries("at once", sound.Case, want)
 	c.work()
 	c.checkQueries("after background work", sound.Case, want)
+
+	_, err := c.Case(ctx, broken.Case)
+	if !errors.Is(err, engine.ErrCorrupt) || strings.Contains(err.Error(), broken.Number) {
+		t.Errorf("its page: %v", err)
+	}
+}
+
+// lose deletes the rows of a case from some tables.
+func (c *damageCity) lose(id string, tables ...string) {
+	key := uuid.MustParse(id)
+	for _, table := range tables {
+		Must(c.T, ErrOf(c.db.Exec(`DELETE FROM `+table+` WHERE case_id = ?`, key[:])))
+	}
+}
+
+// Only the row has the number, so the case is counted but not named.
+func TestACaseThatHasLostItsRowIsDamaged(t *testing.T) {
+	for _, isSummarised := range []bool{false, true} {
+		t.Run(fmt.Sprintf("summarised=%v", isSummarised), func(t *testing.T) {
+			c := newDamageCity(t, "")
+			broken := c.Open("")
+			sound := c.Open("")
+			Must(t, c.Store.Advance(t.Context(), Monday.Add(time.Hour)))
+			if isSummarised {
+				Must(t, c.RunOnce(t.Context()))
+			}
+			c.lose(broken.Case, "cases")
+			c.restart()
+
+			want := view.Damaged{{District: "ward"}}
+			c.checkQueries("at once", sound.Case, want)
+			c.work()
+			c.checkQueries("after background work", sound.Case, want)
+			if !c.hasAlert() {
+				t.Error("there is no alert")
+			}
+		})
+	}
+}
+
+func TestACaseOfWhichOnlyTheSummaryIsLeftIsDamaged(t *testing.T) {
+	ctx := t.Context()
+	c := newDamageCity(t, "")
+	broken := c.Open("")
+	c.Open("")
+	Must(t, c.RunOnce(ctx))
+	c.lose(broken.Case, "journal", "cases")
+	c.restart()
+
+	found, err := c.Cases(ctx, engine.Query{})
+	if err != nil || len(found.Cases) != 1 || !slices.Equal(found.AsOf.Damaged, view.Damaged{{District: "ward"}}) {
+		t.Errorf("%d cases, damaged %v; error %v", len(found.Cases), found.AsOf.Damaged, err)
+	}
+	c.work()
+	if !c.hasAlert() {
+		t.Error("there is no alert")
+	}
+}
+
+func TestABatchRefusesADamagedCaseAlone(t *testing.T) {
+	// The lookup reads a case only if it may be confidential, and then meets the damage before the command does.
+	for _, line := range []string{"", "confidential: true\n"} {
+		c := newDamageCity(t, line)
+		batch := engine.Batch{Command: engine.Command{Event: "pass", Actor: "an"}}
+		for range 3 {
+			batch.Cases = append(batch.Cases, engine.BatchCase{Ref: c.Open("").Case})
+		}
+		c.damage("flipped", batch.Cases[1].Ref, 1)
+		c.restart()
+
+		results, err := c.DoEach(t.Context(), batch)
+		Must(t, err)
+		for i, want := range []error{nil, engine.ErrCorrupt, nil} {
+			if !errors.Is(results[i].Err, want) {
+				t.Errorf("%q, case %d: %v, want %v", line, i, results[i].Err, want)
+			}
+		}
+	}
+}
+
+func TestABackupRaisesTheAlert(t *testing.T) {
+	outcomes := map[string]error{"rehashed": nil, "garbage": engine.ErrCorrupt, "deleted": engine.ErrCorrupt}
+	for kind, want := range outcomes {
+		ctx := t.Context()
+		c := newDamageCity(t, "")
+		broken := c.Open("")
+		c.Open("")
+		Must(t, c.RunOnce(ctx))
+		c.damage(kind, broken.Case, 1)
+
+		config := sqlite.Config{Path: filepath.Join(t.TempDir(), "copy.db"), Mode: sqlite.Create, Virtual: true}
+		to, err := sqlite.Open(ctx, config)
+		Must(t, err)
+		written, err := backup.Write(ctx, c.Engine, to, backup.Options{})
+		if err == nil {
+			wantRestoredDamage(t, to, written.Damaged)
+		}
+		Must(t, to.Close())
+		if !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", kind, err, want)
+		}
+		if want == nil && !slices.Equal(written.Damaged, view.Damaged{{District: "ward", Number: broken.Number}}) {
+			t.Errorf("%s: damaged %v", kind, written.Damaged)
+		}
+
+		c.work()
+		if !c.hasAlert() {
+			t.Errorf("%s: there is no alert", kind)
+		}
+	}
+}
+
+// wantRestoredDamage restores a backup into an empty store, which must report the damage that the backup has.
+func wantRestoredDamage(t *testing.T, from store.Store, want view.Damaged) {
+	t.Helper()
+	config := sqlite.Config{Path: filepath.Join(t.TempDir(), "restored.db"), Mode: sqlite.Create, Virtual: true}
+	to, err := sqlite.Open(t.Context(), config)
+	Must(t, err)
+	defer to.Close()
+	empty, err := engine.Open(t.Context(), engine.Config{Store: to})
+	Must(t, err)
+
+	restored, _, err := backup.Restore(t.Context(), empty, from, backup.Options{})
+	if err != nil || !slices.Equal(restored.Damaged, want) {
+		t.Errorf("the restore reports %v, want %v: %v", restored.Damaged, want, err)
+	}
 }

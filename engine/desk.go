@@ -175,7 +175,7 @@ func (x executor) otherDesksOptions(
 }
 
 // hideStaffing removes, for a receiving desk, what a case says of officers who have had no part in it.
-func (c call) hideStaffing(ctx context.Context, doc *view.CaseDetail) error {
+func (c call) hideStaffing(ctx context.Context, doc *view.CaseDetail, described *presenter.Case) error {
 	isOnlyDesk, err := c.Rights.IsOnlyDeskIn(ctx, doc.District)
 	if err != nil {
 		return err
@@ -184,8 +184,12 @@ func (c call) hideStaffing(ctx context.Context, doc *view.CaseDetail) error {
 		return nil
 	}
 
+	// An account shows who was on leave, which posts were vacant, and who is a unit's only officer.
+	doc.Account = nil
+	doc.Timeline = described.TimelineWithoutStaff(&doc.Case)
 	doc.Pending = nil
 	for i := range doc.Children {
+		doc.Children[i].Account = nil
 		doc.Children[i].Vacant = false
 		doc.Children[i].IsDeferred = false
 	}

@@ -322,6 +322,10 @@ func (x executor) execute(ctx context.Context, req *request) (Result, error) {
 			return Result{}, x.requestError(ctx, req, err)
 		}
 
+		if err := checkRuling(limited, tx, cmd); err != nil {
+			return Result{}, x.requestError(ctx, req, err)
+		}
+
 		tx.Decide(cmd)
 		done, err = tx.Commit(limited, req.private)
 		if err != nil {
@@ -333,6 +337,7 @@ func (x executor) execute(ctx context.Context, req *request) (Result, error) {
 	case outcome.First != nil: // a command with this id was accepted before
 		return x.replay(ctx, req, *outcome.First)
 	case outcome.Refusal != nil:
+		nameWhoMayRule(cmd, outcome.Refusal)
 		refused := x.refusalError(ctx, req, tx.Loaded.Machine, outcome.Refusal)
 		return Result{}, x.withUnseen(ctx, req, cmd.Expect, refused)
 	default:

@@ -34,6 +34,9 @@
 // case is assigned. A move is a transition. A clock is a time limit of the whole case. A case's journal is its
 // event history, and an entry is one event in it.
 //
+// The account of a case says whose time it took: each step's time, its excess over the allowance, and each party's
+// share of any lateness.
+//
 // A document is something that a procedure requires, such as a birth certificate. An attachment is a file that
 // was uploaded for a document.
 //
@@ -92,11 +95,15 @@
 //  3. Someone always holds it. Every open case has one holder, one duty, and either one
 //     due time or one stated wait.
 //  4. Owner is not actor. A case returns to its last officer, and only a claim or an
-//     assignment locks it. Time is charged to whoever used it, and an act to whoever did it.
+//     assignment locks it. An act is charged to whoever did it. Time is charged by one account
+//     of the case, which shares lateness among those who caused it. Every page, finding and
+//     report only filters and adds accounts.
 //  5. A statement is a function of the journal. Findings, due dates, counts and lists depend only
-//     on the journal, the register and a time, so every caller gets the same answer at any time. A
-//     refuted finding is no longer reported. When or whether timers were processed makes no
-//     difference, and a query writes nothing.
+//     on the journal, the register and a time, so every caller gets the same answer at any time.
+//     A statement about a case may also read the journals of its requests, and of any case that it
+//     replaces. A refuted finding is no longer reported. When or whether timers were processed makes
+//     no difference, and a query writes nothing. The exception is an overview of several districts:
+//     it adds stored totals, so it may count an open case as of the last midnight, and says so.
 //  6. Identical everywhere. A case is pinned to the rules hash of its procedure version.
 //     The same version with other content is refused. Only an entry of its own pins it to another.
 //  7. Acknowledged means durable, once. The same command id with the same content returns the first
@@ -111,9 +118,12 @@
 //
 // # Limits
 //
-// Findings read one case's journal, or those of a quarter for the habits of offices. What no journal
-// shows is listed as not measurable. Someone who rewrites a history with new hashes is detected
-// only by a seal, a signed checkpoint, that a witness saved earlier. The time limits and provisions
-// in the catalogue come from public sources; each file lists under unverified what no lawyer has
-// confirmed.
+// Findings read one case's journal with those of its requests and of any case that it replaces, or those
+// of a quarter for the habits of offices. What no journal shows is listed as not measurable. An account
+// cannot see an officer's workload, or whether a return was needed; a head's ruling can supply that. While
+// the district of a request is unreachable, the wait for that request shows no excess.
+//
+// Someone who rewrites a history with new hashes is detected only by a seal, a signed checkpoint, that a
+// witness saved earlier. The time limits and provisions in the catalogue come from public sources; each
+// file lists under unverified what no lawyer has confirmed.
 package engine

@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -127,14 +128,15 @@ func TestTheDelayOfAnOutsideBodyCountsForNoUnit(t *testing.T) {
 		testcity.Must(t, c.RunOnce(t.Context()))
 		doc, err := report.For(c.At(c.now)).Overview(t.Context(), report.OverviewQuery{})
 		testcity.Must(t, err)
-		if doc.Total().Late() != 1 || len(doc.Units) > 0 {
+		isCharged := func(unit report.UnitCount) bool { return unit.Over > 0 || unit.ExcessSeconds > 0 }
+		if doc.Total().Late() != 1 || slices.ContainsFunc(doc.Units, isCharged) {
 			t.Errorf("an answer after %d days: %d late, counted for %+v", days, doc.Total().Late(), doc.Units)
 		}
 	}
 }
 
 func TestAFaultyTableAccusesNobodyWhoKeptThePublishedTime(t *testing.T) {
-	for total, isExcused := range map[string]bool{"10 ngày": false, "9 ngày": true} {
+	for _, total := range []string{"10 ngày", "9 ngày"} {
 		for _, keepsPublished := range []bool{true, false} {
 			c := openBees(t, testcity.Replaced(beesFile, "10 ngày", total))
 			opened := c.now
@@ -143,11 +145,11 @@ func TestAFaultyTableAccusesNobodyWhoKeptThePublishedTime(t *testing.T) {
 				t.Errorf("%s: not overdue after the allowed time", total)
 			}
 			if !keepsPublished {
-				c.now = opened.AddDate(0, 0, 7)
+				c.now = opened.AddDate(0, 0, 8) // 48 working hours, where 40 are published
 			}
 			c.do("chi", "examine", engine.Command{})
 			c.now = opened.AddDate(0, 0, 11) // the total runs out with the outside body
-			if found := c.found("overdue"); (len(found) == 0) != (isExcused && keepsPublished) {
+			if found := c.found("overdue"); (len(found) == 0) != keepsPublished {
 				t.Errorf("%s, published time kept %v: findings %q", total, keepsPublished, found)
 			}
 		}

@@ -22,25 +22,6 @@ const (
 	longCeiling = 2
 )
 
-// Only the answer to a move leaves out where a long case became late.
-func TestALongCaseSaysWhereItBecameLateWhenItIsRead(t *testing.T) {
-	ward := newBouncingWard(t)
-	short := ward.openCases(1, shortJournal)[0]
-	long := ward.openCases(1, 200)[0]
-	ward.passDeadlines()
-
-	for _, c := range []*bouncingCase{short, long} {
-		answer, err := ward.Describe(t.Context(), ward.bounce(c))
-		Must(t, err)
-		if isTold := answer.Inherited != nil; isTold != (c == short) {
-			t.Errorf("the answer to entry %d has %+v", answer.Entry.Seq, answer.Inherited)
-		}
-		if ward.CaseOf("ward", c.id).Inherited == nil {
-			t.Errorf("the case does not say it after entry %d", answer.Entry.Seq)
-		}
-	}
-}
-
 // The node remembers the findings of a long journal. Neither an answer nor the passing of time may leave them stale.
 func TestTheQuestionsOfALongCaseFollowItsJournalAndTheTime(t *testing.T) {
 	ward := newBouncingWard(t)

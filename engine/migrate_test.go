@@ -182,13 +182,17 @@ type unmigrated struct {
 	Overdue            bool
 	First, Missed      map[string]*time.Time
 	Findings, Messages []string
-	Holders            []view.HolderTime
+	TimeByParty        map[string]int64
 }
 
 func unmigratedOf(c *City, id string, entries int) unmigrated {
 	v := c.CaseOf("ward", id)
 	c.CheckProofs(&v)
-	u := unmigrated{State: v.State, Holder: v.Holder, Overdue: v.Overdue, First: map[string]*time.Time{}, Missed: map[string]*time.Time{}, Holders: v.Holders}
+	u := unmigrated{State: v.State, Holder: v.Holder, Overdue: v.Overdue, First: map[string]*time.Time{}, Missed: map[string]*time.Time{}}
+	u.TimeByParty = map[string]int64{}
+	for _, span := range v.Account.Spans {
+		u.TimeByParty[Deref(span.Party).Title] += span.Seconds
+	}
 	for _, d := range v.Dues {
 		if u.First[d.Name] = d.First; d.Overdue {
 			u.Missed[d.Name] = d.Due

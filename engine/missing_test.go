@@ -265,6 +265,32 @@ func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
 	})
 }
 
+func TestARequestHasNoAccountWhileItsDistrictIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := spreadCity(t)
+		id := c.OpenNow()
+		_, err := c.Do(t.Context(), id, engine.Command{Event: "consult", Actor: "an"})
+		Must(t, errors.Join(err, c.RunOnce(t.Context())))
+		time.Sleep(time.Hour)
+		if c.CaseOf("ward", id).Children[0].Account == nil {
+			t.Fatal("the request has no account while its district answers")
+		}
+
+		s.Inject(storetest.Fault{District: "police"})
+		doc, err := c.Case(t.Context(), id)
+		Must(t, err)
+		if account := doc.Children[0].Account; account != nil {
+			t.Errorf("the request has %+v", account)
+		}
+		if notes := strings.Join(doc.Account.Notes, " "); !strings.Contains(notes, "some excess may be missing") {
+			t.Errorf("the account says %q", notes)
+		}
+		if missing := doc.AsOf.Missing; len(missing) != 1 || missing[0].District != "police" {
+			t.Errorf("missing: %+v", missing)
+		}
+	})
+}
+
 func TestTotalsLeaveOutADistrictThatIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)

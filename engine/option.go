@@ -66,6 +66,9 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	}
 	doc.Zone = subject.Calendar().Zone()
 	doc.Version = subject.Machine.Version
+	if casefile.IsRuling(subject.Machine, subject.File, o.Event) {
+		addRulingPreview(req, subject, doc.Options)
+	}
 
 	if isOpening {
 		if err := exec.addOpeningPreview(ctx, req, subject, &doc); err != nil {
@@ -277,8 +280,20 @@ func (r *request) forms(subject *presenter.Case) ([]casefile.Option, error) {
 		return nil, err
 	}
 
+	if request := cmd.Ruling; request != nil {
+		request.Refusal = subject.Account().CheckRuling(cmd.Actor, &request.Ruling)
+	}
+
 	now := directory.AfterLastRecord(state, r.now)
-	return casefile.Forms(subject.Machine, state, state.Timeline, subject.File, cmd, now)
+	options, err := casefile.Forms(subject.Machine, state, state.Timeline, subject.File, cmd, now)
+	if err != nil {
+		return nil, err
+	}
+
+	for i := range options {
+		nameWhoMayRule(cmd, options[i].Refusal)
+	}
+	return options, nil
 }
 
 // addAnswerOption adds the option to answer, with its form, if a finding waits for the actor or

@@ -287,4 +287,7 @@ func TestAConfidentialChildIsNotShownInAnOpenCase(t *testing.T) {
 	if err != nil || slip.Case != c.receipt.Number+".1" || c.CaseOf("ward", c.id).Children[0].AwaitsApplicant {
 		t.Errorf("%+v, %v", slip, err)
 	}
+	if shown := c.CaseOf("ward", c.id).Children[0].Account; shown != nil {
+		t.Errorf("the ordinary case shows the steps of its confidential child: %+v", shown)
+	}
 }

@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -62,15 +63,19 @@ func TestTheNewHolderIsNotChargedWithEarlierDelay(t *testing.T) {
 	l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 1, 0)
 	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 14).Add(time.Hour)))
 	after := l.seenBy("son")
-	if !after.Overdue || !after.Due.Equal(*before.Due) || after.IsHolderLate() || Deref(Deref(after.Inherited).Officer) != "an" {
-		t.Errorf("overdue %v, due %v, inherited %+v", after.Overdue, after.Due, after.Inherited)
+	if !after.Overdue || !after.Due.Equal(*before.Due) {
+		t.Errorf("overdue %v, due %v", after.Overdue, after.Due)
 	}
-	worked := map[string]int64{}
-	for _, h := range after.Holders {
-		worked[Deref(h.Officer)] += h.Worked
+	if charges := asJSON(t, after.Account.Steps); !strings.Contains(charges, `"an"`) || strings.Contains(charges, `"binh"`) {
+		t.Errorf("want a charge for An, and none for Binh: %s", charges)
 	}
-	if worked["an"] != before.Time || worked["binh"] != time.Hour.Microseconds() {
-		t.Errorf("of %d microseconds, they are charged %v", after.Time, worked)
+
+	held := map[string]time.Duration{}
+	for _, span := range after.Account.Spans {
+		held[Deref(Deref(span.Party).Officer)] += time.Duration(span.Seconds) * time.Second
+	}
+	if held["an"].Microseconds() != before.Time || held["binh"] != time.Hour {
+		t.Errorf("of %d microseconds, they held it for %v", after.Time, held)
 	}
 	if l.work("binh")[0].Asked || !l.work("an")[0].Asked {
 		t.Error("the question about the delay went with the case")

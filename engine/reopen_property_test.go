@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/procedures"
 )
 
 // Parent and children end and are reopened at random, and their messages are delivered late. In the end
@@ -26,8 +25,6 @@ func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
 		Must(t, checks.Value.Set("30"))
 		t.Cleanup(func() { Must(t, checks.Value.Set(checks.DefValue)) })
 	}
-	cal, err := procedures.Calendar("vietnam")
-	Must(t, err)
 	seen, runs := map[string]int{}, 0
 	rapid.Check(t, func(r *rapid.T) {
 		f := newCaseTree(t)
@@ -74,7 +71,7 @@ func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
 				seen["children reopened"]++
 			}
 		}
-		w.checkTime(f.id, cal)
+		w.checkTime(f.id)
 		if report := w.report(); report.Cases.Received != 1 || (report.Cases.Due.Open() == 1) != (!parent.Ended() && parent.State != "collect") {
 			r.Fatalf("the case in %s is counted as %+v", parent.State, report.Cases)
 		}

@@ -316,8 +316,8 @@ func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
 		Must(t, err)
 		for _, u := range report.Districts[0].Units {
-			if (u.Late == 1) != (u.Unit == unit) {
-				t.Errorf("%s has %d late steps, and %s was late", u.Unit, u.Late, unit)
+			if (u.ExcessSeconds > 60) != (u.Unit == unit) {
+				t.Errorf("%s is %d seconds over, and %s was late", u.Unit, u.ExcessSeconds, unit)
 			}
 		}
 	}

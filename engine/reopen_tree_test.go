@@ -254,7 +254,7 @@ func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
 	f.do("", engine.Command{Event: "sign", Actor: "chi", At: march(5, 16)})
 	f.inChild(3, "agree", march(6, 9))
 	f.want("collect", "child_ended moved")
-	if d := f.WardReport(report.ReportQuery{}); !slices.ContainsFunc(d.Units, func(u report.UnitReport) bool { return u.Unit == "office" && u.Late == 1 }) {
+	if d := f.WardReport(report.ReportQuery{}); !slices.ContainsFunc(d.Units, func(u report.UnitReport) bool { return u.Unit == "office" && u.Over == 1 }) {
 		t.Errorf("the late signature is forgotten: %+v", d.Units)
 	}
 	f.CheckAudit()

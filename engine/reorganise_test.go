@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,7 +17,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -265,25 +265,24 @@ func (l *country) journalOf(s store.Store, a engine.Result) []byte {
 	return all
 }
 
-// checkChargedTime checks that the working time charged to a case's holders adds up to its total.
+// checkChargedTime checks that the spans of a case add up to its whole working time.
 func (l *country) checkChargedTime(a engine.Result) {
 	client := l.busy.Operator().Within(a.District)
 	cal, err := client.Calendar(l.Context(), "")
 	if err != nil {
 		l.Fatal(err)
 	}
-	var book casefile.Ledger
-	for e, err := range client.Journal(l.Context(), a.Case, 0) {
-		if err != nil {
-			l.Fatal(err)
-		}
-		book.Step(&e)
+	shown, err := client.Case(l.Context(), a.Case)
+	if err != nil {
+		l.Fatal(err)
 	}
+
 	var sum time.Duration
-	for _, s := range book.Shares(cal, l.now) {
-		sum += s.Work
+	for _, span := range shown.Account.Spans {
+		sum += time.Duration(span.Seconds) * time.Second
 	}
-	if whole := book.Total(cal, l.now); sum != whole {
+	end := cmp.Or(Deref(shown.Settled), l.now)
+	if whole := cal.Between(shown.Opened.Truncate(time.Second), end.Truncate(time.Second)); sum != whole {
 		l.Fatalf("case %s: %v charged, %v in all", a.Case, sum, whole)
 	}
 }

@@ -291,7 +291,11 @@ func (r *request) conceal(name string, value []byte) (casefile.Commitment, error
 func (r *request) prepare(
 	file *casefile.Case, machine *procedure.Machine, cal *calendar.Calendar,
 ) (*casefile.Command, error) {
-	if err := r.cmd.separateAmounts(machine); err != nil {
+	// The values of a ruling mean the same in every procedure, even in one that has a clock or a document of that name.
+	var ruling *casefile.RulingRequest
+	if casefile.IsRuling(machine, file, r.cmd.Event) {
+		ruling = parseRuling(r.cmd.Values, cal.Zone())
+	} else if err := r.cmd.separateAmounts(machine); err != nil {
 		return nil, err
 	}
 
@@ -304,6 +308,7 @@ func (r *request) prepare(
 		Unit:             r.cmd.Unit,
 		Officer:          r.cmd.Officer,
 		Answer:           r.cmd.Answer,
+		Ruling:           ruling,
 		Lacks:            r.cmd.Lacks,
 		Questions:        r.questions,
 		DuplicateOf:      r.duplicateOf,
@@ -367,6 +372,8 @@ func (r *request) addValues(cmd *casefile.Command, machine *procedure.Machine, c
 			// A form sends its unfilled fields too, so a blank value counts as absent.
 		case name == DuplicateOf && r.duplicateOf != "":
 			// The original case has been looked up, and cmd.DuplicateOf has its number.
+		case cmd.Ruling != nil && isRulingValue(name):
+			// parseRuling has read it.
 		case name == Stated && takesStated(machine, cmd.Event):
 			stated, err := parseStatedTime(value, cal.Zone())
 			if err != nil {

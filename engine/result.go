@@ -50,23 +50,15 @@ func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, erro
 	}
 
 	doc.Entry = described.Entry(&result.Entry)
+	doc.Effects = call.rulingEffects(ctx, described, &result.Entry)
 	doc.Warning = described.Notice(&result.Entry)
 	if result.opening != nil {
 		doc.Warning = call.applicants().duplicateNotice(ctx, described, result.opening, doc.Warning)
 	}
 	doc.Warning = described.WithCalendarNotice(doc.Warning)
 	call.addChangesSince(ctx, described, &doc)
-	// An overdue case says where it became late, so that its present holder is not blamed for an earlier one's delay.
-	if doc.Overdue && after.Seq <= maxEntriesForInherited {
-		doc.Inherited, _ = call.Read.Inherited(ctx, described) // optional, like the names
-	}
 	return doc, nil
 }
-
-// maxEntriesForInherited is the longest journal for which the answer to a command says where the case became late.
-// Finding that out walks every entry, which for a thousand costs several times as much as the command. The case itself
-// and lists say it for any length.
-const maxEntriesForInherited = 200
 
 // addChangesSince keeps a replayed answer from misleading its reader: it says what is in doubt now, and that the case
 // has been voided since. The answer stays as it is if the case cannot be read.

@@ -277,7 +277,7 @@ func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 	if late != 1 || len(want.Groups[0].Found) == 0 {
 		t.Fatalf("%+v", want)
 	}
-	old := store.Summary{Case: id, Seq: c.Row("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: Monday, Changed: Monday}
+	old := store.Summary{Case: id, Seq: c.Row("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: Monday, Changed: Monday, Received: Monday}
 	old.Edition = record.LowestSummaryEdition - 1
 	if err := c.Store.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{old}); err != nil {
 		t.Fatal(err)

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 func TestTimelineChargesARequestToTheAskedOffice(t *testing.T) {
@@ -15,11 +15,10 @@ func TestTimelineChargesARequestToTheAskedOffice(t *testing.T) {
 	if len(got.Lanes) != 2 || len(got.Requests) != 1 || len(got.Segments) != 2 {
 		t.Fatalf("want two lanes, one request and two segments: %+v", got)
 	}
-	if desk := got.Lanes[0]; desk.Used != time.Minute || got.Segments[1].Kind != view.SegmentWaiting {
+	if desk := got.Lanes[0]; desk.Used != time.Minute || got.Segments[1].Kind != swimlane.SegmentWaiting {
 		t.Errorf("the desk is charged with the wait: %+v", got)
 	}
-	// The office has the rest of Monday and two more days.
-	if office := got.Lanes[1]; !office.IsAsked || office.Used != 8*time.Hour || office.Allowed != 23*time.Hour-time.Minute {
+	if office := got.Lanes[1]; !office.IsAsked || office.Used != 8*time.Hour || office.Excess != 0 {
 		t.Errorf("the lane of the office is %+v", office)
 	}
 }

@@ -80,7 +80,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	look("work", false, "Until power is back", "take_back", "note", "resume")
 	may, err := c.As(engine.Identity{District: "ward", Officer: "an"}).Options(t.Context(), a.Case, engine.Opening{})
 	possible := OptionEvents(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible || casefile.IsCorrection(o.Event) }))
-	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"note", "resume", "take_back"}) {
+	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"note", "resume", "rule", "take_back"}) {
 		t.Errorf("possible: %v, %v", possible, err)
 	}
 	c.MustDo(a.Case, "resume", "an", Monday.Add(2*time.Hour))

@@ -106,8 +106,10 @@ func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
 	if v.State != "sign" || v.Overdue || len(v.Findings) > 0 || len(c.Parked()) > 0 {
 		t.Errorf("in %s, overdue %t, with %+v; parked %+v", v.State, v.Overdue, v.Findings, c.Parked())
 	}
-	if i := slices.IndexFunc(v.Holders, func(h view.HolderTime) bool { return Deref(h.Officer) == "binh" }); v.Holders[i].Worked != 0 {
-		t.Errorf("charged: %+v", v.Holders[i])
+	for _, span := range v.Account.Spans {
+		if Deref(Deref(span.Party).Officer) == "binh" && span.Seconds > 0 {
+			t.Errorf("the wait for the program is charged: %+v", span)
+		}
 	}
 	if runs < 3 || len(ids) != runs || len(slices.Compact(ids)) != 1 {
 		t.Errorf("%d runs in time; task ids %q", runs, ids)

@@ -86,9 +86,12 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 	query.Circulating = in.Circulating
 
 	query.Settled = view.Period(in.Settled)
-	query.SettledBy = in.SettledBy
 	query.OnTime = in.OnTime
 	query.Late = in.Late
+
+	query.ExcessIn = view.Period(in.ExcessIn)
+	query.Charged = in.Charged
+	query.Step = in.Step
 
 	query.Order = view.Order(in.Order)
 	query.Limit = in.Limit

@@ -261,7 +261,7 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 		t.Helper()
 		return w.send(t, "", http.MethodGet, "/api/v1"+path, "", w.sessionHeader(t, "xa-a", "dung")).expect(http.StatusOK)
 	}
-	lists := []string{"/cases", "/mine", "/work-log?as=dung", "/coverage", "/reports/xa-a?network=true&not_mine=mot-cua&min_cases=1"}
+	lists := []string{"/cases", "/mine", "/work-log?as=dung", "/coverage", "/reports/xa-a?network=true&not_mine=mot-cua"}
 	for _, path := range lists {
 		get(path)
 	}

@@ -42,12 +42,11 @@ func (c *call) showReport(
 		Owner     string `query:"not_mine" maxLength:"128" doc:"A unit or an officer: show how long each case was with them and how long with others"`
 		Network   bool   `query:"network" doc:"Include the handovers between units"`
 		Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
-		Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank only units with at least this many cases"`
 	},
 ) (doc report.Report, err error) {
 	return report.For(c.within(in.District)).Report(c.ctx(), report.ReportQuery{
 		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
-		Network: in.Network, Designed: in.Designed, MinCases: in.Least,
+		Network: in.Network, Designed: in.Designed,
 	})
 }
 

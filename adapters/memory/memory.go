@@ -55,6 +55,7 @@ type district struct {
 	last      time.Time // latest instant of any entry or record
 	cursors   map[string]int64
 	summaries map[uuid.UUID]store.Summary
+	revisions map[string]int64       // of the totals, by month
 	numbers   map[string][]uuid.UUID // cases by series
 	handles   map[string][]uuid.UUID // cases by handle, including handles erased since
 	index     []*searchValue         // sorted by compareSearchValues
@@ -68,6 +69,7 @@ func newDistrict() *district {
 		commands:  map[uuid.UUID]*store.Record{},
 		cursors:   map[string]int64{},
 		summaries: map[uuid.UUID]store.Summary{},
+		revisions: map[string]int64{},
 		numbers:   map[string][]uuid.UUID{},
 		handles:   map[string][]uuid.UUID{},
 		secret:    make([]byte, 32),

@@ -53,12 +53,19 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 			d.cursors[reader] = to
 		}
 
+		change := store.Totals{}
 		for _, row := range rows {
 			// A summary of an earlier state of the case must not replace that of a later one. One of the same state does
 			// replace it, because a refresh or a new edition computes it again although the case has no new entry.
 			if stored, exists := d.summaries[row.Case]; !exists || stored.Seq <= row.Seq {
 				d.summaries[row.Case] = row
+				addFigures(change, 1, &row)
+				addFigures(change, -1, &stored)
 			}
+		}
+
+		for _, month := range change.Months() {
+			d.revisions[month]++
 		}
 		return nil
 	})
@@ -110,7 +117,8 @@ func (d *district) matchesQuery(query *store.SummaryQuery, row *store.Summary) b
 	return late.Contains(row.Late) &&
 		query.Due.Contains(row.Due) &&
 		query.Opened.Contains(row.Opened) &&
-		query.Changed.Contains(row.Changed)
+		query.Changed.Contains(row.Changed) &&
+		query.Received.Contains(row.Received)
 }
 
 // matchesSearch reports whether the terms find a case by its number or by a search value. Empty terms find all cases.
@@ -193,4 +201,41 @@ func (d *district) count(now time.Time, by store.Grouping) []store.Count {
 		totals[group] = total
 	}
 	return slices.Collect(maps.Values(totals))
+}
+
+// Totals implements [store.Summaries].
+func (s *Store) Totals(
+	ctx context.Context, districts []string, months store.MonthRange,
+) (map[string]store.Totals, error) {
+	return read(ctx, s, func() (map[string]store.Totals, error) {
+		all := map[string]store.Totals{}
+		for _, name := range districts {
+			all[name] = store.Totals{}
+			for _, row := range s.districtOrEmpty(name).summaries {
+				if months.Contains(row.CountsIn) {
+					addFigures(all[name], 1, &row)
+				}
+			}
+		}
+		return all, nil
+	})
+}
+
+// addFigures adds the figures of a summary to totals a number of times.
+func addFigures(totals store.Totals, times int64, row *store.Summary) {
+	_ = totals.AddSummary(times, row) // Summarise refuses malformed figures
+}
+
+// Revisions implements [store.Summaries].
+func (s *Store) Revisions(ctx context.Context, districts []string, months store.MonthRange) ([]store.Revision, error) {
+	return read(ctx, s, func() (all []store.Revision, _ error) {
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(districts))) {
+			for month, number := range s.districtOrEmpty(name).revisions {
+				if months.Contains(month) {
+					all = append(all, store.Revision{District: name, Month: month, Number: number})
+				}
+			}
+		}
+		return all, nil
+	})
 }

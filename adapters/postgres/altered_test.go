@@ -39,6 +39,7 @@ procedures: {certified-copy: {}, certified-signature: {}}
 // could have written the new value. Altering them must not make the audit itself fail.
 var unchecked = map[string]string{
 	"summary":  "edition again_at",              // they only say when to renew a row
+	"revision": "number",                        // it only tells a node when to read totals again
 	"reader":   "reader",                        // others keep it
 	"district": "fence lease_owner lease_until", // who works on the district
 }
@@ -111,7 +112,7 @@ func newArchive(t *testing.T) *archive {
 	t.Cleanup(func() { _ = a.store.Close() })
 	a.tables = a.query(`select c.relname from pg_class c join pg_attribute a on a.attrelid = c.oid
 		where c.relnamespace = 'motcua'::regnamespace and c.relkind = 'r' and a.attname = 'district_id' and c.relname <> 'item' order by c.relname`)
-	if len(a.tables) != 9 {
+	if len(a.tables) != 11 {
 		t.Fatalf("tables with a district: %v", a.tables)
 	}
 	for _, table := range append(a.tables, "definition", "catalogue", "clock") {

@@ -99,6 +99,8 @@ func (s *Store) checkAllStrays(ctx context.Context) error {
 		{"private", "case_id", "seq", "case_id, seq, name"},
 		{"summary", "case_id", "seq", "case_id"},
 		{"tally", "null::uuid", "cases", "grouping_id"},
+		{"total", "null::uuid", "count", "month"},
+		{"revision", "null::uuid", "number", "month"},
 		{"numbers", "case_id", "number", "series, number"},
 		{"reader", "null::uuid", "position", "reader"},
 	}

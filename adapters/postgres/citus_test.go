@@ -210,7 +210,9 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 	record := func(position int64) []store.RegisterRecord {
 		return []store.RegisterRecord{{Position: position, At: start, Kind: "unit", Bytes: []byte("r")}}
 	}
-	summary := store.Summary{Case: id, Seq: 1, Edition: 1, Procedure: "p", Opened: start, Changed: start}
+	summary := store.Summary{Case: id, Seq: 1, Edition: 1, Procedure: "p", Opened: start, Changed: start, Received: start}
+	summary.CountsIn = "2026-03"
+	summary.Figures = store.FiguresOf([]store.Figure{{Amounts: store.Amounts{Count: 1}}})
 	batch := []store.Change{move(d, id, 2), move(d, second.Row.Case, 1)}
 	for range 62 {
 		batch = append(batch, opening(d))
@@ -248,6 +250,7 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 	open, search := query, query
 	open.Status, search.Search.Prefixes[0] = store.Open, "v"
 	both := []uuid.UUID{id, second.Row.Case}
+	march := store.MonthRange{First: "2026-03", Last: "2026-03"}
 	reads := map[string]func() error{
 		"Districts":        func() error { return failure(s.Districts(ctx, d)) },
 		"Rows":             func() error { return failure(s.Rows(ctx, []store.Key{{District: d, Case: id}, {District: d}})) },
@@ -274,6 +277,8 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 		"Outdated":         func() error { return failure(s.Outdated(ctx, d, 2, far, 5)) },
 		"AwaitingAnswer":   func() error { return failure(s.AwaitingAnswer(ctx, d, far)) },
 		"Count":            func() error { return failure(s.Count(ctx, []string{d}, far, store.Grouping{})) },
+		"Totals":           func() error { return failure(s.Totals(ctx, []string{d}, march)) },
+		"Revisions":        func() error { return failure(s.Revisions(ctx, []string{d}, march)) },
 	}
 	for _, name := range slices.Sorted(maps.Keys(reads)) {
 		if commands := remoteCommands(t, c, reads[name]); len(commands) != 1 {
@@ -293,6 +298,10 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 	if commands := remoteCommands(t, c, func() error { return failure(s.Districts(ctx)) }); len(commands) != 8 {
 		t.Errorf("%d commands seen for a read of all 8 shards", len(commands))
 	}
+
+	// An audit takes several statements, all of which Citus must accept.
+	must(t, s.CheckStorage(ctx))
+	must(t, s.CheckDistrict(ctx, d))
 }
 
 // The engine asks the districts of each worker in one call, which must not need another worker.
@@ -307,7 +316,7 @@ func TestCitusAsksOnlyTheWorkersOfTheDistrictsNamed(t *testing.T) {
 		win(t, s, first)
 		rows[name] = first.Row
 
-		summary := store.Summary{Case: first.Row.Case, Seq: 1, Edition: 3, Opened: start, Changed: start}
+		summary := store.Summary{Case: first.Row.Case, Seq: 1, Edition: 3, Opened: start, Changed: start, Received: start}
 		must(t, s.Summarise(ctx, name, store.SummaryCursor, 0, 1, []store.Summary{summary}))
 		must(t, s.PutItems(ctx, name, []store.Item{{Kind: store.DeferredChildKind, Name: "c", Value: []byte("v")}}))
 	}

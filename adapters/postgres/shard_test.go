@@ -12,7 +12,7 @@ import (
 // shard there. They cannot foresee every refusal, so run ./test.sh citus after changing any SQL.
 
 // districtTables are the tables that Citus distributes.
-var districtTables = strings.Fields("district register reader cases journal private summary item tally numbers")
+var districtTables = strings.Fields("district register reader cases journal private summary item tally total revision numbers")
 
 // crossing are the statements that may ask more than one shard, and why. None of them serves a
 // request about one district.
@@ -23,6 +23,8 @@ var crossing = map[string]string{
 	"sqlSomeDistricts":   "the shards of the districts named",
 	"sqlSomeCursors":     "the shards of the districts named",
 	"sqlCount":           "the shards of the districts named",
+	"sqlTotals":          "the shards of the districts named",
+	"sqlRevisions":       "the shards of the districts named",
 	"sqlStray":           "an audit",
 	"sqlCheckDistricts":  "an audit",
 	"sqlLatest":          "only with a virtual clock",

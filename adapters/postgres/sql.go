@@ -127,7 +127,7 @@ const (
 	sqlLease             = `select motcua.lease_v1($1, $2, $3)`
 
 	sqlSummarise = `select motcua.summarise_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
-		$17, $18, $19, $20, $21, $22)`
+		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26)`
 	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
 	// opened_at. The matching cases are collected first, and then the index of the order is scanned
 	// until the page is full. If too many values match, they are not collected: each case is tested
@@ -135,22 +135,23 @@ const (
 	// cannot change this plan.
 	sqlSearchSummaries = `with sought as materialized (select case_id from (
 			select case_id from motcua.private
-			where district_id = $1 and name >= '@find' and name < '@finf' and value >= $18 and value < $19
+			where district_id = $1 and name >= '@find' and name < '@finf' and value >= $20 and value < $21
 			union all
 			select case_id from motcua.private
-			where district_id = $1 and name >= '@find' and name < '@finf' and value >= $20 and value < $21) h
+			where district_id = $1 and name >= '@find' and name < '@finf' and value >= $22 and value < $23) h
 			limit least($4 << 9, 10000) + 1)
 		select ` + sqlstore.SummaryColumns + `
 		from motcua.summary o where district_id = $1 and (o.opened_at, o.case_id) > ($2, $3)
 		and (o.case_id in (select case_id from motcua.numbers
-				where district_id = $1 and lpad(number::text, 4, '0') = $22 and right(series, length($23)) = $23)
+				where district_id = $1 and lpad(number::text, 4, '0') = $24 and right(series, length($25)) = $25)
 			or case when (select count(1) from sought) <= least($4 << 9, 10000) then o.case_id in (select case_id from sought)
 				else (select true from motcua.private p where p.district_id = $1 and p.case_id = o.case_id
 					and p.name >= '@find' and p.name < '@finf'
-					and (p.value >= $18 and p.value < $19 or p.value >= $20 and p.value < $21) limit 1) end)
+					and (p.value >= $20 and p.value < $21 or p.value >= $22 and p.value < $23) limit 1) end)
 		and ($5 = '' or officer = $5) and ($6 = 0 or (outcome <> '') = ($6 = 2)) and ($7 = '' or unit = $7) and ($8 = '' or procedure = $8)
 		and ($9 = '' or state = $9) and ($10 = '' or outcome = $10) and ($11::timestamptz is null or late_at < $11)
 		and due_at >= $12 and due_at < $13 and opened_at >= $14 and opened_at < $15 and changed_at >= $16 and changed_at < $17
+		and received_at >= $18 and received_at < $19
 		order by o.opened_at, o.case_id limit $4`
 	// A prefix that selects the open cases first. The planner assumes that they are spread evenly,
 	// and would otherwise read all ended cases before reaching the first open one.
@@ -196,6 +197,11 @@ const (
 				where c.district_id = $1 and c.case_id = n.case_id and c.series = n.series and c.number = n.number limit 1)
 			then 'numbers.number' else '' end as wrong
 		from motcua.numbers n where district_id = $1 and (series, number) > ($3, $4) order by series, number limit $2`
+
+	sqlRelations = `select case c.relkind when 'r' then 'table' else 'index' end as kind, c.relname::text as name
+		from pg_catalog.pg_class c left join pg_catalog.pg_index i on i.indexrelid = c.oid
+		where c.relnamespace = 'motcua'::regnamespace and (c.relkind = 'r' or i.indisvalid)`
+
 	sqlCheckDefinitions = `select abs(c.size - d.most) + abs(c.size - d.number) + case when d.least = 1 then 0 else d.number end
 		from (select coalesce(sum(size), -1)::bigint as size from motcua.catalogue) c,
 			(select coalesce(max(number), 0) as most, coalesce(min(number), 0) as least, count(number) as number from motcua.definition) d`

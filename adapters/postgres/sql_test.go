@@ -121,7 +121,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		var rows []store.Summary
 		for ; i < len(batch); i += 2 {
 			r := &batch[i].Row
-			rows = append(rows, store.Summary{Case: r.Case, Seq: 1, Edition: 1, RefreshAt: r.Wake, Opened: r.Wake, Changed: r.Wake, Procedure: fmt.Sprint("p", i%9)})
+			rows = append(rows, store.Summary{Case: r.Case, Seq: 1, Edition: 1, RefreshAt: r.Wake, Opened: r.Wake, Changed: r.Wake, Received: r.Wake, Procedure: fmt.Sprint("p", i%9)})
 		}
 		if err := s.Summarise(ctx, district, "", 0, 0, rows); err != nil {
 			t.Fatal(err)
@@ -164,11 +164,13 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlItem":             {"item_pkey", []any{district, "k", "n"}},
 		"sqlItems":            {"item_pkey", []any{district, "k"}},
 		"sqlCursor":           {"reader_pkey", []any{district, "r"}},
-		"SQLSummaries":        {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at}},
-		"sqlSearchSummaries":  {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
+		"SQLSummaries":        {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, at, at}},
+		"sqlSearchSummaries":  {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
 		"sqlAwaitingAnswer":   {"summary_asked", []any{district, at}},
 		"sqlOutdated":         {"summary_again", []any{district, 1, at, 5}},
 		"sqlCount":            {"tally_pkey", []any{districts.bytes(), at, 1, true, false, false, false}},
+		"sqlTotals":           {"total_pkey", []any{districts.bytes(), "2026-03", "2026-04"}},
+		"sqlRevisions":        {"revision_pkey", []any{districts.bytes(), "2026-03", "2026-04"}},
 		"sqlKeysOfNumbers":    {"numbers_pkey", []any{district, 5, "s", 0}},
 		"sqlKeysOfPrivate":    {"private_pkey", []any{district, 5, id, 0, "n"}},
 	} {
@@ -205,7 +207,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 func scans(t *testing.T, s *Store) (seq, rows int64) {
 	t.Helper()
 	if err := s.db.QueryRow(`select coalesce(sum(seq_scan), 0), coalesce(sum(idx_tup_fetch), 0) from pg_stat_user_tables
-		where schemaname = 'motcua' and relname in ('district', 'register', 'reader', 'cases', 'journal', 'private', 'summary', 'item', 'tally', 'numbers')`).Scan(&seq, &rows); err != nil {
+		where schemaname = 'motcua' and relname in ('district', 'register', 'reader', 'cases', 'journal', 'private', 'summary', 'item', 'tally', 'total', 'revision', 'numbers')`).Scan(&seq, &rows); err != nil {
 		t.Fatal(err)
 	}
 	return seq, rows

@@ -233,6 +233,7 @@ var summaryTypes = [...]oid.Oid{
 	oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text,
 	oid.T_timestamptz, oid.T_timestamptz, oid.T_timestamptz, oid.T_bool,
 	oid.T_text, oid.T_timestamptz, oid.T_timestamptz, oid.T_text,
+	oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_timestamptz,
 }
 
 // putSummary appends one element for a summary to each column. A missing RefreshAt or Due becomes a date in the far
@@ -259,6 +260,11 @@ func putSummary(columns []array, summary *store.Summary) {
 	columns[15].instant(summary.Opened)
 	columns[16].instant(summary.Changed)
 	columns[17].text(summary.AwaitsAnswerFrom)
+
+	columns[18].instant(summary.Received)
+	columns[19].text(string(summary.Figures))
+	columns[20].text(summary.CountsIn)
+	columns[21].instant(summary.CountedAt)
 }
 
 // Erase implements [store.PrivateValues]. The values become unreadable at once. Their bytes leave

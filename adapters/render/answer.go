@@ -29,6 +29,7 @@ func answerText(answer view.Answer, lang i18n.Lang) string {
 
 	p.Line("%s: %s %s, %s %d", status, p.Say("case"), answer.Number, p.Say("entry"), answer.Entry.Seq)
 	p.Table("", 2, p.summaryRows(&answer.Case)...)
+	p.writeEffects(answer.Effects)
 	p.writeDoubt("", answer.Doubt)
 	if answer.Warning != nil {
 		p.Line("%s.", *answer.Warning)

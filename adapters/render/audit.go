@@ -32,6 +32,7 @@ func auditText(audit view.Audit, lang i18n.Lang) string {
 	}
 
 	p.Line("%s: %s.", p.Say("Checked"), strings.Join(p.auditTotals(audit), ", "))
+	p.auditDates(&audit)
 	p.auditFigures(audit.Figures)
 	p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(audit.Fingerprint))
 
@@ -46,10 +47,27 @@ func auditText(audit view.Audit, lang i18n.Lang) string {
 	return p.String()
 }
 
+// auditDates says as of when the figures were counted. With seals it gives both dates, so that an old copy shows.
+func (p *Printer) auditDates(audit *view.Audit) {
+	if len(audit.Figures) == 0 { // the audit of one case counts nothing
+		return
+	}
+
+	asOf := view.FormatTime(audit.AsOf, audit.Zone)
+	if audit.Sealed.IsZero() {
+		p.Line("%s", p.Say("Counted as of %s.", asOf))
+		return
+	}
+
+	dated := view.FormatTime(audit.Dated, audit.Zone)
+	sealed := view.FormatTime(audit.Sealed, audit.Zone)
+	p.Line("%s", p.Say("Counted as of %s. The database is dated %s, and the newest seal was received on %s.", asOf, dated, sealed))
+}
+
 // auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.
 func (p *Printer) auditFigures(districts []view.AuditFigures) {
 	// A district with nothing to count, such as one without cases, would just add a line of zeros.
-	isAllZero := func(f view.AuditFigures) bool { return f == view.AuditFigures{District: f.District} }
+	isAllZero := func(f view.AuditFigures) bool { return f.Cases+f.Overdue+f.InLoop == 0 && len(f.Months) == 0 }
 	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
 
 	if len(shown) > 1 {
@@ -69,7 +87,29 @@ func (p *Printer) auditFigures(districts []view.AuditFigures) {
 		heading := textIf(i == 0, p.Say("Figures recomputed from the journals:\n"))
 		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d settled on time; with child cases, %d overdue or step late and %d in a loop",
 			heading, f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Settled, f.Overdue, f.InLoop))
+		p.auditMonths(f.Months)
 	}
+}
+
+// auditMonths prints the tables of units of a district's months as one table.
+func (p *Printer) auditMonths(months []view.AuditMonth) {
+	if len(months) == 0 {
+		return
+	}
+
+	rows := [][]string{{p.Say("Month"), p.Say("Unit"), p.Say("count::Steps"), p.Say("Over the limit"), p.Say("Hours over")}}
+	for _, month := range months {
+		for i, unit := range month.Units {
+			rows = append(rows, []string{
+				textIf(i == 0, string(month.Month)),
+				unit.Unit,
+				FormatCount(int(unit.Steps)),
+				p.fractionalCount(unit.StepsOver),
+				excessHours(unit.ExcessSeconds),
+			})
+		}
+	}
+	p.Table("    ", 2, rows...)
 }
 
 // auditTotals counts what was audited, and what was not available to check.

@@ -15,19 +15,18 @@ func (p *Printer) lateMark(isResultOverdue bool) string {
 	return p.Say("STEP LATE")
 }
 
-// dueSuffix returns what follows the earliest due date of a case: the applicant's due date if that is another, a mark
-// after the date that was missed, and where the delay arose.
+// dueSuffix returns what follows the earliest due date of a case: the applicant's due date if that is another, and a
+// mark after the date that was missed.
 func (p *Printer) dueSuffix(c *view.Case, separator string) string {
 	result := textIf(c.ResultDueText != "", "; "+p.Say("result due %s", c.ResultDueText))
 	if !c.Overdue {
 		return result
 	}
 	mark := separator + p.lateMark(c.ResultOverdue)
-	cause := textIf(c.Inherited != nil, "; "+deref(c.Inherited).Message)
 	if c.ResultOverdue {
-		return result + mark + cause
+		return result + mark
 	}
-	return mark + result + cause
+	return mark + result
 }
 
 func holderCell(c *view.Case) string {

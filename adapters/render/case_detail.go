@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -59,7 +58,7 @@ func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
 		p.Line("%s %s: %s", p.Say("The applicant cannot get"), cycle.DocumentTitle, cycle.Message)
 	}
 
-	p.writeHolderTimes(detail)
+	p.writeAccount(detail.Account)
 	p.Line("%s", p.Say("Journal:"))
 	p.writeJournal(detail.Journal, detail.Zone)
 }
@@ -150,46 +149,6 @@ func (p *Printer) writeFindings(v *view.CaseDetail) {
 		p.Line("  %s: %s (%s)", item.Title, item.Message, p.citations(item.Entries))
 		p.writeItem(item, "    ", v.Zone)
 	}
-}
-
-const microsPerMinute = int64(time.Minute / time.Microsecond)
-
-// writeHolderTimes writes the table of working time by holder.
-func (p *Printer) writeHolderTimes(v *view.CaseDetail) {
-	if len(v.Holders) == 0 { // an applicant, for example, is not told how long each holder took
-		return
-	}
-
-	// Round the running sum and not each part, so that the minutes shown add up to the total.
-	var sumMicros, shownMinutes int64
-	toMinutes := func(micros int64) time.Duration {
-		sumMicros += micros
-		minutes := (sumMicros+microsPerMinute/2)/microsPerMinute - shownMinutes
-		shownMinutes += minutes
-		return time.Duration(minutes) * time.Minute
-	}
-
-	rows := Table{{
-		p.Say("UNIT"), p.Say("OFFICER"), p.Say("WORKED"),
-		p.Say("WAITED ON OTHERS"), p.Say("TOTAL"),
-	}}
-	addRow := func(unit, officer string, worked, waited time.Duration) {
-		rows.Row(unit, officer, FormatHours(worked), FormatHours(waited), FormatHours(worked+waited))
-	}
-
-	var allWorked, allWaited time.Duration
-	for _, holder := range v.Holders {
-		officer := cmp.Or(holder.OfficerName, deref(holder.Officer), p.Say("not claimed"))
-		worked := toMinutes(holder.Worked)
-		waited := toMinutes(holder.Waited)
-		addRow(holder.UnitTitle, officer, worked, waited)
-		allWorked += worked
-		allWaited += waited
-	}
-	addRow(p.Say("Total"), "", allWorked, allWaited)
-
-	p.Line("%s", p.Say("Working time by holder (hours:minutes):"))
-	p.Table("  ", 2, rows...)
 }
 
 // relativeRows returns rows for the parent, the children, the predecessor and the followers.

@@ -12,12 +12,16 @@ import (
 // maxOverdue is how many cases the text lists.
 const maxOverdue = 20
 
-// cityText returns the results, the worst loop and the overdue cases with their holders.
+// cityText returns the results, the comparisons, where the time was lost, the worst loop and
+// the overdue cases with their holders.
 func cityText(city report.City, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(city.Missing, lang) + damagedText(city.Damaged, lang))
 	p.writeCityTotals(&city)
 	p.writeResults(&city)
+	p.writeComparisons(&city)
+	p.writeBottlenecks(&city)
+	p.writeLost(&city)
 	p.writeFamilies(&city)
 	p.writeWorstLoop(&city)
 	p.writeOverdue(&city)
@@ -38,25 +42,21 @@ func (p *Printer) writeCityTotals(city *report.City) {
 	if city.OmitsExternal {
 		p.Line("%s", omitsExternal.In(p.Lang))
 	}
+	if caveat := city.Caveat(); !caveat.IsZero() {
+		p.Line("%s", caveat.In(p.Lang))
+	}
 }
 
-// writeResults writes the results by source, place and month, and then who is to be followed up or praised.
+// writeResults writes the results by source, district and month.
 func (p *Printer) writeResults(city *report.City) {
 	hasExternalCases := len(city.Systems) > 0 || city.Total().External != (report.SourceCount{})
 	if hasExternalCases {
 		p.writeSheet(p.sourceSheet(city))
 	}
-	p.writeSheet(p.placeSheet(city))
+	if len(city.Districts) > 1 {
+		p.writeSheet(p.resultSheet(city))
+	}
 	p.writeSheet(p.trendSheet(city))
-
-	if len(city.FollowUp) > 0 {
-		titles := joinMapped(city.FollowUp, "; ", func(id string) string { return city.District(id).Title })
-		p.Line("%s", p.Say("\nTo follow up: %s.", titles))
-	}
-	if len(city.Praised) > 0 {
-		praises := joinMapped(city.Praised, "; ", func(id string) string { return p.praise(city, id) })
-		p.Line("%s", p.Say("\nWell done: %s.", praises))
-	}
 }
 
 // writeSheet writes a sheet of the workbook as a table of text, unless it has only its heading.
@@ -85,19 +85,7 @@ func (p *Printer) writeWorstLoop(city *report.City) {
 		loop.DistrictTitle, loop.Titles[0], loop.Titles[1], sent, returned, p.Cases(loop.Cases)))
 }
 
-// praise names a praised place with its results. The id is that of a unit if the overview is of a single district,
-// and otherwise that of a district.
-func (p *Printer) praise(city *report.City, id string) string {
-	title := city.District(id).Title
-	results := city.District(id).Punctuality
-	if len(city.Districts) == 1 {
-		title = city.Unit(id).Title
-		results = city.Unit(id).Punctuality
-	}
-	return p.Say("%s (%d of %d on time)", title, results.OnTime, results.Settled)
-}
-
-// writeFamilies writes the families in which something was found, and who lost the most time.
+// writeFamilies writes the families in which something was found.
 func (p *Printer) writeFamilies(v *report.City) {
 	var rows [][]string
 	for _, f := range v.Families {
@@ -111,10 +99,6 @@ func (p *Printer) writeFamilies(v *report.City) {
 	if len(rows) > 0 {
 		p.Line("\n%s", p.Say("To review:"))
 		p.Table("  ", 2, rows...)
-	}
-	if len(v.Lost) > 0 {
-		describe := func(t report.TimeLost) string { return t.Title + " (" + t.Amount().In(p.Lang) + ")" }
-		p.Line("\n%s", p.Say("Most working time lost: %s.", joinMapped(v.MostLost(), "; ", describe)))
 	}
 }
 
@@ -140,38 +124,15 @@ func punctualityRow(n report.Punctuality, title string) []any {
 	return []any{title, n.Settled, n.OnTime, n.Late()}
 }
 
-// placeSheet returns the results by unit for a single district, and otherwise by district.
-func (p *Printer) placeSheet(city *report.City) sheet {
-	if len(city.Districts) == 1 {
-		return p.unitSheet(city)
-	}
-
-	heading := append(resultHeading(p, p.Say("District")),
-		p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"), p.Say("Most delays at"))
+// resultSheet returns the results by district.
+func (p *Printer) resultSheet(city *report.City) sheet {
+	heading := append(resultHeading(p, p.Say("District")), p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"))
 	rows := [][]any{heading}
 	for _, district := range city.Districts {
 		row := punctualityRow(district.Punctuality, district.Title)
-		row = append(row, district.ResultOverdue, district.StepLate, district.Circulating, district.Slowest)
-		rows = append(rows, row)
+		rows = append(rows, append(row, district.ResultOverdue, district.StepLate, district.Circulating))
 	}
 	return sheet{name: p.Say("By district"), rows: rows}
-}
-
-// unitSheet returns the results of a single district by unit. A last row holds the cases that count for no unit, so
-// that the rows add up to the district's total.
-func (p *Printer) unitSheet(city *report.City) sheet {
-	rows := [][]any{resultHeading(p, p.Say("Unit"))}
-	rest := city.Districts[0].Punctuality
-	for _, unit := range city.Units {
-		rows = append(rows, punctualityRow(unit.Punctuality, unit.Label().In(p.Lang)))
-		rest.Settled -= unit.Settled
-		rest.OnTime -= unit.OnTime
-	}
-
-	if rest.Settled > 0 {
-		rows = append(rows, punctualityRow(rest, p.Say("No unit: the lists do not show one, or another agency caused the delay")))
-	}
-	return sheet{name: p.Say("By unit"), rows: rows}
 }
 
 func (p *Printer) trendSheet(v *report.City) sheet {
@@ -195,9 +156,6 @@ func (p *Printer) writeOverdue(city *report.City) {
 		where := holder.Label()
 		if len(city.Districts) > 1 { // units of different districts may have the same title
 			where += ", " + c.DistrictTitle
-		}
-		if c.Inherited != nil { // the delay arose earlier, and the message says where
-			where += "; " + c.Inherited.Message
 		}
 
 		standing := c.Standing(c.Calendar, city.Until)

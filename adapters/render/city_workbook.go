@@ -13,9 +13,10 @@ import (
 )
 
 // Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their sources and definitions,
-// the results by district (by unit, for a single district), and the results by month. If the overview has rows, the
-// totals are followed by the periodic report by field and procedure, and by a row for each case, and the last sheet
-// has all rates and indices. The first sheet names any districts that could not be read.
+// the results and the comparison of the districts if there are several, the units, the bottlenecks, the time lost, and
+// the results by month. If the overview has rows, the totals are followed by the periodic report by field and
+// procedure, and by a row for each case, and the last sheet has all rates and indices. The first sheet names any
+// districts that could not be read.
 // Workbook fails only if writing to out fails.
 func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	p := NewPrinter(lang)
@@ -23,7 +24,10 @@ func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	if v.Rows != nil {
 		sheets = append(sheets, p.periodicSheet(v.Rows), p.caseSheet(v.Rows))
 	}
-	sheets = append(sheets, p.placeSheet(&v), p.trendSheet(&v))
+	if len(v.Districts) != 1 {
+		sheets = append(sheets, p.resultSheet(&v), p.comparisonSheet(&v))
+	}
+	sheets = append(sheets, p.unitSheet(&v), p.bottleneckSheet(&v), p.lostSheet(&v), p.trendSheet(&v))
 	if len(v.Readings) > 0 {
 		sheets = append(sheets, p.readingSheet(v.Readings))
 	}

@@ -43,6 +43,8 @@ type Backup struct {
 	// Epochs are those that a restore has begun.
 	Epochs []view.Epoch `json:"epochs,omitempty"`
 
+	// Damaged has the cases that were copied with their damage.
+	Damaged view.Damaged `json:"-"`
 	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }
@@ -81,12 +83,20 @@ func databaseText(db Database, lang i18n.Lang) string {
 	return p.String()
 }
 
-// backupText returns one line, and more for epochs and missing documents.
+// backupText returns one line, and more for damage, epochs and missing documents.
 func backupText(c Backup, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s", p.Say("%s: %s, %s, as of %s%s; verified by reading back.", c.To, p.Cases(int(c.Cases)),
-		p.Say("%d {entry|entries}", int(c.Entries)), formatAsOf(c.At, c.Zone),
-		textIf(c.ForAudit, p.Say("; without personal values, attachments or secrets"))))
+	args := []any{
+		c.To, p.Cases(int(c.Cases)), p.Say("%d {entry|entries}", int(c.Entries)), formatAsOf(c.At, c.Zone),
+		textIf(c.ForAudit, p.Say("; without personal values, attachments or secrets")),
+	}
+	if len(c.Damaged) > 0 {
+		p.Line("%s", p.Say("%s: %s, %s, as of %s%s; written, but with damaged data.", args...))
+		p.Line("%s", p.Say("Warning: the data of %s is damaged, both in the database and in this backup. Keep the earlier backups, and audit the journals to find the damage.", damagedList(c.Damaged, lang)))
+	} else {
+		p.Line("%s", p.Say("%s: %s, %s, as of %s%s; verified by reading back.", args...))
+	}
+
 	if c.IsRepeat {
 		p.Line("%s", p.Say("This backup had been restored already; nothing was changed."))
 	}

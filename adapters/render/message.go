@@ -135,11 +135,7 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 			urgency = view.StepLate
 			note = standing.Due
 		}
-		// If the delay is charged to an earlier holder, the note says where, so that the present one is not blamed.
-		// An external case has no Inherited. Its Origin says the same, and replaces the note below.
-		if c.Inherited != nil {
-			note = i18n.T("Time lost at %s", c.Inherited.UnitTitle)
-		}
+		// The Origin of an external case says where it was when it became late, and replaces the note.
 		msg.add(urgency, holder, c.Number, cmp.Or(deref(c.External).Origin, view.Uncapitalise(note.In(lang))))
 	}
 

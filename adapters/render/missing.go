@@ -29,13 +29,20 @@ func missingText(m view.Missing, lang i18n.Lang) string {
 	return p.String()
 }
 
-// damagedText returns one line, or "" if no case is damaged. It names as many cases as missingText names districts, and
-// counts the rest.
+// damagedText returns one line, or "" if no case is damaged.
 func damagedText(damaged view.Damaged, lang i18n.Lang) string {
 	if len(damaged) == 0 {
 		return ""
 	}
 
+	p := NewPrinter(lang)
+	list := damagedList(damaged, lang)
+	p.Line("%s", p.Say("Incomplete: the data of %s is damaged and cannot be shown. Tell an administrator.", list))
+	return p.String()
+}
+
+// damagedList names as many cases as missingText names districts, and counts the rest.
+func damagedList(damaged view.Damaged, lang i18n.Lang) string {
 	var numbers []string
 	for _, c := range damaged {
 		if c.Number != "" {
@@ -51,10 +58,7 @@ func damagedText(damaged view.Damaged, lang i18n.Lang) string {
 	if unnamed := len(damaged) - len(numbers); unnamed > 0 {
 		items = append(items, p.Say("%d {case|cases} that cannot be named", unnamed))
 	}
-
-	list := strings.Join(items, ", ")
-	p.Line("%s", p.Say("Incomplete: the data of %s is damaged and cannot be shown. Tell an administrator.", list))
-	return p.String()
+	return strings.Join(items, ", ")
 }
 
 // incompleteText says which districts and cases a response lacks, or is "".

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -39,4 +40,24 @@ func (p *Printer) Percent(part, whole int64) string {
 // decimal formats f with one decimal place and the language's separator.
 func (p *Printer) decimal(f float64) string {
 	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Say("number::."), 1)
+}
+
+// fractionalCount is [FormatCount] for a count in which a case may be a fraction. It has a decimal unless it is whole.
+func (p *Printer) fractionalCount(n float64) string {
+	switch {
+	case n == math.Trunc(n):
+		return FormatCount(int(n))
+	case n < 0.1: // it must not read as none
+		return "<" + p.decimal(0.1)
+	}
+	return p.decimal(n)
+}
+
+// excessHours formats seconds of excess for a table, as in "7:05". It rounds to the minute, as the page of a case
+// does. None is written as "·".
+func excessHours(seconds int64) string {
+	if seconds == 0 {
+		return FormatCount(0)
+	}
+	return FormatHours((time.Duration(seconds) * time.Second).Round(time.Minute))
 }

@@ -44,9 +44,14 @@ func (p *Printer) writeOption(option *view.Option, zone calendar.Zone) {
 	p.Line("%s — %s", option.Event, option.Title)
 	p.Table("  ", 3, mapSlice(option.Fields, func(f view.FormField) []string { return p.formFieldRow(&f, zone) })...)
 	if option.Preview != nil {
-		for _, effect := range option.Preview.Effects {
-			p.Line("  → %s: %s", effect.Title, effect.Text)
-		}
+		p.writeEffects(option.Preview.Effects)
+	}
+}
+
+// writeEffects writes a line for each effect of a command.
+func (p *Printer) writeEffects(effects []view.Effect) {
+	for _, effect := range effects {
+		p.Line("  → %s: %s", effect.Title, effect.Text)
 	}
 }
 

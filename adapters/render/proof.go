@@ -93,7 +93,6 @@ func (p *Printer) writeProvedCase(proved *view.ProvedCase) {
 	if !proved.HasTexts {
 		p.Line("%s", p.Say("This file lacks the texts of the procedure, so it shows no titles and no legal basis."))
 	}
-	p.writeHolderTimes(&proved.CaseDetail)
 }
 
 // describeProvedLimit gives the length, the dates and the state of a time limit.

@@ -18,11 +18,11 @@ import (
 type reportPrinter struct {
 	*Printer
 	report.ReportQuery
-	isAbridged bool // something was left out
+	now        time.Time // the time that the report describes
+	isAbridged bool      // something was left out
 }
 
-// reportText starts with the on-time rate, backlogs, findings and praise, followed by the underlying
-// figures.
+// reportText starts with the on-time rate, backlogs and findings, followed by the underlying figures.
 func reportText(r report.Report, lang i18n.Lang) string { return printReport(&r, lang).String() }
 
 // IsAbridged reports whether the text of a report leaves out lines, which a higher [report.ReportQuery.Top]
@@ -30,12 +30,11 @@ func reportText(r report.Report, lang i18n.Lang) string { return printReport(&r,
 func IsAbridged(r report.Report) bool { return printReport(&r, i18n.EN).isAbridged }
 
 func printReport(r *report.Report, lang i18n.Lang) *reportPrinter {
-	p := &reportPrinter{Printer: NewPrinter(lang), ReportQuery: r.Query}
+	p := &reportPrinter{Printer: NewPrinter(lang), ReportQuery: r.Query, now: r.AsOf.At}
 	p.WriteString(asOfText(r.AsOf, lang) + incompleteText(r.AsOf, lang))
 	if len(r.Districts) == 0 {
 		p.Line("%s", p.Say("There are no districts."))
 	}
-	p.ranking(r.Ranking)
 	for i := range r.Districts {
 		p.district(&r.Districts[i])
 	}
@@ -78,9 +77,6 @@ func (p *reportPrinter) district(district *report.DistrictReport) {
 			p.Line("  %s (%s): %s", cycle.ProcedureTitle, cycle.DocumentTitle, cycle.Message)
 		}
 	}
-	if len(district.PraisedTitles) > 0 {
-		p.Line("%s", p.Say("\nWell done: %s.", strings.Join(district.PraisedTitles, "; ")))
-	}
 
 	p.units(district)
 	p.agencies(district)
@@ -96,7 +92,9 @@ func (p *reportPrinter) district(district *report.DistrictReport) {
 		p.heading("OTHER MEASURES")
 		p.readings(others)
 	}
-	p.manifestations(district)
+	if p.All {
+		p.manifestations(district)
+	}
 }
 
 // vacancy describes a vacancy and its remedy.
@@ -135,10 +133,6 @@ func (p *reportPrinter) backlogs(district *report.DistrictReport) {
 			p.Line("  %s", p.Say("%s, %s: waiting for an answer from %s",
 				b.UnitTitle, b.StateTitle, strings.Join(b.Awaited, "; ")))
 		}
-		if b.Inherited > 0 {
-			p.Line("  %s", p.Say("%s, %s: %d of %d received already late; the delay arose at %s",
-				b.UnitTitle, b.StateTitle, b.Inherited, b.Late, strings.Join(b.InheritedFrom, "; ")))
-		}
 	}
 	p.more(len(late) - p.Top)
 }
@@ -149,6 +143,10 @@ func (p *reportPrinter) period(d *report.DistrictReport) string {
 	}
 	return p.Say("from ") + view.FormatTime(*d.From, d.Zone) + p.Say(" to ") + view.FormatTime(d.To, d.Zone)
 }
+
+// isPast reports whether the period had ended before the report was made. Its findings then stop at that end, while the
+// accounts of its cases go on.
+func (p *reportPrinter) isPast(d *report.DistrictReport) bool { return d.To.Before(p.now) }
 
 // more notes that n lines of a list were left out.
 func (p *reportPrinter) more(n int) {
@@ -215,17 +213,17 @@ func (p *reportPrinter) accounts(district *report.DistrictReport) {
 	p.heading("CASES HANDLED BY %s (working time in the period)", district.Owner)
 	rows := Table{{
 		"", "", p.Say("worked"), p.Say("monitored"),
-		p.Say("with others"), p.Say("their share"), "",
+		p.Say("with others"), p.Say("worked, of all"), "",
 	}}
 	addRow := func(a report.TimeAccount, mark string) {
-		share := p.Percent(int64(a.Worked), int64(a.Worked+a.Watched+a.Others))
+		part := p.Percent(int64(a.Worked), int64(a.Worked+a.Watched+a.Others))
 		rows.Row(a.CaseNumber, truncate(a.ProcedureTitle, 40), FormatHours(fromSeconds(a.Worked)),
-			FormatHours(fromSeconds(a.Watched)), FormatHours(fromSeconds(a.Others)), share, mark)
+			FormatHours(fromSeconds(a.Watched)), FormatHours(fromSeconds(a.Others)), part, mark)
 	}
 
 	var sum report.TimeAccount
 	for _, account := range district.Accounts {
-		mark := textIf(account.Overdue, p.Say("overdue, not their delay"))
+		mark := textIf(account.Overdue, p.Say("overdue, no large share of theirs"))
 		if account.Responsible {
 			mark = p.Say("overdue, their delay")
 		}
@@ -240,60 +238,21 @@ func (p *reportPrinter) accounts(district *report.DistrictReport) {
 	p.Table("  ", 2, rows...)
 }
 
-// ranking compares districts, if there are several.
-func (p *reportPrinter) ranking(districts []report.DistrictRank) {
-	if len(districts) < 2 {
-		return
-	}
-
-	p.heading("DISTRICTS")
-	rows := Table{{
-		"", "", p.Say("on time by the original due date"), p.Say("overdue now"), p.Say("step late"),
-		p.Say("cases"), p.Say("to check"), p.Say("per 100 cases"),
-	}}
-	for _, d := range districts {
-		stepLate := d.Late - d.ResultOverdue
-		rows.Row(
-			rankText(d.Score), d.Title, p.onTime(d), FormatCount(d.ResultOverdue), FormatCount(stepLate),
-			FormatCount(d.Cases), FormatCount(d.Findings), p.decimal(d.Per100),
-		)
-	}
-	p.Table("  ", 2, rows...)
-}
-
-// onTime formats the share of the cases due that met their first due date.
-func (p *reportPrinter) onTime(x report.DistrictRank) string {
-	due := x.First.Settled() + x.First.Overdue
-	timely := x.First.Early + x.First.InTime
-	return fmt.Sprintf("%s (%d/%d)", p.Percent(int64(timely), int64(due)), timely, due)
-}
-
-// rankText returns the rank, or a dash.
-func rankText(s report.Score) string {
-	if s.Rank == nil {
-		return "–"
-	}
-	return fmt.Sprint(*s.Rank)
-}
-
 func (p *reportPrinter) units(d *report.DistrictReport) {
-	if len(d.Units) == 0 {
-		return
-	}
-
-	p.heading("UNITS (highest share of cases with a finding first; unranked below %d {case|cases})", p.MinCases)
-	rows := Table{{
-		"", "", p.Say("cases"), p.Say("to check"), p.Say("per 100 cases"),
-		p.Say("early steps"), p.Say("on time"), p.Say("step late"), p.Say("open"), p.Say("hours"),
-	}}
+	rows := Table{{"", p.Say("steps"), p.Say("over the limit"), p.Say("hours over")}}
 	for _, u := range d.Units {
-		hours := strconv.Itoa(int(u.Worked / 3600))
-		rows.Row(
-			rankText(u.Score), u.Label().In(p.Lang), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100),
-			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), hours,
-		)
+		if u.Steps != (report.Steps{}) {
+			rows.Row(u.Label().In(p.Lang), FormatCount(u.Count), p.fractionalCount(u.Over), excessHours(u.ExcessSeconds))
+		}
 	}
-	p.Table("  ", 2, rows...)
+	if len(rows) > 1 {
+		p.heading("UNITS (in the cases that became late in the period, or ended on time in it)")
+		if p.isPast(d) {
+			p.Line("  %s", p.Say("These hours count until %s, so a case that went on may have more than in its finding.",
+				view.FormatTime(p.now, d.Zone)))
+		}
+		p.Table("  ", 1, rows...)
+	}
 }
 
 func (p *reportPrinter) agencies(d *report.DistrictReport) {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -75,10 +76,14 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 			number:         f.CaseNumber,
 			answer:         answerCell(&f),
 		}
-		// A row has room for one party. The first is the responsible one, if there is such a party.
+		// A row has room for one party. Those who answer for the finding come first.
 		if len(f.Parties) > 0 {
 			row.unit = f.Parties[0].Unit
 			row.officer = f.Parties[0].Officer
+		}
+		// These hours are a sum of shares, so a total by officer must not give them all to the first.
+		if f.Family == finding.Delay && len(f.Parties) > 1 {
+			row.officer = ""
 		}
 		rows = append(rows, row)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 )
 
 var severityTexts = map[finding.Severity]i18n.Text{
@@ -29,6 +30,10 @@ func (p *reportPrinter) findings(district *report.DistrictReport) {
 		p.heading("There are no findings.")
 	default:
 		p.heading("FINDINGS")
+		if p.isPast(district) {
+			end := view.FormatTime(district.To, district.Zone)
+			p.Line("  %s", p.Say("These hours count until %s, the end of the period.", end))
+		}
 	}
 
 	// A report for one unit is where that unit sees the findings that it has yet to answer.

@@ -3,6 +3,7 @@ package render
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -19,7 +20,7 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 		}}
 	}
 	d := report.DistrictReport{
-		Indicators: new("x"), Zone: calendar.Vietnam.Zone(), PraisedTitles: []string{"North", "South"},
+		Indicators: new("x"), Zone: calendar.Vietnam.Zone(),
 		Findings: []report.CaseFinding{idle("short", 60, true), idle("long", 120, true), idle("fresh", 180, false)},
 	}
 	for _, c := range []struct {
@@ -28,7 +29,6 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 	}{
 		{report.ReportQuery{}, "Delay: Idle (2, warning)\n    long\n"},
 		{report.ReportQuery{}, "1 more awaits the unit's answer"},
-		{report.ReportQuery{}, "Well done: North; South."},
 		{report.ReportQuery{Unit: "south"}, "Delay: Idle (3, warning)\n    fresh\n"},
 		{report.ReportQuery{All: true}, "Delay: Idle (3, warning)\n    fresh\n"},
 	} {
@@ -37,5 +37,43 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 		if !strings.Contains(text, c.want) {
 			t.Errorf("%+v lacks %q:\n%s", c.query, c.want, text)
 		}
+	}
+}
+
+func TestTheReportOfAPastPeriodSaysUntilWhenItsHoursCount(t *testing.T) {
+	end := time.Date(2026, time.March, 31, 10, 0, 0, 0, time.UTC)
+	district := report.DistrictReport{
+		Indicators: new("x"), Zone: calendar.Vietnam.Zone(), To: end,
+		Findings: []report.CaseFinding{{}},
+		Units:    []report.UnitReport{{Steps: report.Steps{Count: 1}}},
+	}
+	textAt := func(now time.Time) string {
+		return Text(report.Report{Districts: []report.DistrictReport{district}, AsOf: view.AsOf{At: now}}, i18n.EN)
+	}
+
+	past := textAt(end.AddDate(0, 0, 15))
+	for _, want := range []string{
+		"FINDINGS\n  These hours count until 31/03/2026 17:00,",
+		"on time in it)\n  These hours count until 15/04/2026 17:00,",
+	} {
+		if !strings.Contains(past, want) {
+			t.Errorf("nothing says %q:\n%s", want, past)
+		}
+	}
+	if current := textAt(end); strings.Contains(current, "count until") {
+		t.Errorf("a report until now has two ends:\n%s", current)
+	}
+}
+
+func TestTheTextAndTheWorkbookExpectTheSameWithoutAVerdict(t *testing.T) {
+	comparison := report.Comparison{Cases: 3, Expected: 1.5, Verdict: report.TooFew}
+	district := report.DistrictCount{Comparison: report.DistrictComparison{Comparison: comparison}}
+	city := &report.City{Districts: []report.DistrictCount{district}}
+
+	p := NewPrinter(i18n.EN)
+	p.writeDistrictComparisons(city)
+	const expectedColumn = 3
+	if cell := p.comparisonSheet(city).rows[1][expectedColumn]; cell != 1.5 || !strings.Contains(p.String(), " 1.5 ") {
+		t.Errorf("the workbook expects %v, and the text is:\n%s", cell, p.String())
 	}
 }

@@ -79,11 +79,11 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		due.Answer = s.Standing(s.Calendar, s.AsOf.At).Headline.In(lang)
 	}
 
-	// There is a cause only if a unit is responsible for lost time. Otherwise the timeline's heading answers.
 	lost := StoryFact{Question: p.Say("Where the time was lost"), Answer: s.Timeline.Heading}
-	if cause := s.Timeline.Cause; cause != nil {
-		lost.Answer = cause.Summary
-		lost.Detail = cause.Detail
+	if shares := deref(s.Account).Shares; len(shares) > 0 {
+		largest := &shares[0]
+		lost.Answer = largest.Party.Title
+		lost.Detail = p.Say("%s over, %s of the delay", accountHours(largest.Seconds, lang), largest.PercentText())
 	}
 	return []StoryFact{holder, due, lost}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 const (
@@ -47,17 +48,17 @@ type stretch struct {
 func (s *stretch) isFolded() bool { return s.shown < s.actual }
 
 // newTimeAxis lays out a timeline, which must have a segment.
-func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *timeAxis {
+func newTimeAxis(timeline *swimlane.Timeline, cal *calendar.Calendar, room span) *timeAxis {
 	var work time.Duration // the working time of all segments but pauses
 	for _, segment := range timeline.Segments {
-		if segment.Kind != view.SegmentPaused {
+		if segment.Kind != swimlane.SegmentPaused {
 			work += cal.Between(segment.From, segment.To)
 		}
 	}
 
 	// The axis grows from end, one stretch at a time. A daily list may first show an external case after its due date.
 	// The axis then starts at that date, so that the line of the missed date is in the picture.
-	axis := &timeAxis{cal: cal, day: timeline.Workday(cal), span: room}
+	axis := &timeAxis{cal: cal, day: workdayOf(timeline, cal), span: room}
 	end := timeline.Segments[0].From
 	if timeline.IsOverdue {
 		end = calendar.Sooner(end, timeline.Due)
@@ -87,7 +88,7 @@ func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *ti
 		s := extend(segment.To)
 		// A pause is not the office's time and may last for weeks, so a long one is folded to leave room for the work.
 		// The limit of a third is for a quick case, in which a pause of maxPauseDays would still dwarf the bars.
-		if segment.Kind == view.SegmentPaused {
+		if segment.Kind == swimlane.SegmentPaused {
 			s.shown = min(s.actual, maxPauseDays*axis.day, work/3)
 		}
 		axis.segments = append(axis.segments, s)

@@ -7,11 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
-// TimelineFacts says in words what [Timeline] draws, for screen readers: the time of every unit, the loops, the due
+// TimelineFacts says in words what [Timeline] draws, for screen readers: the time of every lane, the loops, the due
 // date, and then each period in order.
-func TimelineFacts(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) []string {
+func TimelineFacts(t *swimlane.Timeline, cal *calendar.Calendar, l i18n.Lang) []string {
 	n := newNarrator(t, cal, l)
 	var facts []string
 	for _, lane := range t.Lanes {
@@ -25,58 +26,69 @@ func TimelineFacts(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) []stri
 	}
 
 	periods := slices.Concat(t.Segments, t.Requests)
-	slices.SortStableFunc(periods, func(a, b view.TimelineSegment) int { return a.From.Compare(b.From) })
+	slices.SortStableFunc(periods, func(a, b swimlane.Segment) int { return a.From.Compare(b.From) })
 	return append(facts, mapSlice(periods, n.describeSegment)...)
 }
 
 // narrator puts the parts of a timeline into words.
 type narrator struct {
-	t    *view.Timeline
+	t    *swimlane.Timeline
 	cal  *calendar.Calendar
 	lang i18n.Lang
 	day  time.Duration
 }
 
-func newNarrator(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) narrator {
-	return narrator{t: t, cal: cal, lang: l, day: t.Workday(cal)}
+func newNarrator(t *swimlane.Timeline, cal *calendar.Calendar, l i18n.Lang) narrator {
+	return narrator{t: t, cal: cal, lang: l, day: workdayOf(t, cal)}
+}
+
+// workdayOf returns the length of a full working day when the case began, or 0 if it has no segment to measure.
+func workdayOf(t *swimlane.Timeline, cal *calendar.Calendar) time.Duration {
+	if len(t.Segments) == 0 {
+		return 0
+	}
+	return view.WorkdayFrom(cal, cal.DateOf(t.Segments[0].From))
 }
 
 func (n narrator) say(msg i18n.Msg, args ...any) string { return msg.In(n.lang, args...) }
 
-func (n narrator) duration(d time.Duration) string { return view.WorkingSpan(d, n.day).In(n.lang) }
+func (n narrator) duration(d time.Duration) string {
+	if n.t.IsInDays {
+		return view.WorkingSpan(d, n.day).In(n.lang)
+	}
+	return view.Hours(d).In(n.lang)
+}
 
 func (n narrator) period(from, to time.Time) string {
 	return n.say("timeline::from %s to %s", view.LongTime(n.cal, from), view.LongTime(n.cal, to))
 }
 
-func (n narrator) laneTitle(lane view.TimelineLane) string {
+func (n narrator) laneTitle(lane swimlane.Lane) string {
 	return lane.Title + textIf(lane.IsAsked, " ("+n.say("timeline::asked")+")")
 }
 
-func (n narrator) describeLane(lane view.TimelineLane) string {
-	text := n.say("%s used %s", n.laneTitle(lane), n.duration(lane.Used))
-	if lane.Allowed > 0 {
-		text += n.say(", and was allowed %s", n.duration(lane.Allowed))
+func (n narrator) describeLane(lane swimlane.Lane) string {
+	switch {
+	case lane.Excess == 0:
+		return n.say("%s used %s", n.laneTitle(lane), n.duration(lane.Used))
+	case lane.Used == 0:
+		return n.laneTitle(lane) + ": " + n.describeExcess(lane)
 	}
-	return text + textIf(lane.Excess > 0, ": "+n.describeExcess(lane))
+	return n.say("%s used %s", n.laneTitle(lane), n.duration(lane.Used)) + ": " + n.describeExcess(lane)
 }
 
-// describeExcess speaks of a step if the excess is not simply the difference between the lane's totals.
-func (n narrator) describeExcess(lane view.TimelineLane) string {
-	switch lane.Excess {
-	case 0:
-		return ""
-	case lane.Used - lane.Allowed:
-		return n.say("timeline::%s over", n.duration(lane.Excess))
+func (n narrator) describeExcess(lane swimlane.Lane) string {
+	if lane.Excess > lane.Used { // a unit answers for time that is drawn in the lanes of its officers
+		return n.say("timeline::%s charged", n.duration(lane.Excess))
 	}
-	return n.say("timeline::%s over in a step", n.duration(lane.Excess))
+	return n.say("timeline::%s over", n.duration(lane.Excess))
 }
 
-func (n narrator) describeLoop(loop view.TimelineLoop) string {
+func (n narrator) describeLoop(loop swimlane.Loop) string {
 	return n.say("Passed back and forth: %d {return|returns}", loop.Returns)
 }
 
-func (n narrator) describeSegment(s view.TimelineSegment) string {
+func (n narrator) describeSegment(s swimlane.Segment) string {
 	text := n.laneTitle(n.t.Lanes[s.Lane])
 	if s.Returned {
 		text = n.say("timeline::Sent back to %s", text)

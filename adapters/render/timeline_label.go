@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 // layOutRows sizes a wide drawing, and writes the name of each lane on its left and the time on its right.
@@ -22,29 +22,28 @@ func (d *drawing) layOutRows() {
 	d.page = box{span{0, d.width}, span{0, d.across.end + lineHeight + 10}}
 
 	totals := span{d.width - totalsWidth, d.width - 2}
-	heading := d.say("timeline::Used")
 	for i, lane := range d.lanes {
 		d.write(names[i], box{span{2, nameWidth + 2}, d.bands[i]}, alignStart)
-		d.write(d.rowTotal(lane, totals.length()), box{totals, d.bands[i]}, alignEnd)
-		if lane.Allowed > 0 { // rowTotal then shows both times, and one such lane is enough to need the longer heading
-			heading = d.say("Used / allowed")
-		}
+		d.write(d.laneTotal(lane, totals.length()), box{totals, d.bands[i]}, alignEnd)
 	}
-	d.write(wrap("t-note", heading, totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
+	d.write(wrap("t-note", d.say("timeline::Used"), totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
 }
 
-// rowTotal returns the time that a lane used and was allowed, with its excess below, for a wide drawing.
-func (d *drawing) rowTotal(lane view.TimelineLane, room int) label {
-	total := d.duration(lane.Used)
-	if lane.Allowed > 0 {
-		total += " / " + d.duration(lane.Allowed)
+// laneTotal returns the time that a lane used, with its excess below.
+func (d *drawing) laneTotal(lane swimlane.Lane, room int) (total label) {
+	usedClass, excessClass, maxLines := "t-strong", "t-late", 1
+	if d.isUpright {
+		usedClass, excessClass, maxLines = "t-note", "t-late t-small", 3
 	}
 
-	excessClass := "t-note"
-	if lane.IsResponsible {
-		excessClass = "t-late"
+	hasOnlyExcess := lane.Used == 0 && lane.Excess > 0
+	if !hasOnlyExcess {
+		total = wrap(usedClass, d.duration(lane.Used), room, maxLines)
 	}
-	return append(wrap("t-strong", total, room, 1), wrap(excessClass, d.describeExcess(lane), room, 2)...)
+	if lane.Excess > 0 {
+		total = append(total, wrap(excessClass, d.describeExcess(lane), room, maxLines)...)
+	}
+	return total
 }
 
 // layOutColumns sizes an upright drawing, and writes the name and the time of each lane above it.
@@ -58,7 +57,7 @@ func (d *drawing) layOutColumns() {
 		room := d.bands[i].length() - 2
 		// Columns on a phone are narrow, so a unit's short name is preferred.
 		names[i] = d.laneName(lane, cmp.Or(lane.Short, lane.Title), room, 3)
-		totals[i] = d.columnTotal(lane, room)
+		totals[i] = d.laneTotal(lane, room)
 		nameHeight = max(nameHeight, names[i].height()+2)
 		totalHeight = max(totalHeight, totals[i].height())
 	}
@@ -74,22 +73,8 @@ func (d *drawing) layOutColumns() {
 	}
 }
 
-// columnTotal returns the time that a lane used, with the time allowed below, for an upright drawing.
-func (d *drawing) columnTotal(lane view.TimelineLane, room int) label {
-	class := "t-note"
-	if lane.IsResponsible {
-		class = "t-late t-small"
-	}
-
-	total := wrap(class, d.duration(lane.Used), room, 2)
-	if lane.Allowed > 0 {
-		total = append(total, wrap("t-note", "/ "+d.duration(lane.Allowed), room, 2)...)
-	}
-	return total
-}
-
 // columnWidth returns the room that a lane needs in an upright drawing, so that no word of its name is cut.
-func columnWidth(lane view.TimelineLane) int {
+func columnWidth(lane swimlane.Lane) int {
 	const narrowest, widest = 62, 90
 	width := narrowest
 	for word := range strings.FieldsSeq(cmp.Or(lane.Short, lane.Title)) {
@@ -114,9 +99,9 @@ func (d *drawing) divide(across span, needs []int) {
 	}
 }
 
-func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines int) label {
+func (d *drawing) laneName(lane swimlane.Lane, title string, room, maxLines int) label {
 	class := "t-strong"
-	if lane.IsResponsible {
+	if lane.Excess > 0 {
 		class = "t-late"
 	}
 	if d.isUpright {
@@ -261,14 +246,14 @@ func (d *drawing) labelBars() {
 		// The texts are alternatives, of which the first that fits is written. A wait is drawn as a line, so its label
 		// stands beside it. A pause also gives its length, which its line does not show if it is folded.
 		switch {
-		case b.Kind == view.SegmentPaused:
+		case b.Kind == swimlane.SegmentPaused:
 			d.labelBeside(b, along, "t-note", clause+", "+length, clause, d.say("Waiting"))
-		case b.Kind == view.SegmentWaiting:
+		case b.Kind == swimlane.SegmentWaiting:
 			d.labelBeside(b, along, "t-note", clause, d.say("Waiting"))
 		case b.isRequest && d.isUpright: // no label: none fits inside, and one between parallel bars could mean either
 		case b.isRequest: // its title is its status, such as "No answer yet"
 			d.labelInside(b, along, "t-note", b.Title)
-		case b.Kind == view.SegmentListed, d.isUpright: // such a bar is too thin to hold text
+		case b.Kind == swimlane.SegmentListed, d.isUpright: // such a bar is too thin to hold text
 			d.labelBeside(b, along, "t-note", clause)
 		// The length is that of the whole bar. With an excess, the label stands on the part before it, and the length
 		// would be read as that of the part.
@@ -309,7 +294,7 @@ type laneText struct {
 // repeat a text that its lane already has.
 func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) {
 	for _, text := range texts {
-		if b.Kind == view.SegmentHeld && slices.Contains(d.beside, laneText{b.Lane, text}) {
+		if b.Kind == swimlane.SegmentHeld && slices.Contains(d.beside, laneText{b.Lane, text}) {
 			return
 		}
 		if d.writeBeside(b, along, class, text) {
@@ -326,14 +311,14 @@ func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 	if !d.isUpright {
 		l := label{{class, text}}
 		region := box{along.grow(2 * minStretch), b.across.grow(lineHeight + 10)}
-		if b.Kind == view.SegmentPaused {
+		if b.Kind == swimlane.SegmentPaused {
 			region.x = around(along.middle(), max(along.length()/2, l.width()+2*minStretch))
 		}
 		region.x = span{max(region.x.start, d.axis.start), min(region.x.end, d.axis.end+minStretch)}
 		return d.writeNear(region, along.middle(), b.across.start-lineHeight/2, "", l)
 	}
 
-	if b.Kind == view.SegmentPaused {
+	if b.Kind == swimlane.SegmentPaused {
 		along = along.grow(lineHeight / 2)
 	}
 

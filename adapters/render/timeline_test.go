@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -37,7 +37,7 @@ func at(day, hour, minute int) time.Time {
 
 // journey builds a timeline that begins on Tuesday 1 December at 08:00.
 type journey struct {
-	view.Timeline
+	swimlane.Timeline
 	cal *calendar.Calendar
 }
 
@@ -49,7 +49,7 @@ func newJourney(cal *calendar.Calendar, units ...string) *journey {
 	j.Now = at(1, 8, 0)
 	j.EntryURL = "?entry="
 	for _, title := range units {
-		j.Lanes = append(j.Lanes, view.TimelineLane{Title: title})
+		j.Lanes = append(j.Lanes, swimlane.Lane{Title: title})
 	}
 	return j
 }
@@ -63,21 +63,21 @@ func (j *journey) after(d time.Duration) time.Time {
 	return end
 }
 
-func (j *journey) add(kind view.SegmentKind, lane int, d time.Duration, title string) *view.TimelineSegment {
-	s := view.TimelineSegment{Lane: lane, Kind: kind, From: j.Now, To: j.after(d), Title: title, Entry: int64(len(j.Segments) + 1)}
+func (j *journey) add(kind swimlane.SegmentKind, lane int, d time.Duration, title string) *swimlane.Segment {
+	s := swimlane.Segment{Lane: lane, Kind: kind, From: j.Now, To: j.after(d), Title: title, Entry: int64(len(j.Segments) + 1)}
 	j.Segments = append(j.Segments, s)
 	j.Now = s.To
 	return &j.Segments[len(j.Segments)-1]
 }
 
-func (j *journey) hold(lane int, d time.Duration, title string) *view.TimelineSegment {
+func (j *journey) hold(lane int, d time.Duration, title string) *swimlane.Segment {
 	j.Lanes[lane].Used += d
-	return j.add(view.SegmentHeld, lane, d, title)
+	return j.add(swimlane.SegmentHeld, lane, d, title)
 }
 
 func (j *journey) ask(office string, d time.Duration) {
-	j.Requests = append(j.Requests, view.TimelineSegment{Lane: len(j.Lanes), From: j.Now, To: j.after(d), Title: "Đã xong"})
-	j.Lanes = append(j.Lanes, view.TimelineLane{Title: office, IsAsked: true, Used: d, Allowed: 3 * workday})
+	j.Requests = append(j.Requests, swimlane.Segment{Lane: len(j.Lanes), From: j.Now, To: j.after(d), Title: "Đã xong"})
+	j.Lanes = append(j.Lanes, swimlane.Lane{Title: office, IsAsked: true, Used: d})
 }
 
 // loop returns an overdue case that was sent back twice by a unit that went over its two days.
@@ -89,11 +89,8 @@ func loop(cal *calendar.Calendar) *journey {
 	j.hold(1, workday, "Thẩm định").Returned = true
 	j.hold(2, 5*workday, "Kiểm tra").OverAt = at(8, 13, 0)
 	j.hold(1, workday/2, "Thẩm định").Returned = true
-	j.Lanes[1].Allowed = 4 * workday
-	j.Lanes[2].Allowed = 2 * workday
 	j.Lanes[2].Excess = 28 * time.Hour
-	j.Lanes[2].IsResponsible = true
-	j.Loops = []view.TimelineLoop{{First: 2, Last: 5, Returns: 2}}
+	j.Loops = []swimlane.Loop{{First: 2, Last: 5, Returns: 2}}
 	j.Due = at(10, 17, 0)
 	j.IsOverdue = true
 	return j
@@ -110,7 +107,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	for i := range 40 {
 		forty.hold(1+i%2, time.Duration(5+i*i%7*70)*time.Minute, "Thẩm định").Returned = i > 0 && i%2 == 0
 	}
-	forty.Loops = []view.TimelineLoop{{First: 2, Last: 39, Returns: 19}}
+	forty.Loops = []swimlane.Loop{{First: 2, Last: 39, Returns: 19}}
 	forty.Due = forty.after(time.Hour)
 
 	nine := newJourney(cal, units...)
@@ -121,7 +118,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	nine.ViewedAt = at(7, 10, 0)
 
 	months := loop(cal)
-	months.add(view.SegmentPaused, 1, 40*workday, "Tạm dừng")
+	months.add(swimlane.SegmentPaused, 1, 40*workday, "Tạm dừng")
 	months.hold(2, 80*workday, "Kiểm tra").OverAt = at(8, 13, 0)
 	months.Lanes[2].Excess += 80 * workday
 
@@ -133,7 +130,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	parallel.ask("Thuế cơ sở", 4*workday)
 	parallel.Requests[2].OverAt = parallel.after(3 * workday)
 	parallel.Lanes[4].Excess = workday
-	parallel.add(view.SegmentWaiting, 1, 4*workday, "Chờ ý kiến")
+	parallel.add(swimlane.SegmentWaiting, 1, 4*workday, "Chờ ý kiến")
 	parallel.hold(1, workday, "Trình ký")
 	parallel.Due = parallel.after(workday)
 
@@ -143,7 +140,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	minutes.hold(2, time.Minute, "Đóng dấu")
 	minutes.Result = minutes.Now
 	minutes.ResultText = "sớm 7 giờ"
-	minutes.add(view.SegmentPaused, 0, time.Minute, "Chờ người dân")
+	minutes.add(swimlane.SegmentPaused, 0, time.Minute, "Chờ người dân")
 	minutes.Due = at(1, 17, 0)
 	minutes.Now = time.Time{}
 
@@ -161,17 +158,17 @@ func TestFactsSayWhatIsDrawn(t *testing.T) {
 	j := loop(national(t))
 	facts := render.TimelineFacts(&j.Timeline, j.cal, i18n.EN)
 	want := []string{
-		"Một cửa used 4 hours",
-		"Tổ Hạ tầng used 3.5 days, and was allowed 4 days",
-		"Tổ Kinh tế used 5.5 days, and was allowed 2 days: 3.5 days over",
+		"Một cửa used 4 h",
+		"Tổ Hạ tầng used 28 h",
+		"Tổ Kinh tế used 44 h: 28 h over",
 		"Passed back and forth: 2 returns, from 12:00 Thursday 3 Dec to 17:00 Friday 11 Dec",
 		"Result due 17:00 10 Dec",
-		"Một cửa: Tiếp nhận, 4 hours, from 08:00 Tuesday 1 Dec to 12:00 Tuesday 1 Dec",
-		"Tổ Hạ tầng: Thẩm định, 2 days, from 12:00 Tuesday 1 Dec to 12:00 Thursday 3 Dec",
-		"Tổ Kinh tế: Kiểm tra, 4 hours, from 12:00 Thursday 3 Dec to 17:00 Thursday 3 Dec",
-		"Sent back to Tổ Hạ tầng: Thẩm định, 1 day, from 17:00 Thursday 3 Dec to 17:00 Friday 4 Dec",
-		"Tổ Kinh tế: Kiểm tra, 5 days, from 17:00 Friday 4 Dec to 17:00 Friday 11 Dec; over its time since 13:00 Tuesday 8 Dec",
-		"Sent back to Tổ Hạ tầng: Thẩm định, 4 hours, from 17:00 Friday 11 Dec to 12:00 Monday 14 Dec",
+		"Một cửa: Tiếp nhận, 4 h, from 08:00 Tuesday 1 Dec to 12:00 Tuesday 1 Dec",
+		"Tổ Hạ tầng: Thẩm định, 16 h, from 12:00 Tuesday 1 Dec to 12:00 Thursday 3 Dec",
+		"Tổ Kinh tế: Kiểm tra, 4 h, from 12:00 Thursday 3 Dec to 17:00 Thursday 3 Dec",
+		"Sent back to Tổ Hạ tầng: Thẩm định, 8 h, from 17:00 Thursday 3 Dec to 17:00 Friday 4 Dec",
+		"Tổ Kinh tế: Kiểm tra, 40 h, from 17:00 Friday 4 Dec to 17:00 Friday 11 Dec; over its time since 13:00 Tuesday 8 Dec",
+		"Sent back to Tổ Hạ tầng: Thẩm định, 4 h, from 17:00 Friday 11 Dec to 12:00 Monday 14 Dec",
 	}
 	if diff := cmp.Diff(want, facts); diff != "" {
 		t.Error(diff)

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// sheet is a table of a workbook. The first row is its heading. A cell is an int, a string or a calendar.Date, and
-// there are at most 26 columns.
+// sheet is a table of a workbook. The first row is its heading. A cell is an int, a float64, a string or a
+// calendar.Date, and there are at most 26 columns.
 type sheet struct {
 	name string
 	rows [][]any
@@ -26,7 +26,9 @@ const sheetStyles = `<styleSheet xmlns="` + sheetSchema + `"><numFmts><numFmt nu
 	`<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>` +
 	`<borders><border/></borders><cellStyleXfs><xf/></cellStyleXfs>` +
 	`<cellXfs><xf/><xf fontId="1" applyFont="1"/><xf numFmtId="164" applyNumberFormat="1"/>` +
-	`<xf fontId="1" applyFont="1" applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf></cellXfs></styleSheet>`
+	`<xf fontId="1" applyFont="1" applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf>` +
+	`<xf numFmtId="2" applyNumberFormat="1"/><xf numFmtId="2" fontId="1" applyNumberFormat="1" applyFont="1"/>` +
+	`</cellXfs></styleSheet>`
 
 const (
 	packageSchema = "http://schemas.openxmlformats.org/package/2006/"
@@ -123,6 +125,8 @@ const (
 	boldCellStyle
 	dateCellStyle
 	headingCellStyle
+	decimalCellStyle // shows two decimal places
+	boldDecimalCellStyle
 )
 
 // writeSheetCell writes the cell at an address such as "B2". A zero date leaves the cell empty.
@@ -135,6 +139,12 @@ func writeSheetCell(out *strings.Builder, address string, style int, cell any) {
 			serial := serialOf2000 + int(cell-calendar.DateOf(2000, time.January, 1))
 			fmt.Fprintf(out, `<c r="%s" s="%d"><v>%d</v></c>`, address, dateCellStyle, serial)
 		}
+	case float64:
+		decimalStyle := decimalCellStyle
+		if style == boldCellStyle {
+			decimalStyle = boldDecimalCellStyle
+		}
+		fmt.Fprintf(out, `<c r="%s" s="%d"><v>%s</v></c>`, address, decimalStyle, csvNumber(cell))
 	default:
 		fmt.Fprintf(out, `<c r="%s" s="%d"><v>%d</v></c>`, address, style, cell)
 	}

@@ -17,6 +17,7 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	var doErr error
 	err := s.write(ctx, func(t *tx) error {
 		view := newStore(s.path, s.wall)
+		view.migrations = s.migrations
 		view.conn = s.conn
 		view.virtual = s.virtual
 		view.isView = true

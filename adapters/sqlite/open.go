@@ -120,6 +120,7 @@ func open(ctx context.Context, config Config) (*Store, error) {
 
 	s := newStore(config.Path, config.Now)
 	s.tempDir = tempDir
+	s.migrations = config.migrations
 	if config.Mode != ReadOnly {
 		makePrivate(config.Path)
 		s.writer, err = connect(ctx, config, false)

@@ -27,6 +27,11 @@ const (
 	sqlTables  = `select name from sqlite_schema where type = 'table' order by name`
 	sqlVersion = `select coalesce(max(version_id), 0) from goose_db_version where is_applied`
 
+	// The line ends of a definition depend on the system on which the program was built. The table of the migrations is
+	// a library's, and SQLite makes its own tables.
+	sqlSchema = `select name, tbl_name, replace(coalesce(sql, ''), char(13, 10), char(10)) as definition from sqlite_schema
+		where tbl_name <> 'goose_db_version' and tbl_name not like 'sqlite%' order by name`
+
 	sqlDistrict = `select district_id, name, log_size, register_size, last_at, epoch_at, fence, lease_owner, lease_until
 		from district where name = ?1`
 	sqlNewDistrict  = `insert into district (district_id, name) values (?1, ?2)`
@@ -74,13 +79,14 @@ const (
 	sqlSetCursor = `update reader set position = ?3 where district_id = ?1 and reader = ?2 and position = ?4`
 
 	sqlSummarise = `insert into summary (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
-			due_at, late_at, settled_at, late, found, opened_at, changed_at, asked)
-		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19)
+			due_at, late_at, settled_at, late, found, opened_at, changed_at, asked, received_at, figures, counts_in, counted_at)
+		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23)
 		on conflict (district_id, case_id) do update set seq = excluded.seq, edition = excluded.edition, again_at = excluded.again_at,
 			procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome,
 			unit = excluded.unit, officer = excluded.officer, month = excluded.month, due_at = excluded.due_at, late_at = excluded.late_at,
 			settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
-			opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked
+			opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked,
+			received_at = excluded.received_at, figures = excluded.figures, counts_in = excluded.counts_in, counted_at = excluded.counted_at
 		where seq <= excluded.seq`
 	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
 	// opened_at. The matching cases are collected first. Then only the index of the order is
@@ -88,32 +94,40 @@ const (
 	// match, they are not collected: each case is tested in turn, and the page soon fills.
 	sqlSearchSummaries = `with sought as materialized (select case_id from (
 			select case_id from private
-			where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?18 and value < ?19
+			where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?20 and value < ?21
 			union all
 			select case_id from private
-			where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?20 and value < ?21)
+			where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?22 and value < ?23)
 			limit min(?4 << 9, 10000) + 1)
 		select s.case_id, s.seq, s.edition, s.again_at, s.procedure, s.state, s.outcome, s.unit, s.officer, s.month,
-			s.opened_at, s.changed_at, s.due_at, s.late_at, s.settled_at, s.late, s.found, s.asked
+			s.opened_at, s.changed_at, s.due_at, s.late_at, s.settled_at, s.late, s.found, s.asked,
+			s.received_at, s.figures, s.counts_in, s.counted_at
 		from summary o cross join summary s using (district_id, case_id) where o.district_id = ?1 and (o.opened_at, o.case_id) > (?2, ?3)
 		and (o.case_id in (select case_id from numbers indexed by numbers_end
-				where district_id = ?1 and number = ?22 and substr(series, length(series) - length(?23) + 1) = ?23)
+				where district_id = ?1 and number = ?24 and substr(series, length(series) - length(?25) + 1) = ?25)
 			or case when (select count(1) from sought) <= min(?4 << 9, 10000) then o.case_id in (select case_id from sought)
 				else exists (select 1 from private p where p.district_id = ?1 and p.case_id = o.case_id
 					and p.name >= '@find' and p.name < '@finf'
-					and (+p.value >= ?18 and +p.value < ?19 or +p.value >= ?20 and +p.value < ?21)) end)
+					and (+p.value >= ?20 and +p.value < ?21 or +p.value >= ?22 and +p.value < ?23)) end)
 		and (?5 = '' or s.officer = ?5) and (?6 = 0 or (s.outcome <> '') = (?6 = 2)) and (?7 = '' or s.unit = ?7)
 		and (?8 = '' or s.procedure = ?8) and (?9 = '' or s.state = ?9) and (?10 = '' or s.outcome = ?10)
 		and (?11 is null or s.late_at < ?11) and s.due_at >= ?12 and s.due_at < ?13
 		and s.opened_at >= ?14 and s.opened_at < ?15 and s.changed_at >= ?16 and s.changed_at < ?17
+		and s.received_at >= ?18 and s.received_at < ?19
 		order by o.opened_at, o.case_id limit ?4`
 	sqlAwaitingAnswer = `select case_id, asked from summary indexed by summary_asked where district_id = ?1 and asked <> '' and (outcome = '' or changed_at >= ?2)`
-	sqlSummaryCount   = `select procedure, month, unit, outcome, found, 1 as cases, settled_at is not null as settled, late as settledlate
+	sqlSummaryCount   = `select procedure, month, unit, outcome, found, 1 as cases, settled_at is not null as settled, late as settledlate,
+			figures, counts_in
 		from summary where district_id = ?1 and case_id = ?2`
 	sqlTally = `insert into tally (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
 		on conflict do update set cases = cases + excluded.cases, settled = settled + excluded.settled, late = late + excluded.late`
-	sqlCount = `select district_id, procedure, month, unit, outcome, found, sum(cases) as cases, sum(late) as late,
+	sqlAddTotal = `insert into total (district_id, month, procedure, step, party, count, over, excused, refused, excess)
+		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
+		on conflict do update set count = count + excluded.count, over = total.over + excluded.over,
+			excused = excused + excluded.excused, refused = refused + excluded.refused, excess = excess + excluded.excess`
+	sqlRevise = `insert into revision (district_id, month, number) values (?1, ?2, 1) on conflict do update set number = number + 1`
+	sqlCount  = `select district_id, procedure, month, unit, outcome, found, sum(cases) as cases, sum(late) as late,
 			sum(settled) as settled, sum(settledlate) as settledlate, min(late_at) as late_at from (
 			select district_id, case when ?4 then procedure else '' end as procedure, case when ?5 then month else '' end as month,
 				case when ?6 then unit else '' end as unit, outcome, case when ?7 then found else '' end as found,

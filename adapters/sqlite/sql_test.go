@@ -94,13 +94,13 @@ func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
 func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
 // scans are the statements that may scan or sort: they read few rows, count a whole district, or use virtual tables.
-var scans = map[string]bool{"sqlCount": true, "sqlAllDistricts": true, "SQLDirectory": true, "sqlCursors": true, "sqlAllItems": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
+var scans = map[string]bool{"sqlCount": true, "sqlAllDistricts": true, "SQLDirectory": true, "sqlCursors": true, "sqlAllItems": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlSchema": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
 
 // explain returns the query plan of a statement.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {
 	t.Helper()
 	var args []any
-	for i := range 23 {
+	for i := range 25 {
 		if strings.Contains(statement, fmt.Sprintf("?%d", i+1)) {
 			args = append(args, nil)
 		}
@@ -194,7 +194,7 @@ func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 		"of a procedure":       {store.SummaryQuery{Procedure: "p"}, "summary_procedure (district_id=? AND procedure=?", false},
 		"open":                 {store.SummaryQuery{Status: store.Open}, "summary_late (district_id=?)", true},
 		"open, by due":         {store.SummaryQuery{Status: store.Open, Order: store.ByDue}, "summary_due (district_id=? AND (due_at,case_id)>(?,?)", false},
-		"ended, by due":        {store.SummaryQuery{Status: store.Ended, Order: store.ByDue}, "PRIMARY KEY (district_id=?)", false},
+		"ended, by due":        {store.SummaryQuery{Status: store.Ended, Order: store.ByDue}, "sqlite_autoindex_summary_1 (district_id=?)", false},
 		"somebody's":           {store.SummaryQuery{Officer: "o"}, "summary_late (district_id=?)", true},
 		"of a unit, late":      {store.SummaryQuery{Unit: "u", Late: now, Order: store.ByDue}, "summary_due (district_id=?", false},
 		"due within some days": {store.SummaryQuery{Due: store.TimeRange{From: now}}, "summary_late (district_id=?)", true},

@@ -53,6 +53,8 @@ type Store struct {
 	wall    func() time.Time
 	place   place // unset in a reader and in a view
 
+	migrations sqlstore.Migrations // the schema that this program creates
+
 	isSuspect atomic.Bool // a statement has met damage since the file was last checked
 
 	writeLock chan struct{} // a mutex that can be waited for with a context
@@ -232,6 +234,7 @@ type statementKey struct {
 // fromPostgres translates the statements of package sqlstore.
 var fromPostgres = strings.NewReplacer(
 	sqlstore.AmongCases, "case_id in (select unhex(value) from json_each(?2))",
+	sqlstore.AmongDistricts, "district_id in (select value from json_each(?1))",
 	"motcua.", "",
 	"$", "?",
 )

@@ -330,12 +330,17 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 	})
 }
 
-// putSummaries writes rows, except those whose stored row is newer, and keeps the stored counts in step with them.
+// putSummaries writes rows, except those whose stored row is newer, and keeps the counts and totals in step with them.
 func (t *tx) putSummaries(districtID int64, rows []store.Summary) error {
 	changes := map[store.Group]store.Count{}
+	totals := store.Totals{}
 	for i := range rows {
 		row := &rows[i]
-		var old store.Count // stays zero if the case has no summary yet
+		var old struct { // stays zero if the case has no summary yet
+			store.Count
+			Figures  store.Figures `db:"figures"`
+			CountsIn string        `db:"counts_in"`
+		}
 		if _, err := t.get(&old, sqlSummaryCount, districtID, row.Case[:]); err != nil {
 			return err
 		}
@@ -344,17 +349,47 @@ func (t *tx) putSummaries(districtID int64, rows []store.Summary) error {
 			districtID, row.Case[:], row.Seq, row.Edition, sqlstore.OrNever(row.RefreshAt).UnixMicro(),
 			row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month,
 			sqlstore.OrNever(row.Due).UnixMicro(), micros(row.Late), micros(row.Settled), row.SettledLate, row.Found,
-			row.Opened.UnixMicro(), row.Changed.UnixMicro(), row.AwaitsAnswerFrom)
+			row.Opened.UnixMicro(), row.Changed.UnixMicro(), row.AwaitsAnswerFrom,
+			row.Received.UnixMicro(), string(row.Figures), row.CountsIn, micros(row.CountedAt))
 		if err != nil {
 			return err
 		}
+		if written == 0 { // the stored row is newer
+			continue
+		}
 
-		if written > 0 { // the stored row was not newer
-			addCount(changes, row.Group(), row.Count(), 1)
-			addCount(changes, old.Group, old, -1)
+		addCount(changes, row.Group(), row.Count(), 1)
+		addCount(changes, old.Group, old.Count, -1)
+
+		if err := totals.AddSummary(1, row); err != nil {
+			return err
+		}
+		// Stored figures that are malformed must not stop the district's summaries. CheckDistrict reports their totals.
+		_ = totals.AddSummary(-1, &store.Summary{Procedure: old.Procedure, Figures: old.Figures, CountsIn: old.CountsIn})
+	}
+
+	if err := t.tally(districtID, changes); err != nil {
+		return err
+	}
+	return t.addTotals(districtID, totals)
+}
+
+// addTotals adds changes to the totals of a district, and raises the revisions of their months.
+func (t *tx) addTotals(districtID int64, changes store.Totals) error {
+	for key, change := range changes {
+		_, err := t.exec(sqlAddTotal, districtID, key.Month, key.Procedure, key.Step, key.Party,
+			change.Count, change.Over, change.Excused, change.Refused, change.Excess)
+		if err != nil {
+			return err
 		}
 	}
-	return t.tally(districtID, changes)
+
+	for _, month := range changes.Months() {
+		if _, err := t.exec(sqlRevise, districtID, month); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // summariesStatement implements [sqlstore.Dialect.Summaries]. It names the index to use, because

@@ -16,7 +16,7 @@ import (
 )
 
 // casePage shows who holds a case, what they must do and by when. The next action, the picture, the findings, the
-// details and the latest actions follow.
+// account, the details and the latest actions follow.
 type casePage struct {
 	layout
 	Notice *banner
@@ -40,6 +40,7 @@ type casePage struct {
 	Question         *promptNote // what a leader has asked the user to explain
 
 	Picture  *picture
+	Account  *accountTable
 	Findings []findingLine
 	Prompts  []promptNote
 
@@ -102,6 +103,12 @@ func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*mo
 		return nil, nil
 	}
 
+	// The query decides whether this form makes a ruling or revokes one, so the engine is asked for its fields again.
+	if isRuling(option) {
+		form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
+		return form, req.loadForm(form, c.ID, "", query)
+	}
+
 	given, err := req.savedDraft(c.ID, option.Event)
 	if err != nil {
 		return nil, err
@@ -131,6 +138,9 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	page.Pending = req.newPendingNote(c)
 	req.addSupervision(&page, c)
 	req.addMoves(&page, c)
+	if page.Account != nil {
+		page.Account.offerRulings(c)
+	}
 
 	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return isPossible(c.Next, k.event) }) {
 		page.CorrectURL = correctURL(c.Number, "")
@@ -160,6 +170,7 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 	}
 
 	page.JournalURL = page.CaseURL + "?journal"
+	page.Account = req.newAccountTable(detail)
 	page.Latest = req.latestActions(detail)
 	page.Documents = req.documentRows(detail)
 	page.LastReason = lastReason(detail)

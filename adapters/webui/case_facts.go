@@ -54,8 +54,6 @@ func (req *request) holderFact(c *view.CaseDetail) caseFact {
 			fact.Note = view.Capitalise(req.say("not claimed"))
 		}
 	}
-
-	fact.Note = joinNotes(fact.Note, req.describeCause(&c.Case))
 	return fact
 }
 
@@ -170,12 +168,4 @@ func (req *request) describeReadiness(c *view.CaseDetail) string {
 
 func hasPausedClock(c *view.CaseDetail) bool {
 	return slices.ContainsFunc(c.Clocks, func(clock view.Clock) bool { return clock.Paused })
-}
-
-// joinNotes puts two notes on one line. Either may be empty.
-func joinNotes(first, second string) string {
-	if first == "" || second == "" {
-		return first + second
-	}
-	return first + " · " + second
 }

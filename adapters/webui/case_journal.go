@@ -1,26 +1,22 @@
 package webui
 
 import (
-	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// caseJournal is the reference material of a case: every entry, the time limits and the time of each holder.
+// caseJournal is the reference material of a case: every entry, the time limits and the reminders.
 type caseJournal struct {
 	Rows            []journalRow // the newest first
 	Dues            []dueDetail
-	Holders         []holderTime
 	Reminders       []reminderRow
 	ControlSheetURL string
 	CanAudit        bool // the user is offered the replay
@@ -52,7 +48,7 @@ func (req *request) renderJournal(p casePage, c *view.CaseDetail) error {
 }
 
 func (req *request) newJournal(c *view.CaseDetail) *caseJournal {
-	journal := &caseJournal{Dues: req.dueDetails(c), Holders: req.holderTimes(c.Holders), Reminders: req.pastReminders(c)}
+	journal := &caseJournal{Dues: req.dueDetails(c), Reminders: req.pastReminders(c)}
 	for _, e := range slices.Backward(c.Journal) {
 		journal.Rows = append(journal.Rows, req.newJournalRow(c, &e))
 	}
@@ -134,49 +130,4 @@ func attachmentURL(number string, seq int64, attachment view.EntryDocument) stri
 		return caseURL(number) + "/" + string(attachment.Slip) + "?entry=" + strconv.FormatInt(seq, 10)
 	}
 	return ""
-}
-
-// holderTime is the working time for which a unit held the case, broken down by officer.
-// Time spent waiting for others is listed separately.
-type holderTime struct {
-	Unit, Worked   string
-	Officers       []string
-	worked, waited time.Duration
-}
-
-// holderTimes sums the holding times by unit, in the order in which the units first held
-// the case.
-func (req *request) holderTimes(all []view.HolderTime) []holderTime {
-	var units []holderTime
-	for i := range all {
-		held := &all[i]
-		at := slices.IndexFunc(units, func(unit holderTime) bool { return unit.Unit == held.UnitTitle })
-		if at < 0 {
-			at = len(units)
-			units = append(units, holderTime{Unit: held.UnitTitle})
-		}
-
-		unit := &units[at]
-		worked := micros(held.Worked)
-		unit.worked += worked
-		unit.waited += micros(held.Waited)
-
-		who := req.say("not claimed")
-		if held.Officer != nil {
-			who = cmp.Or(held.OfficerName, *held.Officer)
-		}
-		// Less than a minute would read "0:00", so it is not listed, here or for the wait below.
-		if worked >= time.Minute {
-			unit.Officers = append(unit.Officers, who+"\u00a0"+render.FormatHours(worked))
-		}
-	}
-
-	for i := range units {
-		unit := &units[i]
-		unit.Worked = render.FormatHours(unit.worked)
-		if unit.waited >= time.Minute {
-			unit.Officers = append(unit.Officers, req.say("waited %s", render.FormatHours(unit.waited)))
-		}
-	}
-	return units
 }

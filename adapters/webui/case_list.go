@@ -17,10 +17,12 @@ type listPage struct {
 	layout
 	Heading string // "" for search results
 	// Total is the figure, whose cases may fill several pages. Hidden is how many of them a list of
-	// one page lacks.
+	// one page lacks because they have changed.
 	Total, Hidden int
 	Rows          []caseRow
 	NextURL       string // "" on the last page
+	// IsUncounted is set on a list of several pages whose total is not known.
+	IsUncounted bool
 	// ReassignURL is set on the list of an officer whom the user leads.
 	ReassignURL string
 }
@@ -76,6 +78,8 @@ func (req *request) showCaseList() error {
 		return req.showCountedCases()
 	case params.Has("findings"):
 		return req.showFollowUps()
+	case params.Get("excess-in") != "":
+		return req.showCasesWithExcess()
 	}
 
 	district := params.Get("district")
@@ -103,7 +107,7 @@ func (req *request) showCaseList() error {
 	// The list may lack cases that have changed since they were counted. With several pages, the difference would
 	// include the rows of the other pages, so it is not shown.
 	if found.Next == nil && !params.Has("after") {
-		page.Hidden = page.Total - len(page.Rows)
+		page.Hidden = req.countChanged(page.Total - len(page.Rows))
 	}
 	return req.render(http.StatusOK, "case_list.html", page)
 }
@@ -147,18 +151,11 @@ func (req *request) figureOf(doc *report.City, params url.Values) (query engine.
 	}
 
 	query.Settled = doc.Period
-	query.SettledBy = params.Get("by")
 	query.Late = params.Has("late")
 	query.OnTime = params.Has("on-time")
 	query.Order = view.ByChange
 	results := counts.Punctuality
 	scope := doc.Period.Title().In(req.lang) + source
-	// The figure is from the row of one unit. The id stands in for a unit that the overview does not have.
-	if query.SettledBy != "" {
-		unit := doc.Unit(query.SettledBy)
-		results = unit.Punctuality
-		scope += ", " + cmp.Or(unit.Title, query.SettledBy)
-	}
 
 	switch {
 	case query.Late:
@@ -183,6 +180,29 @@ func (req *request) showCasesOf(officer string) error {
 	if len(page.Rows) > 0 && req.leads(officer) {
 		page.ReassignURL = reassignURL(officer)
 	}
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// showCasesWithExcess lists the cases behind the excess time of a period, which the URL may narrow to a unit, a
+// procedure and a step.
+func (req *request) showCasesWithExcess() error {
+	params := req.r.URL.Query()
+	query := engine.Query{
+		ExcessIn:  view.Period(params.Get("excess-in")),
+		Charged:   params.Get("charged"),
+		Procedure: params.Get("procedure"),
+		Step:      params.Get("step"),
+	}
+	found, err := req.listCases(params.Get("district"), query)
+	if err != nil {
+		return err
+	}
+
+	page := req.newListPage(&found)
+	page.Heading = req.say("Cases that took longer than allowed, %s", query.ExcessIn.Title().In(req.lang))
+	page.Total = len(page.Rows)
+	page.IsUncounted = found.Next != nil || params.Has("after")
+	page.layout = req.newLayout(page.Heading, "/city")
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 
@@ -234,6 +254,10 @@ func (req *request) noteDamaged(damaged view.Damaged) {
 		}
 	}
 }
+
+// countChanged returns how many of the cases that a list lacks have changed since they were counted. The page accounts
+// for the damaged ones separately.
+func (req *request) countChanged(lacking int) int { return max(0, lacking-len(req.damaged)) }
 
 // newListPage returns the rows of what listCases found, and the link to the next page.
 func (req *request) newListPage(found *view.Cases) (page listPage) {

@@ -67,7 +67,7 @@ func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
 	p.move(number, "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 28)))
 	lines := p.get("an", "/cases/"+number).section("findings")
-	p.expect(lines, http.StatusOK, "Căn cứ và 1 dấu hiệu khác", "Lãnh đạo (người đứng đầu: Phạm Chi); Một cửa (người đứng đầu: Nguyễn Văn An)")
+	p.expect(lines, http.StatusOK, "Căn cứ và 1 dấu hiệu khác", "Một cửa (người đứng đầu: Nguyễn Văn An); Phạm Chi (Lãnh đạo)")
 	if n := strings.Count(lines.text, `class="tag`); n != 1 {
 		t.Errorf("two delays take %d lines", n)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 // hoursOn returns the time some hours after Monday at 09:00.
@@ -24,7 +24,7 @@ func (act *fixture) moveAt(hours int, number, officer, event string) {
 }
 
 // expectPath checks the segments of a case, with times in hours after Monday at 09:00, and returns its timeline.
-func (act *fixture) expectPath(hours int, number string, want ...string) view.Timeline {
+func (act *fixture) expectPath(hours int, number string, want ...string) swimlane.Timeline {
 	act.t.Helper()
 	act.check(act.Advance(act.t.Context(), hoursOn(hours)))
 	c, err := act.Operator().Case(act.t.Context(), number)
@@ -35,7 +35,7 @@ func (act *fixture) expectPath(hours int, number string, want ...string) view.Ti
 		if s.Returned {
 			text += " returned"
 		}
-		if s.Kind == view.SegmentPaused {
+		if s.Kind == swimlane.SegmentPaused {
 			text += " " + s.Title
 		}
 		if !s.OverAt.IsZero() {
@@ -65,13 +65,14 @@ func TestPictureFollowsTheHolder(t *testing.T) {
 	act.moveAt(7, number, "an", "suspend")
 	got := act.expectPath(240, number,
 		"Một cửa 0-2", "Lãnh đạo 2-4", "Một cửa 4-5 returned", "Một cửa 5-6 Chờ người nộp", "Một cửa 6-7", "Một cửa 7-240 Tạm đình chỉ")
-	if got.Lanes[0].Used.Round(time.Second) != 4*time.Hour || got.Cause != nil || len(got.Loops) > 0 {
-		t.Errorf("want 4 hours at the desk, and neither a cause nor a loop: %+v", got)
+	if got.Lanes[0].Used.Round(time.Second) != 4*time.Hour || got.Lanes[0].Excess > 0 || len(got.Loops) > 0 {
+		t.Errorf("want 4 hours at the desk, and neither an excess nor a loop: %+v", got)
 	}
 }
 
 // The leaders are allowed their longest visit's limit, from Tuesday at 09:00 to Wednesday's close: 15 hours. They used two
 // on Monday, so their time runs out on Wednesday at 15:00. In all they use 42 hours, because 24 November is a holiday.
+// Of the 27 hours over, Chi answers for the 25 by which her last visit, of 40, exceeded the allowance.
 func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
@@ -82,8 +83,8 @@ func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
 	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-5 returned", "Lãnh đạo 5-6",
 		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 54", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
-		"<h2>Thời gian mất ở Lãnh đạo: quá 3,4 ngày</h2>", `class="timeline is-overdue"`,
-		"<li>Lãnh đạo đã giữ 5,3 ngày, được giao 1,9 ngày: quá 3,4 ngày</li>",
+		"<h2>Thời gian mất ở: Phạm Chi (Lãnh đạo) 93%; Lãnh đạo 7%</h2>", `class="timeline is-overdue"`,
+		"<li>Lãnh đạo đã giữ 42 giờ: vượt 27 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 
 	user := "an"
@@ -101,14 +102,43 @@ func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
 	_, err := act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: engine.Reopen, Values: map[string]string{"reason": "Rút nhầm"}})
 	act.check(err)
 	act.move(number, "chi", engine.Confirm)
-	got := act.expectPath(27, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26", "Lãnh đạo 26-27")
-	if got.Cause != nil || got.Lanes[0].Used.Round(time.Second) != 9*time.Hour {
-		t.Errorf("want 9 hours at the desk, and no cause while the case is on time: %+v", got)
+	got := act.expectPath(27, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-27")
+	if desk := got.Lanes[0]; desk.Used != 9*time.Hour || desk.Excess != 8*time.Hour {
+		t.Errorf("want 9 hours at the desk, of which the 8 of the false ending are excess: %+v", got)
 	}
-	// Once it is overdue, the gap is lost time. The leaders use up their own 14 hours on Wednesday at 17:00.
+	// The leaders use up their own 14 hours on Wednesday at 17:00.
 	act.expectPath(240, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-240 over at 56")
 	user := "an"
 	b, site := act.browse(&user)
 	b.Open(site + "/cases/" + number)
 	b.Inspect("picture-reopened")
+}
+
+// An examines and Bình signs, both at the desk. They send the case to and fro three times.
+func TestPictureShowsBothOfficersOfALoopInsideOneUnit(t *testing.T) {
+	act := newFixture(t)
+	act.load(strings.NewReplacer(
+		"Bình, roles: [desk]", "Bình, roles: [signer]",
+		"signer: [lanh-dao]", "signer: [mot-cua]",
+		"Chi, roles: [signer]", "Chi, roles: []",
+	).Replace(wardFile))
+
+	number := act.fileCase("Trần Thị Nở")
+	for _, hours := range []int{1, 5, 24} {
+		act.move(number, "an", engine.Claim)
+		act.moveAt(hours, number, "an", "submit")
+		act.move(number, "binh", engine.Claim)
+		act.moveAt(hours+1, number, "binh", "send_back")
+	}
+
+	const an, binh = "Nguyễn Văn An (Một cửa)", "Lê Thị Bình (Một cửa)"
+	picture := act.expectPath(26, number, an+" 0-1", binh+" 1-2", an+" 2-5 returned", binh+" 5-6",
+		an+" 6-24 returned", binh+" 24-25", an+" 25-26 returned")
+	if len(picture.Lanes) != 2 || len(picture.Loops) != 1 {
+		t.Fatalf("want a lane for each officer, and one loop: %+v", picture)
+	}
+	if loop := picture.Loops[0]; loop.Last != 6 || loop.Returns != 3 {
+		t.Errorf("want a loop of three returns that ends with the last: %+v", loop)
+	}
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "<title>"+an+":", "<title>"+binh+":")
 }

@@ -121,8 +121,9 @@ func TestAnIdleCaseIsMarkedWhereItLies(t *testing.T) {
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 10)))
 	c, err := act.Operator().Case(t.Context(), number)
 	act.check(err)
-	if cause := c.Timeline.Cause; cause == nil || cause.Unit != "UBND" {
-		t.Errorf("%+v in %+v", cause, c.Timeline.Lanes)
+	path := c.Timeline.Segments
+	if lane := c.Timeline.Lanes[path[len(path)-1].Lane]; lane.Title != "UBND" || lane.Excess == 0 {
+		t.Errorf("%+v in %+v", lane, c.Timeline.Lanes)
 	}
 	act.pictures("an", "/cases/"+number)
 }
@@ -171,21 +172,6 @@ func TestASignedRefusalIsHandedOver(t *testing.T) {
 		act.check(err)
 	}
 	act.expect(act.get("", "/lookup?number="+number+"&letters="+act.receiptCode(number)), http.StatusOK, "Hồ sơ bị từ chối", "Gần trường học")
-}
-
-func TestWorkOnADayOffCountsForTheUnitThatDidIt(t *testing.T) {
-	act, _ := newLicence(t)
-	sunday := monday.AddDate(0, 0, 6)
-	act.check(act.Advance(t.Context(), sunday))
-	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
-	act.check(err)
-	act.move(opened.Number, "binh", "examine")
-	act.check(act.Advance(t.Context(), sunday.Add(time.Hour)))
-	act.move(opened.Number, "chi", "sign")
-	act.move(opened.Number, "lan", "seal")
-	if row := rowOf(act, opened.Number); row.Unit != "UBND" {
-		t.Errorf("the result counts for %q", row.Unit)
-	}
 }
 
 // rowOf returns the row of a case in the periodic report.

@@ -31,7 +31,7 @@ type caseRow struct {
 
 	Holder     string
 	HolderNote string // the holder's unit, or how they came to hold the case
-	Cause      string // where the time was lost, if not with the holder
+	Cause      string // where an external case was when it became late
 
 	Move, Second      *moveButton // the usual move, and what else is often done
 	ExtrasURL         string      // opens the optional inputs of Move
@@ -68,7 +68,6 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 		Title:     listed.Heading(),
 		Duty:      cmp.Or(deref(listed.Duty), listed.StateTitle),
 		Doubt:     listed.Doubt,
-		Cause:     req.describeCause(&listed.Case),
 	}
 	row.Holder, row.HolderNote = req.describeRowHolder(&listed.Case)
 
@@ -147,16 +146,4 @@ func (req *request) describeRowHolder(c *view.Case) (name, note string) {
 		return unit, ""
 	}
 	return unit, req.say("not claimed")
-}
-
-// describeCause names the unit that lost the time, if a case was already late when its holder got it. Otherwise it
-// returns "".
-func (req *request) describeCause(c *view.Case) string {
-	switch {
-	case c.Inherited == nil:
-		return ""
-	case c.Inherited.Unit == deref(c.Holder).Unit:
-		return req.say("Time lost earlier, at %s", c.Inherited.UnitTitle)
-	}
-	return req.say("Time lost at %s", c.Inherited.UnitTitle)
 }

@@ -27,6 +27,7 @@ type cityHead struct {
 	layout
 	Doc      *report.City
 	Dateline string
+	Caveat   string // how current the figures of several districts are
 	Results  string // the first sentence of the headline
 	IsEmpty  bool
 	Total    figureRow
@@ -38,17 +39,18 @@ type cityHead struct {
 	OverviewURL, DetailsURL, ExcelURL string
 }
 
-// cityPage is the overview of one district or of several: what was found in a period, whom to follow up, whom to
+// cityPage is the overview of one district: what was found in a period, which cases to follow up, which units to
 // praise, and where the time was lost.
 type cityPage struct {
 	cityHead
-	Tiles []tile // nil if the overview is empty
-	// Late are the most urgent of AllLate in a single district. For several districts, FollowUp takes their place.
-	Late     []caseRow
-	AllLate  figure
-	FollowUp []figureRow
-	Praise   []figureRow
-	Lost     []lostRow
+	Tiles       []tile    // nil if the overview is empty
+	Late        []caseRow // the most urgent of AllLate
+	AllLate     figure
+	SlowUnits   []namedUnit // those whose verdict is worse
+	Praise      []namedUnit
+	Lost        []lostRow
+	Units       []unitRow
+	Bottlenecks []bottleneckRow
 }
 
 // tile is the figure of one family of findings.
@@ -57,11 +59,8 @@ type tile struct {
 	Title, Note, Tone string
 }
 
-// lostRow is a unit or a district that lost time.
-type lostRow struct {
-	Title, URL, Amount string
-	Percent            int // of the time that the first row lost
-}
+// namedUnit is a unit that stands out, with the figure by which it does.
+type namedUnit struct{ Title, Figure string }
 
 type periodOption struct {
 	Value      view.Period
@@ -74,14 +73,17 @@ type figure struct {
 	Text, URL string
 }
 
-// figureRow has the figures of a ward or a unit, or of all.
+// figureRow has the figures of a ward, or of all.
 type figureRow struct {
-	Title, URL, Slowest                      string
+	Title, URL                               string
 	Settled, OnTime, Late, Overdue, StepLate figure
 }
 
-// maxLateRows is the most cases to follow up that the overview shows.
-const maxLateRows = 5
+// The most cases to follow up, and the most parties that lost time, that the overview of one district shows.
+const (
+	maxLateRows = 5
+	maxLostRows = 3
+)
 
 // overview returns the overview of a district, or of all that the user may see for "".
 func (req *request) overview(district string, q report.OverviewQuery) (report.City, error) {
@@ -132,6 +134,9 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 	builder.completeHead(&head)
 	if showsDetails {
 		return req.render(status, "city_details.html", builder.detailsPage(head))
+	}
+	if len(doc.Districts) > 1 && !head.IsEmpty {
+		return req.render(status, "city_comparison.html", builder.comparisonPage(head, params.Get("measure")))
 	}
 	page, err := builder.overviewPage(head)
 	if err != nil {
@@ -215,18 +220,15 @@ func (b *cityBuilder) resultRow(p report.Punctuality, district string, filters .
 func (b *cityBuilder) districtRow(district string, count *report.DistrictCount) figureRow {
 	row := b.resultRow(count.Punctuality, district)
 	row.Title = count.Title
-	row.Slowest = count.Slowest
-	row.URL = buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
+	row.URL = b.districtURL(district)
 	row.Overdue = b.figure(count.ResultOverdue, district, "overdue", "")
 	row.StepLate = b.figure(count.StepLate, district, "step-late", "")
 	return row
 }
 
-func (b *cityBuilder) unitRow(u report.UnitCount) figureRow {
-	row := b.resultRow(u.Punctuality, b.doc.Districts[0].District, "by", u.Unit)
-	row.Title = u.Label().In(b.lang)
-	row.URL = row.Settled.URL
-	return row
+// districtURL returns the URL of the overview of one district, for the same period.
+func (b *cityBuilder) districtURL(district string) string {
+	return buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
 }
 
 // link returns the URL of a page about the same districts, for a period.
@@ -246,6 +248,7 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 	doc := b.doc
 	total := doc.Total()
 	head.Doc = doc
+	head.Caveat = doc.Caveat().In(b.lang)
 	head.Total = b.districtRow(b.district, &total)
 	for _, system := range doc.Systems {
 		head.Doubts = append(head.Doubts, system.Doubts...)
@@ -287,35 +290,15 @@ func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
 		return page, nil
 	}
 
-	for i := range b.doc.Families {
-		page.Tiles = append(page.Tiles, b.tile(&b.doc.Families[i]))
-	}
-	for _, lost := range b.doc.MostLost() {
-		page.Lost = append(page.Lost, lostRow{
-			Title:   lost.Title,
-			Amount:  lost.Amount().In(b.lang),
-			Percent: int(100 * lost.Time.Hours() / b.doc.Lost[0].Time.Hours()),
-			URL:     b.figure(len(lost.Cases), b.district, "lost", lost.ID, "period", string(b.doc.Period)).URL,
-		})
-	}
+	page.Tiles = b.tiles()
+	page.Lost = b.lostRows(firstN(b.doc.Lost, maxLostRows))
+	page.Units = b.unitRows()
+	page.Bottlenecks = b.bottleneckRows()
+	page.SlowUnits = b.namedUnits(b.doc.FollowUp)
+	page.Praise = b.namedUnits(b.doc.Praised)
+
 	late := slices.Concat(b.doc.ResultOverdue, b.doc.StepLate)
 	page.AllLate = b.figure(len(late), b.district, "overdue", "", "step-late", "")
-
-	// An overview of several districts names districts to follow up and to praise.
-	if len(b.doc.Districts) != 1 {
-		for _, id := range b.doc.FollowUp {
-			page.FollowUp = append(page.FollowUp, b.districtRow(id, new(b.doc.District(id))))
-		}
-		for _, id := range b.doc.Praised {
-			page.Praise = append(page.Praise, b.districtRow(id, new(b.doc.District(id))))
-		}
-		return page, nil
-	}
-
-	// That of one district praises units, and has single cases to follow up.
-	for _, id := range b.doc.Praised {
-		page.Praise = append(page.Praise, b.unitRow(b.doc.Unit(id)))
-	}
 	found, err := b.readCases(firstN(late, maxLateRows), engine.Query{Applicants: true, Details: true})
 	if err != nil {
 		return cityPage{}, err
@@ -324,6 +307,23 @@ func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
 		page.Late = append(page.Late, b.followUpRow(&found.Cases[i]))
 	}
 	return page, nil
+}
+
+// namedUnits describes some units of the overview's only district.
+func (b *cityBuilder) namedUnits(ids []string) (units []namedUnit) {
+	for _, id := range ids {
+		unit := b.doc.Unit(b.doc.Districts[0].District, id)
+		figure := b.say("%s of %d steps over the limit", b.decimal(unit.Over), unit.Count)
+		units = append(units, namedUnit{Title: unit.Label().In(b.lang), Figure: figure})
+	}
+	return units
+}
+
+func (b *cityBuilder) tiles() (tiles []tile) {
+	for i := range b.doc.Families {
+		tiles = append(tiles, b.tile(&b.doc.Families[i]))
+	}
+	return tiles
 }
 
 // maxTileIndicators is the most indicators that a tile names.

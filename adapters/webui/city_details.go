@@ -20,10 +20,10 @@ type cityDetailsPage struct {
 
 	// For several districts.
 	Districts []figureRow
+	Compared  []comparisonRow
 	// For one district.
-	Units    []figureRow
-	Unplaced int    // the results that count for no unit
-	Message  string // for the group chat
+	Units   []unitRow
+	Message string // for the group chat
 }
 
 // trendBar is a month of the trend. The coordinates are those of the drawing in city_details.html.
@@ -53,15 +53,12 @@ func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 
 	if len(b.doc.Districts) != 1 {
 		page.Districts = b.districtRows()
+		page.Compared = b.comparisonRows()
 		return page
 	}
 
 	page.Message = render.OverviewMessage(*b.doc, b.lang)
-	page.Unplaced = total.Settled
-	for _, unit := range b.doc.Units {
-		page.Units = append(page.Units, b.unitRow(unit))
-		page.Unplaced -= unit.Settled
-	}
+	page.Units = b.unitRows()
 	return page
 }
 

@@ -24,14 +24,14 @@ type habitsPage struct {
 // namesCountedCases reports whether a URL asks for the cases of a figure that no query selects. The overview names
 // those cases itself.
 func namesCountedCases(params url.Values) bool {
-	return slices.ContainsFunc([]string{"overdue", "step-late", "family", "lost"}, params.Has)
+	return slices.ContainsFunc([]string{"overdue", "step-late", "family"}, params.Has)
 }
 
 // showCountedCases lists the very cases that a figure of the overview has counted.
 func (req *request) showCountedCases() error {
 	params := req.r.URL.Query()
 	district := params.Get("district")
-	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Findings: params.Has("family") || params.Has("lost")}
+	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Findings: params.Has("family")}
 	doc, err := req.overview(district, query)
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func (req *request) showCountedCases() error {
 	page.layout = req.newLayout(heading, "/city")
 	page.Heading = heading
 	page.Total = len(keys)
-	page.Hidden = end - start - len(page.Rows)
+	page.Hidden = req.countChanged(end - start - len(page.Rows))
 	if family != nil {
 		for i := range page.Rows {
 			row, c := &page.Rows[i], &found.Cases[i]
@@ -81,13 +81,6 @@ func (req *request) countedCases(doc *report.City, family *report.FamilyCount, p
 	switch {
 	case family != nil:
 		return family.Family.Title().In(req.lang) + ", " + period, family.Cases
-	case params.Has("lost"):
-		for _, lost := range doc.Lost {
-			if lost.ID == params.Get("lost") {
-				return req.say("Delayed at %s, %s", lost.Title, period), lost.Cases
-			}
-		}
-		return req.say("Where the time was lost"), nil
 	case !params.Has("overdue"):
 		return req.say("Step late"), doc.StepLate
 	case params.Has("step-late"):

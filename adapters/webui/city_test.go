@@ -92,10 +92,10 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 	p.expect(p.get("an", "/cases?family=buck-passing&period=2026-11"), 200, "<b>0 hồ sơ</b>")
 	p.expect(p.get("an", "/cases?family=office-habits"), 200, "<b>0 đơn vị</b>")
 	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "3 trong 4 hồ sơ xong đúng hạn", "1 đang quá hạn, 1 xong quá hạn")
-	p.expectNone(p.get("an", "/city"), "2/2 đúng hạn")
+	p.expectNone(p.get("an", "/city"), "bước vượt hạn") // two steps earn no praise
 	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026"} {
 		p.followFigures("an", address, 6)
-		p.followFigures("an", address+"&details", 8)
+		p.followFigures("an", address+"&details", 7)
 	}
 	if strings.Contains(p.get("binh", "/city").text, engine.Remind) {
 		t.Error("somebody who leads nobody is offered to remind")
@@ -113,8 +113,9 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	book, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-11").Body)
 	p.check(err)
 	defer book.Close()
+	// One signature came 41 working hours late, and another has been due for 89.
 	for name, want := range map[string][]string{
-		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1", "0"}, "Theo đơn vị": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
+		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1", "0"}, "Theo đơn vị": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "3", "2.00", "2.00", "chưa đủ số liệu", "130.00"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
 	} {
 		rows, err := book.GetRows(name)
 		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {
@@ -122,13 +123,13 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 		}
 	}
 
-	// The quarter has not ended, so its workbook has the new title alone.
+	// The quarter has not ended, so its workbook has the new title first.
 	quarter, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-Q4").Body)
 	p.check(err)
 	defer quarter.Close()
 	title, err := quarter.GetCellValue("Theo đơn vị", "A2")
 	p.check(err)
-	if formula, err := quarter.GetCellFormula("Theo đơn vị", "A2"); title != "=Lãnh <đạo> &" || formula != "" || err != nil {
+	if formula, err := quarter.GetCellFormula("Theo đơn vị", "A2"); title != "=Lãnh <đạo> & (trước là Lãnh đạo)" || formula != "" || err != nil {
 		t.Errorf("the name %q became the formula %q: %v", title, formula, err)
 	}
 }
@@ -160,7 +161,7 @@ func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
 	p.listBeside()
 	p.expect(p.get("an", "/city?details"), 200, "3 trong 5 hồ sơ xong đúng hạn", "Hôm nay 2 hồ sơ quá hạn", "Danh sách chính thức (iGate, ngày 04/12)",
 		"2 đã xong nhưng quá hạn", "\n2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
-	p.followFigures("an", "/city?details", 14)
+	p.followFigures("an", "/city?details", 13)
 	p.expect(p.get("an", "/city"), 200, "2 đang quá hạn, 2 xong quá hạn")
 	p.expect(p.get("an", "/cases?family=delay"), 200, "<b>4 hồ sơ</b>", "Xong quá hạn")
 	p.followFigures("an", "/city", 6)
@@ -171,7 +172,7 @@ func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
 	for name, want := range map[string][]string{
 		"Tổng hợp":        {"Tiếp nhận tại đây|2|2|0|1|0", "Danh sách chính thức (iGate, ngày 04/12)|3|1|2|1|0", "Tổng cộng|5|3|2|2|0"},
 		"Báo cáo định kỳ": {"Tổng cộng||2|8|5|3|2|2|3|2|0", "Hộ tịch||0|5|2|1|1|2|1|1|0", "|Cấp giấy phép|2|3|3|2|1|0|2|1|0"},
-		"Hồ sơ":           {"H9.1-261101-0001|Danh sách iGate|Xây dựng|Cấp giấy phép|Một cửa|Đã trả kết quả|25/11/2026|02/12/2026|03/12/2026||1||1||1"},
+		"Hồ sơ":           {"H9.1-261101-0001|Danh sách iGate|Xây dựng|Cấp giấy phép||Đã trả kết quả|25/11/2026|02/12/2026|03/12/2026||1||1||1"},
 	} {
 		rows, err := book.GetRows(name)
 		for _, line := range want {
@@ -200,8 +201,8 @@ func newTown(t *testing.T, overdue map[string]int) *fixture {
 
 var townWards = []string{"xa-b", "xa-c", "xa-d", "xa-e", "xa-f", "xa-g", "xa-h"}
 
-// workIn opens a case in a district and makes moves in it.
-func (act *fixture) workIn(district string, events ...string) {
+// workIn opens a case in a district and makes moves in it. It returns the number of the case.
+func (act *fixture) workIn(district string, events ...string) string {
 	act.t.Helper()
 	opened, err := act.in(district).OpenCase(act.t.Context(), engine.Opening{
 		Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê Văn Tám"}},
@@ -211,6 +212,7 @@ func (act *fixture) workIn(district string, events ...string) {
 		_, err = act.in(district).Do(act.t.Context(), opened.Number, engine.Command{Event: event, Actor: map[string]string{"submit": "an", "sign": "chi"}[event]})
 		act.check(err)
 	}
+	return opened.Number
 }
 
 // The figures of many wards follow their lists, although not every ward is counted at every request.
@@ -219,9 +221,7 @@ func TestCityOfManyDistricts(t *testing.T) {
 	const notCounted = "không tính hồ sơ của hệ thống chính thức"
 	page := p.get("dung", "/city")
 	p.expect(page, 200, "10 hồ sơ chậm bước", notCounted, "6 địa phương")
-	if worst := regexp.MustCompile(`Xã xa-.`).FindAllString(page.text, 3); !slices.Equal(worst, []string{"Xã xa-e", "Xã xa-c", "Xã xa-f"}) {
-		t.Errorf("the districts to follow up are %q", worst)
-	}
+	p.expect(page, 200, "Chưa đủ hồ sơ để so sánh", "mới tính đến hết ngày hôm trước")
 	if strings.Contains(p.get("an", "/city").text, notCounted) {
 		t.Error("the overview of one district claims to leave out watched dossiers")
 	}
@@ -242,13 +242,8 @@ func TestCityOfManyDistricts(t *testing.T) {
 		p.expect(p.get("dung", "/city"), 200, "7 trong 7 hồ sơ xong đúng hạn")
 	}
 	p.expect(p.get("dung", "/city?period=2026-11"), 200, "7 trong 7 hồ sơ xong đúng hạn")
-	p.followFigures("dung", "/city?period=2026", 10)
+	p.followFigures("dung", "/city?period=2026", 5) // four tiles, and the late steps
 	p.followFigures("dung", "/city?period=2026&details", 17)
-	p.expectNone(p.get("dung", "/city?period=2026"), "2/2 đúng hạn")
-	for range 8 {
-		p.workIn("xa-h", "submit", "sign")
-	}
-	p.expect(p.get("dung", "/city?period=2026"), 200, "Biểu dương", "10/10 đúng hạn")
 }
 
 func TestAFigureOpensAllItsCases(t *testing.T) {
@@ -295,10 +290,25 @@ func TestTheOverviewInABrowser(t *testing.T) {
 	b.TabTo("Full tables")
 	b.Press("Enter")
 	b.Expect("By source")
-	b.Open(serve(town, "dung") + "?lang=en")
+	city := serve(town, "dung")
+	b.Open(city + "?lang=en")
 	b.Inspect("overview-city")
+	b.Open(city + "?details")
 	b.Submit("Ward xa-c")
 	b.Expect("2 with a late step")
+
+	compared := serve(newComparedTown(t), "dung")
+	for _, lang := range []string{"vi", "en"} {
+		b.Open(compared + "?period=2026-11&lang=" + lang)
+		b.Inspect("overview-verdicts-" + lang)
+	}
+	b.Submit("Table and method")
+	b.Inspect("overview-verdicts-table")
+	b.Submit("Ward xa-d")
+	b.Click("Steps and verdicts of the units")
+	b.Click("Bottlenecks")
+	b.Expect("24 / 30", "cases over the limit")
+	b.Inspect("overview-units")
 }
 
 func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {

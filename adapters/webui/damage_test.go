@@ -25,3 +25,19 @@ func TestEveryListNamesADamagedCaseOnce(t *testing.T) {
 	// The only match is not opened at once, because the damaged case may be the one that was meant.
 	p.expect(p.get("an", "/cases?q=Tran"), http.StatusOK, sound, "Chưa đầy đủ: dữ liệu của ")
 }
+
+func TestPagesGiveDamageAsTheReason(t *testing.T) {
+	p := newFixtureWithCity(t)
+	broken := p.fileCase("Trần Thị Nở")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 3, 0)))
+	p.check(p.RunOnce(t.Context()))
+	p.store.lost = p.id(broken)
+
+	late := p.get(cityAuditor, "/cases")
+	p.expect(late, http.StatusOK, "dữ liệu của "+broken+" bị hỏng")
+	p.expectNone(late, "vừa thay đổi")
+
+	page := p.get("an", "/cases/"+broken)
+	p.expect(page, http.StatusInternalServerError, "Dữ liệu của hồ sơ "+broken+" bị hỏng.", "Hãy báo cho quản trị viên.")
+	p.expectNone(page, "thử lại")
+}

@@ -421,8 +421,8 @@ func (req *request) officerWorkload(unit *view.Unit, officer string) (colleague,
 			continue
 		}
 		member.Cases++
-		member.Overdue += btoi(c.IsHolderLate() && c.ResultOverdue)
-		member.StepLate += btoi(c.IsHolderLate() && c.IsStepLate())
+		member.Overdue += btoi(c.ResultOverdue)
+		member.StepLate += btoi(c.IsStepLate())
 	}
 	return member, nil
 }

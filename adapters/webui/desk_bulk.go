@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -206,8 +207,9 @@ func (req *request) recordBulk(selection []selectedCase) error {
 			if err == nil {
 				continue
 			}
-			// A refusal concerns one case. Any other failure ends the request, and what was recorded stays recorded.
-			if !isRefusal(err) {
+			// A refusal concerns one case, and so does its damage. Any other failure ends the request, and what was
+			// recorded stays recorded.
+			if !isRefusal(err) && !errs.IsDamagedCase(err) {
 				return err
 			}
 

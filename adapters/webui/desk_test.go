@@ -89,7 +89,7 @@ func TestUrgentWorkComesFirstWhoeverClaimedIt(t *testing.T) {
 	for _, address := range []string{"/", "/cases?q=hoa"} {
 		page := act.get("an", address)
 		act.expectRows(page, overdue, unclaimed, stepLate, claimed)
-		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 2 ngày`, "quay lại với tôi", "Chậm từ Lãnh đạo")
+		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 2 ngày`, "quay lại với tôi")
 	}
 	act.expect(act.get("an", "/"), http.StatusOK, "4 việc đang chờ", ">2 quá hạn<", ">1 chậm bước<", "Bị trả lại 1 lần")
 }

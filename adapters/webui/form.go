@@ -96,6 +96,7 @@ func (f *moveForm) Extras() []formField {
 type formField struct {
 	Name, Title string
 	Hint        string
+	Advice      string // follows the title, and says what to enter
 	Input       string // text, long, number, date, instant, file, one, many, or signed for a reason that is only shown
 	Unit        string // of a number, or ""
 	Optional    bool
@@ -235,7 +236,7 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 
 		switch kind := option.Fields[i].Kind; {
 		case kind == casefile.OfficerField && isProcedureMove:
-			req.offerNoOfficer(&field)
+			field.offerDefault(req.say("Nobody in particular: whoever had it last, or else the unit"))
 		case kind == casefile.ReasonField && form.Reason != "":
 			field.presetReason(form.Reason, form.IsSigned)
 		case kind == casefile.LacksField && takesExtraDocuments:
@@ -253,6 +254,10 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 			}
 		}
 		form.Fields = append(form.Fields, field)
+	}
+
+	if isRuling(option) {
+		req.completeRulingForm(form)
 	}
 }
 
@@ -276,9 +281,10 @@ func (f *formField) presetReason(reason string, isSigned bool) {
 	}
 }
 
-// offerNoOfficer adds the default to a move's choice of the next officer, because a radio button cannot be cleared.
-func (req *request) offerNoOfficer(f *formField) {
-	none := view.Choice{Title: req.say("Nobody in particular: whoever had it last, or else the unit")}
+// offerDefault adds the choice that leaves an optional field empty, because a radio button cannot be cleared.
+func (f *formField) offerDefault(title string) {
+	none := view.Choice{Title: title}
+	f.Input = "one"
 	f.Choices = append([]view.Choice{none}, f.Choices...)
 	if f.Given == nil {
 		f.Given = []string{none.Value}

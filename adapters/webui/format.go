@@ -2,7 +2,6 @@ package webui
 
 import (
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -28,8 +27,6 @@ func compareTitles(a, b string) int { return strings.Compare(i18n.Fold(a), i18n.
 func dayLabel(d calendar.Date, lang i18n.Lang) string {
 	return i18n.ShortWeekday(d.Weekday()).In(lang) + " " + view.ShortDate(d).In(lang)
 }
-
-func micros(n int64) time.Duration { return time.Duration(n) * time.Microsecond }
 
 func btoi(b bool) int {
 	if b {

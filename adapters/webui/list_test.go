@@ -14,8 +14,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/xuri/excelize/v2"
-
 	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/engine"
@@ -167,17 +165,6 @@ func TestAListedCaseSaysWhyItIsNotCounted(t *testing.T) {
 	list := "Mã hồ sơ;Phòng ban;Trạng thái;Ngày hẹn trả;Ngày kết thúc\nH9.1-261110-0001;Công an;Đã trả kết quả;09/11/2026;10/11/2026\n"
 	act.expect(act.drop("khoa", "ds.csv", list), http.StatusOK, "Đã đọc 1 danh sách")
 	act.expect(act.get("chi", "/cases/H9.1-261110-0001"), http.StatusOK, "<b>Đã trả kết quả</b>", "vì ngày hẹn trả trước cả ngày tiếp nhận")
-}
-
-func TestTheUnitsOfTheWorkbookAddUp(t *testing.T) {
-	act, _ := newAdministered(t)
-	act.drop("khoa", "ds.csv", "Mã hồ sơ;Trạng thái;Ngày hẹn trả;Ngày kết thúc\nH9.1-261110-0001;Đã trả kết quả;12/11/2026;11/11/2026\n")
-	book, err := excelize.OpenReader(act.get("chi", "/city/excel").Body)
-	act.check(err)
-	defer book.Close()
-	if rows, err := book.GetRows("Theo đơn vị"); err != nil || len(rows) != 2 || !strings.HasPrefix(rows[1][0], "Không tính cho đơn vị nào") || rows[1][1] != "1" {
-		t.Errorf("the sheet has %q: %v", rows, err)
-	}
 }
 
 func TestWhoEntersOutsideAnswersIsOfferedWithTheirOwnUnit(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
@@ -250,6 +251,10 @@ func (req *request) describeError(err error) (status int, message string) {
 
 	req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 	message = req.say("The server failed, and nothing was recorded. Please try again.")
+	if errs.IsDamagedCase(err) {
+		message = req.explain(err) + " " +
+			req.say("The case cannot be shown or processed until it is restored from a backup. Tell an administrator.")
+	}
 	if id := web.RequestOf(req.ctx()).ID; id != "" {
 		message += req.say(" Reference for the administrator: %s.", id)
 	}

@@ -428,22 +428,6 @@ func TestFindingsAreAnsweredOnTheCase(t *testing.T) {
 	p.expect(page, 200, "Nguyễn Văn An: <q>Máy quét hỏng <hai ngày></q>")
 }
 
-// Every page that shows a late case with its new holder says where it became late.
-func TestPagesPutLatenessWhereItArose(t *testing.T) {
-	p := newFixture(t)
-	number := p.fileCase("Trần Thị Nở")
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: engine.Assign, Actor: "an", Officer: "binh"})
-	p.check(err)
-	p.check(p.RunOnce(t.Context()))
-	for _, path := range [][2]string{{"binh", "/"}, {"an", "/cases/" + number}, {"an", "/cases"}, {"an", "/city"}} {
-		p.expect(p.get(path[0], path[1]), 200, "Chậm từ trước, tại Một cửa")
-	}
-	if page := p.get("an", "/?tab=unit"); !strings.Contains(strings.Join(strings.Fields(page.text), ""), "<td>1</td><td>0</td><td>0</td>") {
-		t.Errorf("the head counts it against the new holder:\n%s", page.text)
-	}
-}
-
 // A move that hands over the result does not name it twice.
 func TestLedgerNamesTheResultOnce(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "sign: {title: Ký | Sign,", "sign: {title: Trả kết quả | Hand over, issues: result,", 1))

@@ -119,7 +119,8 @@ type naiveCase struct {
 	runs      map[[2]any]casefile.Timer // the last state of each run of a clock, by name and number
 	steps     []casefile.Timer          // the visits in which an office worked, as they were last
 	corrected time.Time                 // the due that a correction has postponed, or zero
-	wasVacant bool                      // a limit ran out in a step whose post had been vacant
+
+	hasWorkOnLeave bool // an officer made an entry while on leave
 }
 
 func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
@@ -130,13 +131,12 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 			visit.Pauses, visit.Stopped = slices.Clone(visit.Pauses), e.EffectiveAt()
 			c.steps = append(c.steps, visit)
 		}
-		if e.Kind == casefile.Expired && e.Deadline.Class == casefile.Overdue {
+		check(t, casefile.Apply(&c.Case, &e))
+		if e.ByOfficer() {
 			rosters, err := signin.ReadOfficers(t.Context(), eng, c.District)
 			check(t, err)
-			vacancies := rosters[c.District].Timeline.Vacancies(c.Holder.Unit, c.Holder.Role, c.Visit.Started, e.At)
-			c.wasVacant = c.wasVacant || len(vacancies) > 0
+			c.hasWorkOnLeave = c.hasWorkOnLeave || !rosters[c.District].Timeline.At(e.At).AwayUntil(e.Actor, e.At).IsZero()
 		}
-		check(t, casefile.Apply(&c.Case, &e))
 		for _, k := range c.Clocks {
 			k.Pauses = slices.Clone(k.Pauses)
 			c.runs[[2]any{k.Name, k.Run}] = k
@@ -190,8 +190,8 @@ func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
 		return !c.Ended() && isLate(c.Visit) || len(c.Clocks) == 0 && slices.ContainsFunc(c.steps, isLate)
 	case view.CheckCorrection:
 		return endsAfter(c.corrected)
-	case view.CheckVacancy:
-		return c.wasVacant
+	case view.CheckLeave:
+		return c.hasWorkOnLeave
 	case view.CheckRefiling:
 		return endsAfter(c.Predecessor.Due)
 	}

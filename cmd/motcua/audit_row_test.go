@@ -14,9 +14,10 @@ import (
 var unchecked = map[string]string{
 	"cases":            "sweep_at",
 	"reader":           "district_id reader position",
-	"summary":          "edition again_at asked",
-	"tally":            "procedure month unit", // not every grouping reads them
-	"copy":             "one at audit",         // it has a row in a copy only
+	"summary":          "edition again_at asked counted_at", // an instant nearby gives the same figures
+	"tally":            "procedure month unit",              // not every grouping reads them
+	"revision":         "number",                            // it only tells a node when to read totals again
+	"copy":             "one at audit",                      // it has a row in a copy only
 	"item":             "district_id district kind name value",
 	"district":         "fence lease_owner lease_until epoch_at",
 	"clock":            "one", // its schema allows one value
@@ -77,6 +78,7 @@ func TestAuditFindsAnyAlteredRow(t *testing.T) {
 	}
 	d, _ := newBusyDesk(t)
 	d.query("delete from tally where cases = 0 returning cases") // nothing reads them
+	d.query("delete from total where count = 0 and excess = 0 returning count")
 	checked := 0
 	for _, table := range d.query("select name from sqlite_schema where type = 'table' order by name") {
 		var rows int
@@ -179,7 +181,7 @@ func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
 	d, _ := newBusyDesk(t)
 	b, err := os.ReadFile(d.db)
 	must(t, err)
-	fails := func(name string, spoil func(path string) error) {
+	auditSpoiled := func(name string, spoil func(path string) error) (status int, out, errs string) {
 		t.Helper()
 		other := &desk{t: t, db: filepath.Join(t.TempDir(), "spoiled.db")}
 		err := os.WriteFile(other.db, b, 0o600)
@@ -189,7 +191,11 @@ func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if status, out, errs := other.run("audit", "replay", "--json"); status != 3 || errs == "" || out != "" {
+		return other.run("audit", "replay", "--json")
+	}
+	fails := func(name string, spoil func(path string) error) {
+		t.Helper()
+		if status, out, errs := auditSpoiled(name, spoil); status != 3 || errs == "" || out != "" {
 			t.Errorf("%s: exit %d, %s%s", name, status, out, errs)
 		}
 	}
@@ -197,7 +203,7 @@ func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
 		"drop table journal", "drop table cases", "drop table register", "drop table district", "drop table private", "drop table definition",
 		"alter table journal rename column bytes to bites", "alter table district rename column register_size to x", "drop index private_handle; drop index private_found; alter table private drop column value",
 	} {
-		fails(change, func(path string) error {
+		status, out, errs := auditSpoiled(change, func(path string) error {
 			db, err := sql.Open("sqlite", path)
 			if err == nil {
 				_, err = db.Exec(change)
@@ -207,6 +213,9 @@ func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
 			}
 			return err
 		})
+		if status != 1 || !strings.Contains(out, `"check": "storage"`) {
+			t.Errorf("%s: exit %d, %s%s", change, status, out, errs)
+		}
 	}
 	fails("garbage", func(path string) error { return os.WriteFile(path, []byte(strings.Repeat("garbage ", 1000)), 0o600) })
 	fails("garbage after the first page", func(path string) error {

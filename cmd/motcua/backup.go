@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/backup"
 )
@@ -61,6 +62,10 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 	doc, err := s.app.Backup(ctx, s.engine, file, options)
 	if err != nil {
 		return err
+	}
+
+	if s.app.JSON { // only the text of the result names the damaged cases
+		fmt.Fprint(s.app.Err, render.Text(doc.Damaged, s.app.Lang))
 	}
 
 	// A copy for audit has no attachments or secrets. It thus gets neither this warning nor the advice to move.

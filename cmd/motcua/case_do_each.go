@@ -22,7 +22,11 @@ func (f *commandFlags) doEach(ctx context.Context, sess *session, args []string)
 	if err := f.completeForEach(ctx, sess, typed); err != nil {
 		return err
 	}
+	return f.sendEach(ctx, sess, typed)
+}
 
+// sendEach sends the complete command to several cases, and prints the result for each.
+func (f *commandFlags) sendEach(ctx context.Context, sess *session, typed []string) error {
 	bar := sess.app.Progress(int64(len(typed)), sess.app.Say("recording cases"))
 	batch := engine.Batch{Command: f.Command, Progress: bar.Set}
 	for _, ref := range typed {
@@ -75,10 +79,11 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 	// Note these first, because complete confines the session to the district of the first case.
 	everywhere := sess.Client
 	isDistrictTyped := f.district != ""
-	first := typed[0]
-	if err := f.complete(ctx, sess, first); err != nil {
+	firstAt, err := f.completeForFirstSound(ctx, sess, typed)
+	if err != nil {
 		return err
 	}
+	first := typed[firstAt]
 
 	district, err := sess.District(ctx)
 	if err != nil {
@@ -91,8 +96,11 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 	}
 
 	scope := engine.Scope{Actor: f.Actor}
-	for _, ref := range typed[1:] {
+	for _, ref := range typed[firstAt+1:] {
 		id, err := sess.Resolve(ctx, errs.NounCase, scope, ref)
+		if errs.IsDamagedCase(err) { // the batch refuses that case alone
+			continue
+		}
 		// Without --district, the user did not choose this district. If the case is in another one, say so instead of
 		// "not found".
 		if errors.Is(err, engine.ErrNotFound) && !isDistrictTyped {
@@ -118,6 +126,19 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 		}
 	}
 	return nil
+}
+
+// completeForFirstSound is complete for the first of some cases that is not damaged, whose index it returns. A damaged
+// case cannot say which move a name means.
+func (f *commandFlags) completeForFirstSound(ctx context.Context, sess *session, typed []string) (int, error) {
+	flags, client := *f, sess.Client
+	for i := 0; ; i++ {
+		err := f.complete(ctx, sess, typed[i])
+		if isLast := i == len(typed)-1; isLast || !errs.IsDamagedCase(err) {
+			return i, err
+		}
+		*f, sess.Client = flags, client // complete has changed both
+	}
 }
 
 // flagForOneCase returns a flag that was given although several cases cannot share it, or "".
@@ -206,6 +227,8 @@ func errorCode(err error) casefile.Code {
 		return "denied"
 	case errors.Is(err, engine.ErrNotFound):
 		return "not_found"
+	case errors.Is(err, engine.ErrCorrupt):
+		return "corrupt"
 	}
 	return "invalid"
 }
@@ -234,6 +257,9 @@ func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result eng
 			answer.detail += holder.OfficerLabel() + ", "
 		}
 		answer.detail += holder.UnitTitle
+	}
+	for _, effect := range after.Effects {
+		answer.detail += "; " + effect.Title + ": " + effect.Text
 	}
 	if after.Warning != nil {
 		answer.detail += ". " + *after.Warning

@@ -25,6 +25,7 @@ func caseListCmd(app *app) *cobra.Command {
 		Example: `  motcua case list --overdue
   motcua case list --mine --as nga
   motcua case list --search "nguyen van a"
+  motcua case list --excess-in 2026-11 --charged ho-tich
   motcua case list --open --unit ho-tich --order due --limit 20
   motcua case list --sample 20 --seed ` + app.Say("\"lottery 03/12: 48213\"") + ` --seal seal.txt`,
 		Args: cobra.NoArgs,
@@ -165,10 +166,13 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 	flags.Add(&f.Circulating, "--circulating", "Show only open cases that are in a loop")
 
 	flags.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
-	flags.Add(&f.SettledBy, "--settled-by UNIT", "With --settled, show only the results that count for the unit with this id")
 	flags.Add(&f.OnTime, "--on-time", "With --settled, show only cases settled on time")
 	flags.Add(&f.Late, "--late", "With --settled, show only cases settled late")
 	flags.Add(&f.External, "--external", "Show only external cases")
+
+	flags.Add((*string)(&f.ExcessIn), "--excess-in PERIOD", "Show only the cases behind the excess time of this period in the overview")
+	flags.Add(&f.Charged, "--charged UNIT", "With --excess-in, show only cases with excess that is charged to this unit or its officers")
+	flags.Add(&f.Step, "--step STEP", "With --excess-in, show only cases with excess in this step")
 
 	flags.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")
 	flags.Add(&f.dates.DueUntil, "--due-to TIME", "Show only cases due at or before this date or time")

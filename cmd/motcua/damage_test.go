@@ -1,6 +1,7 @@
 package main
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -23,5 +24,45 @@ func TestADamagedCaseIsNamedOnceAndByItsNumber(t *testing.T) {
 	status, out, errs := d.run("case", "do", sound, "claim", "--as", "em", "--at", "2026-11-17T09:10")
 	if status != 0 || strings.Contains(out+errs, broken) {
 		t.Errorf("a move of another case: exit %d\n%s%s", status, out, errs)
+	}
+}
+
+func TestCommandsSayWhichCaseIsDamaged(t *testing.T) {
+	d := newDesk(t)
+	broken := d.copy()
+	number := d.get("case", "show", broken)["number"].(string)
+	sound := d.copy()
+	d.query("update journal set hash = zeroblob(32) where position = 1")
+
+	status, _, errs := d.run("case", "show", number)
+	isNamed := strings.Contains(errs, "the data of case "+number+" is damaged")
+	if status != 3 || !isNamed || strings.Contains(errs, broken) || !strings.Contains(errs, "motcua audit replay") {
+		t.Errorf("case show: exit %d\n%s", status, errs)
+	}
+
+	file := filepath.Join(t.TempDir(), "copy.db")
+	status, out, errs := d.run("backup", file)
+	if status != 0 || strings.Contains(out, "verified") || !strings.Contains(out, "the data of "+number+" is damaged") {
+		t.Errorf("backup: exit %d\n%s%s", status, out, errs)
+	}
+	if status, _, errs = d.run("backup", file); status != 2 || !strings.Contains(errs, "was not overwritten") {
+		t.Errorf("backup over an earlier one: exit %d\n%s", status, errs)
+	}
+
+	status, out, errs = d.run("case", "do", broken, sound, "claim", "--as", "em", "--at", "2026-11-17T09:10")
+	if status != 1 || !strings.Contains(out, "is damaged") || !strings.Contains(out, "Recorded for 1 of 2 cases") {
+		t.Errorf("case do: exit %d\n%s%s", status, out, errs)
+	}
+}
+
+func TestDamageToALogNamesNoCase(t *testing.T) {
+	d := newDesk(t)
+	d.copy()
+	d.copy()
+	d.query("delete from journal where position = 1")
+
+	status, _, errs := d.run("audit", "seal")
+	if status != 3 || strings.Contains(errs, "00000000-") || !strings.Contains(errs, "motcua audit replay") {
+		t.Errorf("exit %d\n%s", status, errs)
 	}
 }

@@ -28,7 +28,7 @@ type demo struct {
 }
 
 func demoCmd(app *app) *cobra.Command {
-	demo := &demo{app: app, seed: 1, districts: 3, weeks: 6}
+	demo := &demo{app: app, seed: 1, districts: city.DemoSize(), weeks: 6}
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: app.Say("Simulate a few weeks of work in a small city"),
@@ -39,8 +39,9 @@ figures of each district follow. The same seed gives the same output. All names 
 The city runs in memory. To keep it, name a new file or an empty PostgreSQL database with --db; this
 command ignores MOTCUA_DB. The city's files then go to the attachments of that database.
 
-There are three sample districts. Further districts are copies of them. If you ask for fewer, the
-remaining samples only answer requests from the others.`),
+There are three sample wards and five small communes, which motcua report overview compares. Further
+districts are copies of the wards. If you ask for fewer than three, the remaining wards only answer
+requests from the others.`),
 		Example: "  motcua demo\n  motcua demo --seed 7 --db city.db\n  motcua demo --seed 7 --db postgres://motcua@localhost/city",
 		Args:    cobra.NoArgs,
 		RunE:    cli.Interruptible(demo.run),
@@ -70,7 +71,7 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 	}
 	defer st.Close()
 
-	files, err := city.SampleDistricts(d.districts)
+	files, err := city.DemoDistricts(d.districts)
 	if err != nil {
 		return err
 	}

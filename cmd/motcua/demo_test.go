@@ -74,7 +74,7 @@ func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
 	if !strings.HasPrefix(out, "Trần Thị Mai’s application was sent back 3 times and is overdue.\n") || strings.Count(out, "\n") > 30 {
 		t.Errorf("want the story first, and at most 30 lines:\n%s%s", out, errs)
 	}
-	for _, want := range []string{"Who holds it now: Trần Văn Sang", "Where the time was lost: Leaders of the Committee"} {
+	for _, want := range []string{"Who holds it now: Trần Văn Sang", "Where the time was lost: Lê Mạnh Cường (Leaders of the Committee)"} {
 		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 			t.Errorf("nothing says %q:\n%s", want, out)
 		}
@@ -172,7 +172,7 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 }
 
 func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
-	files, err := city.SampleDistricts(5)
+	files, err := city.DemoDistricts(10)
 	must(t, err)
 	var names []string
 	for _, f := range files {
@@ -181,10 +181,12 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 			t.Errorf("%s is called otherwise inside", f.Name)
 		}
 	}
-	if got := strings.Join(names, " "); got != "phuong-hoan-kiem.yaml phuong-xuan-huong.yaml xa-dong-anh.yaml phuong-hoan-kiem-2.yaml phuong-xuan-huong-2.yaml thanh-pho.yaml" {
+	const want = "phuong-hoan-kiem.yaml phuong-xuan-huong.yaml xa-dong-anh.yaml phuong-hoan-kiem-2.yaml phuong-xuan-huong-2.yaml thanh-pho.yaml " +
+		"xa-song-xanh.yaml xa-doi-che.yaml xa-ben-do.yaml xa-dong-lua.yaml xa-nui-may.yaml"
+	if got := strings.Join(names, " "); got != want {
 		t.Errorf("districts: %s", got)
 	}
-	_, out, _ := run("", "demo", "--districts", "4", "--weeks", "1")
+	_, out, _ := run("", "demo", "--districts", "9", "--weeks", "1")
 	if !strings.Contains(out, "  Phường Hoàn Kiếm 2 ") {
 		t.Errorf("no cases in the last district:\n%s", out)
 	}

@@ -27,16 +27,16 @@ type reportFindings struct {
 }
 
 func reportFindingsCmd(app *app) *cobra.Command {
-	findings := &reportFindings{ReportQuery: report.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
+	findings := &reportFindings{ReportQuery: report.ReportQuery{Top: 3}, format: "text"}
 	cmd := &cobra.Command{
 		Use:   "findings",
-		Short: app.Say("Report loops, stalled and overdue cases, good work and on-time rates"),
+		Short: app.Say("Report loops, stalled and overdue cases, and on-time rates"),
 		Long: app.Say(`Report the findings of each district, such as cases that loop between units or stall. Each finding shows
 the unit, the start, the working time lost and the journal entries that prove it. A finding calls for
 an explanation; it does not prove misconduct.
 
-The report also shows good work, the outcomes of cases, on-time rates with their denominators, and what
-the journals cannot measure. The dates of --from and --to are inclusive.`),
+The report also shows each unit's steps and its time beyond their limits, the outcomes of cases, and
+on-time rates with their denominators. The dates of --from and --to are inclusive.`),
 		Example: "  motcua report findings --db city.db\n" +
 			"  motcua report findings --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv\n" +
 			"  motcua report findings --not-mine kinh-te",
@@ -66,9 +66,8 @@ the journals cannot measure. The dates of --from and --to are inclusive.`),
 	flags.Add(&findings.indicators, "--indicators NAME|FILE", "Use this indicator framework instead of the district's own")
 	flags.Choice(&findings.format, "--format text|csv|json", "Write the report in this format")
 	flags.Choice(&findings.failOn, "--fail-on serious|warning|note", "Exit with status 1 if a finding is at least this severe")
-	flags.Range(&findings.MinCases, 1, cli.Unlimited, "--min-cases N", "Rank only units with at least N cases")
 	flags.Range(&findings.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
-	flags.Add(&findings.All, "--all", "Show every finding in the text output, even those awaiting the unit's answer")
+	flags.Add(&findings.All, "--all", "Also show the findings that await the unit's answer, and the types of conduct")
 
 	flags.Add(&findings.Owner, "--not-mine UNIT|OFFICER", "Show for each case how long this unit or officer held it, and how long others did")
 	flags.Add(&findings.Network, "--network", "Show how cases move between units")

@@ -14,10 +14,12 @@ func reportOfficerCmd(app *app) *cobra.Command {
 		Use:   "officer",
 		Short: app.Say("Show an officer's work log for a month"),
 		Long: app.Say(`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
-received and the steps that they completed, with the dates on which each arrived, was due and was done.
+received and the steps that they held or ended, whether or not they finished them. A step belongs to the
+month in which they ended it or, if they did not, last held it.
 
-Steps that were already late on arrival, or that fell due during leave and were late only because of it, are marked.
-Notes, claims and forwards do not count as work.`),
+The excess is the time that the officer held a case, in one visit, beyond all the time allowed for the step.
+Leave and time that a head has ruled on do not count. To show the workload, the officer's number of steps
+is printed beside the median of everybody who had a role in their unit.`),
 		Example: "  motcua report officer --as dung --period 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {

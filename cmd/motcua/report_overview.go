@@ -15,15 +15,16 @@ func reportOverviewCmd(app *app) *cobra.Command {
 	format := "text"
 	cmd := &cobra.Command{
 		Use:   "overview",
-		Short: app.Say("Show the results of a period by unit or district"),
-		Long: app.Say(`Show the results of a month, quarter or year, as on the overview page: by unit for one district, and by
-district for several. A late result counts against the unit where the delay arose. Any other result
-counts for the unit that worked on the case longest. The figures include external cases, unless there
-are more than four districts.
+		Short: app.Say("Compare districts and units, and show where a period lost its time"),
+		Long: app.Say(`Show the results of a month, quarter or year, as on the overview page. Each district and unit gets a
+verdict, which compares its lateness with what its own mix of work would lead one to expect. The report
+also shows the slowest steps, and who is charged with the time beyond the limits. A case counts in the
+period in which it first missed a due date, or else in the period in which it ended. The results include
+external cases, unless there are more than four districts.
 
 The Excel workbook of one district also contains the periodic report by sector and procedure, and a
-row for each case. To see the cases behind a figure, run motcua case list with --settled, --overdue
-or --circulating.`),
+row for each case. To see the cases behind a figure, run motcua case list with --excess-in, --settled,
+--overdue or --circulating.`),
 		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {

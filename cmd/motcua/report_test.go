@@ -46,19 +46,6 @@ func testReport(t *testing.T, db string) {
 	if cases != len(listed.Cases) || findings == 0 {
 		t.Errorf("%d cases and %d findings, %d cases are listed", cases, findings, len(listed.Cases))
 	}
-	var later report.Report
-	must(t, json.Unmarshal([]byte(runReport(t, db, "--json", "--from", "2026-12-08")), &later))
-	for _, u := range later.Districts[1].Units {
-		var own report.Report
-		must(t, json.Unmarshal([]byte(runReport(t, db, "--json", "--district", later.Districts[1].District, "--not-mine", u.Unit, "--from", "2026-12-08")), &own))
-		worked := 0.0
-		for _, c := range own.Districts[0].Accounts {
-			worked += c.Worked
-		}
-		if n := len(own.Districts[0].Accounts); worked != u.Worked || n != u.Cases {
-			t.Errorf("%s worked %v seconds on %d cases, %v on %d by its own account", u.Unit, u.Worked, u.Cases, worked, n)
-		}
-	}
 	rows, err := csv.NewReader(strings.NewReader(runReport(t, db, "--format", "csv"))).ReadAll()
 	must(t, err)
 	records := map[string]int{}

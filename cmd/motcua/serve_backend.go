@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // openBackend opens the engine to serve, and returns a function that closes it. The sample city of --demo is in memory
@@ -211,9 +212,9 @@ func (s *serve) markAttachments(ctx context.Context, eng *engine.Engine) error {
 func (a *app) newBackend(eng *engine.Engine, st store.Store) server.Backend {
 	return server.Backend{
 		Engine: eng, Database: a.DB, Docs: documentation(),
-		Backup: func(ctx context.Context, file string, options backup.Options) error {
-			_, err := a.Backup(ctx, eng, file, options)
-			return err
+		Backup: func(ctx context.Context, file string, options backup.Options) (view.Damaged, error) {
+			doc, err := a.Backup(ctx, eng, file, options)
+			return doc.Damaged, err
 		},
 		NewExport: func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error) {
 			return newExport(ctx, eng, st, lang, district)

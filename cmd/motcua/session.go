@@ -276,7 +276,7 @@ func (s *session) warnUnsettled(err error) {
 	// The error for damaged data names cases by their ids, which tell a clerk nothing. An audit names them by number.
 	cause := err.Error()
 	if errors.Is(err, engine.ErrCorrupt) {
-		cause = s.app.Say("some stored data is damaged; run «motcua audit» to find it")
+		cause = s.app.Say("some stored data is damaged; run «motcua audit replay» to find it")
 	}
 	fmt.Fprintf(s.app.Err, "motcua: %s: %s\n", s.app.Say("some work that is due could not be done"), cause)
 }

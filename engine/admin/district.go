@@ -274,7 +274,7 @@ func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on ca
 	}
 	if on != 0 {
 		doc.On = &on
-		doc.Zone, _ = c.Node.Districts.Zone(ctx, loaded.District) // a district that does not exist yet has none
+		doc.Zone, _ = c.Zone(ctx, loaded.District) // a district that does not exist yet has none
 	}
 
 	for _, change := range loaded.Changes {

@@ -248,8 +248,8 @@ func TestAWaitForARequestIsChargedToTheOfficeThatWasAsked(t *testing.T) {
 	_, roads := askOpinions(c, parent)
 	nextTuesday := Monday.AddDate(0, 0, 8)
 	Must(t, c.Advance(t.Context(), nextTuesday))
-	if x := c.CaseOf("ward", parent).Inherited; x == nil || x.Unit != "streets" {
-		t.Errorf("the lateness of the permit comes from %+v", x)
+	if shares := c.CaseOf("ward", parent).Account.Shares; len(shares) != 1 || Deref(shares[0].Party.Unit) != "streets" {
+		t.Errorf("the lateness of the permit comes from %+v", shares)
 	}
 	c.MustDo(parent, "withdraw", "an", nextTuesday) // which recalls the request
 	Must(t, c.RunOnce(t.Context()))

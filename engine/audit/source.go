@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -272,6 +273,13 @@ func (s *storeSource) CheckDistrict(district string) error {
 	return storecopy.CheckDistrict(s.ctx, s.store, district)
 }
 
+func (s *storeSource) CheckStorage() error {
+	if c, ok := s.store.(store.Checker); ok {
+		return c.CheckStorage(s.ctx)
+	}
+	return nil
+}
+
 // Check runs the store's own integrity check, if the store has one and nobody writes to it.
 func (s *storeSource) Check() error {
 	if c, ok := s.store.(store.Checker); ok && s.live == nil {
@@ -279,3 +287,5 @@ func (s *storeSource) Check() error {
 	}
 	return nil
 }
+
+func (s *storeSource) Link(h *history.History) error { return s.node.Cases.Link(s.ctx, h) }

@@ -14,14 +14,18 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-type (
-	// Options selects what [Write] and [Restore] copy. The zero value copies the whole store, without attachments.
-	Options = store.BackupOptions
-	// Result describes a finished copy.
-	Result = store.BackupResult
-)
+// Options selects what [Write] and [Restore] copy. The zero value copies the whole store, without attachments.
+type Options = store.BackupOptions
+
+// Result describes a finished copy.
+type Result struct {
+	store.BackupResult
+	// Damaged has the cases that [Write] has copied although an entry of theirs does not match its hash.
+	Damaged view.Damaged
+}
 
 // Write copies the engine's store into to, which must be empty and may be of any kind. The copy has the journals,
 // registers and procedures and, unless opts.ForAudit is set, the personal values, accounts and secrets. It shows one
@@ -31,6 +35,9 @@ type (
 // continues from there. The copy can therefore replace a lost store, or be passed to [Restore]. A copy of an audit copy
 // is an audit copy too. An interrupted copy is useless; sqlite.WriteAtomically writes a file that is either complete or
 // absent.
+//
+// An altered entry is copied as it is, and its case is named in Result.Damaged. An entry that is lost or cannot be
+// decoded fails the copy with [engine.ErrCorrupt]. Either way, the engine's background work raises the alert "damage".
 //
 // opts.Leave transfers a district to another database. The district is read-only in the copy until the copy is
 // restored. It becomes read-only in the engine's store before the copying begins, and stays so if the copying fails. In
@@ -75,13 +82,24 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		}
 	}
 
-	result, err := storecopy.Backup(ctx, host.Node, to, logs, opts)
+	var result Result
+	result.BackupResult, err = storecopy.Backup(ctx, host.Node, to, logs, opts)
+	if errors.Is(err, store.ErrCorrupt) {
+		// The copy stops where the damage shows, which may be in another case. This search is only for the alert.
+		_, _ = storecopy.NoteDamaged(ctx, host.Node, host.Store, logs)
+	}
+	if err != nil {
+		return result, copyError(err)
+	}
+
+	// The copy is searched, which spares the database in use a second reading.
+	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, to, logs)
 	return result, copyError(err)
 }
 
 // Verify reads the backup in s, and returns [engine.ErrCorrupt] if it differs from what [Write] reported as written.
 func Verify(ctx context.Context, s store.Store, written Result) error {
-	return copyError(storecopy.Verify(ctx, s, written))
+	return copyError(storecopy.Verify(ctx, s, written.BackupResult))
 }
 
 // IsOwn reports whether s is a full backup of the engine's database, or of some of its districts. Call it before

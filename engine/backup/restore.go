@@ -69,7 +69,7 @@ func Restore(
 		return Result{}, nil, err
 	}
 
-	result, begun, err := storecopy.Restore(ctx, host.Node, from.Node, logs, opts)
+	copied, begun, err := storecopy.Restore(ctx, host.Node, from.Node, logs, opts)
 	// copyError knows this error too, but cannot compare the two stores to tell the operator what to do next.
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		return Result{}, nil, explainOccupied(ctx, host, backup, occupied)
@@ -79,7 +79,13 @@ func Restore(
 	for _, state := range begun {
 		epochs = append(epochs, presenter.LastEpoch(state))
 	}
-	return result, epochs, copyError(err)
+	result.BackupResult = copied
+	if err != nil {
+		return result, epochs, copyError(err)
+	}
+
+	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, backup, logs)
+	return result, epochs, errmap.Wrap(err)
 }
 
 // openBackup returns an engine that only reads a backup. It begins no epoch there, and does not compare the clocks.

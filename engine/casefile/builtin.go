@@ -153,6 +153,10 @@ func init() {
 			authorise: (*decider).authoriseReview, take: (*decider).returnAnswer, form: (*decider).reviewForm,
 		},
 		{
+			event: EventRule, title: i18n.T("Rule on a period"), group: supervising, by: byLeader, needs: reason,
+			authorise: (*decider).authoriseRule, take: (*decider).rule, form: (*decider).rulingForm,
+		},
+		{
 			event: EventAdmit, title: i18n.T("Admit a reader"), group: supervising, by: []string{ByReader}, needs: reason,
 			authorise: (*decider).authoriseAdmit, take: (*decider).admit, form: (*decider).admitForm,
 		},

@@ -126,7 +126,7 @@ func joined(tb testing.TB, ended, delivered [2]time.Time, sweeps []time.Time) *w
 }
 
 // sameJoin reports where two cases differ in what the delivery of their children's ends
-// must not affect: state, dues, passed deadlines and charged time.
+// must not affect: state, dues, passed deadlines, and who had the case from when.
 func sameJoin(prompt, late *world) error {
 	if prompt.c.State != late.c.State {
 		return fmt.Errorf("prompt in %s, late in %s", prompt.c.State, late.c.State)
@@ -140,11 +140,20 @@ func sameJoin(prompt, late *world) error {
 	if x, y := unlifted(prompt.journal), unlifted(late.journal); !slices.Equal(x, y) {
 		return fmt.Errorf("prompt %q, late %q", x, y)
 	}
-	until := at("2026-03-12 15:00")
-	if x, y := ledger(prompt.journal).Shares(prompt.cal, until), ledger(late.journal).Shares(late.cal, until); !slices.Equal(x, y) {
-		return fmt.Errorf("prompt %v, late %v", x, y)
+	if x, y := arrivals(prompt.journal), arrivals(late.journal); !slices.Equal(x, y) {
+		return fmt.Errorf("prompt %q, late %q", x, y)
 	}
 	return nil
+}
+
+// arrivals describes each state that a case entered, with its holder and the time from which it counts.
+func arrivals(journal []Entry) (all []string) {
+	for i := range journal {
+		if e := &journal[i]; e.Kind.ChangesState() {
+			all = append(all, fmt.Sprint(e.To, e.Holder, e.Wait, e.EffectiveAt().UTC()))
+		}
+	}
+	return all
 }
 
 func TestADelayedDeliveryMovesNoDue(t *testing.T) {

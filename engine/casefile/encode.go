@@ -141,6 +141,22 @@ func (c *codec) entry(prev *[32]byte, entry *Entry) {
 	str(c, 52, &entry.HeldBy)
 	str(c, 53, &entry.TakenFrom)
 	c.boolean(54, &entry.IsSilence)
+
+	if (c.isReading || entry.Ruling != nil) && c.begin(55) {
+		if c.isReading {
+			entry.Ruling = new(Ruling)
+		}
+		c.ruling(entry.Ruling)
+		c.end()
+	}
+}
+
+func (c *codec) ruling(ruling *Ruling) {
+	c.instant(1, &ruling.From)
+	c.instant(2, &ruling.To)
+	str(c, 3, &ruling.HeldBy)
+	str(c, 4, &ruling.Charge)
+	num(c, 5, &ruling.Revokes)
 }
 
 // head codes the beginning of an entry, which is all that DecodeHead reads.
@@ -464,30 +480,8 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 	}
 	c.tallies(16, &pred.Stops)
 	str(c, 17, &pred.Namesake)
-	for i := 0; each(c, 18, &pred.Stints, i); i++ {
-		c.stint(&pred.Stints[i])
-		c.end()
-	}
-	str(c, 19, &pred.District)
+	str(c, 19, &pred.District) // tag 18 is retired
 	c.endOptional()
-}
-
-func (c *codec) stint(stint *Stint) {
-	c.instant(1, &stint.From)
-	c.instant(2, &stint.To)
-	c.holder(3, &stint.Holder)
-	str(c, 4, &stint.Gap)
-	str(c, 5, &stint.State)
-	c.boolean(6, &stint.IsOutside)
-	c.boolean(7, &stint.IsAsked)
-	c.holder(8, &stint.Asked)
-	officerIDs(c, 9, &stint.Askers)
-
-	c.instant(10, &stint.Started)
-	c.calendarLimit(11, &stint.Limit)
-	c.pauses(12, &stint.Pauses)
-	c.instant(13, &stint.Due)
-	c.calendarLimit(14, &stint.Published)
 }
 
 func (c *codec) handover(tag uint64, h *Handover) {

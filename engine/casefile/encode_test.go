@@ -177,19 +177,25 @@ func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
 	w := newScenario(t)
 	last := len(w.journal) - 1
 	for name, spoil := range map[string]func(e *Entry){
-		"a gap":           func(e *Entry) { e.Seq++ },
-		"a repetition":    func(e *Entry) { e.Seq-- },
-		"a step back":     func(e *Entry) { e.At = e.At.Add(-time.Hour) },
-		"an unknown kind": func(e *Entry) { e.Kind = "blessed" },
-		"a second open":   func(e *Entry) { e.Kind = Opened },
-		"no destination":  func(e *Entry) { e.To = "" },
-		"no such timer":   func(e *Entry) { e.TimerChanges[0].Timer = "nothing" },
-		"no ending":       func(e *Entry) { e.Kind, e.Correction = Reopened, &Correction{Event: EventReopen} },
-		"a resumption":    func(e *Entry) { e.Kind = Resumed },
-		"a strange child": func(e *Entry) { e.Kind = ChildEnded },
-		"a strange told":  func(e *Entry) { e.Kind, e.Child.ID = Notified, "x" },
-		"no mark":         func(e *Entry) { e.Kind = Lifted },
-		"no timer":        func(e *Entry) { e.Kind = Expired },
+		"a gap":             func(e *Entry) { e.Seq++ },
+		"a repetition":      func(e *Entry) { e.Seq-- },
+		"a step back":       func(e *Entry) { e.At = e.At.Add(-time.Hour) },
+		"an unknown kind":   func(e *Entry) { e.Kind = "blessed" },
+		"a second open":     func(e *Entry) { e.Kind = Opened },
+		"no destination":    func(e *Entry) { e.To = "" },
+		"no such timer":     func(e *Entry) { e.TimerChanges[0].Timer = "nothing" },
+		"no ending":         func(e *Entry) { e.Kind, e.Correction = Reopened, &Correction{Event: EventReopen} },
+		"a resumption":      func(e *Entry) { e.Kind = Resumed },
+		"a strange child":   func(e *Entry) { e.Kind = ChildEnded },
+		"a strange told":    func(e *Entry) { e.Kind, e.Child.ID = Notified, "x" },
+		"no ruling":         func(e *Entry) { e.Kind = Ruled },
+		"a move's ruling":   func(e *Entry) { e.Ruling = &Ruling{Revokes: 1} },
+		"an empty period":   func(e *Entry) { e.Kind, e.Ruling = Ruled, &Ruling{From: e.At, To: e.At} },
+		"a future period":   func(e *Entry) { e.Kind, e.Ruling = Ruled, &Ruling{From: e.At, To: e.At.Add(time.Hour)} },
+		"revoking itself":   func(e *Entry) { e.Kind, e.Ruling = Ruled, &Ruling{Revokes: e.Seq} },
+		"revoking and more": func(e *Entry) { e.Kind, e.Ruling = Ruled, &Ruling{Revokes: 1, Charge: "desk"} },
+		"no mark":           func(e *Entry) { e.Kind = Lifted },
+		"no timer":          func(e *Entry) { e.Kind = Expired },
 	} {
 		c := new(Case)
 		for i := range w.journal[:last] {

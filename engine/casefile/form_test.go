@@ -170,11 +170,34 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 			cmd.Stated, _ = time.Parse(time.RFC3339Nano, f.Min)
 			return
 		}
+		if cmd.Event == EventRule && fillInRuling(cmd, f, text, now) {
+			return
+		}
 		if text == "" {
 			text = drawText(r, f, now)
 		}
 		cmd.Inputs = append(cmd.Inputs, Input{Name: f.Name, Text: text, Commitment: committed("x")})
 	}
+}
+
+// fillInRuling gives a ruling the hour before now, and reports whether the field is one of its terms. The engine parses
+// those too. The form lists no officers, so none is named.
+func fillInRuling(cmd *Command, f *Field, choice string, now time.Time) bool {
+	if cmd.Ruling == nil {
+		cmd.Ruling = &RulingRequest{}
+	}
+
+	switch f.Name {
+	case RulingFrom:
+		cmd.Ruling.From = now.Add(-time.Hour)
+	case RulingTo:
+		cmd.Ruling.To = now
+	case RulingCharge:
+		cmd.Ruling.Charge = choice
+	default:
+		return f.Name == RulingHeldBy
+	}
+	return true
 }
 
 // drawText writes a value of a field's type.

@@ -70,31 +70,6 @@ func oneHolder(h *history) error {
 	return nil
 }
 
-// chargeAddsUp: the shares of all holders add up to the whole working time.
-func chargeAddsUp(h *history, journal []Entry, until time.Time) error {
-	var l Ledger
-	for i := range journal {
-		l.Step(&journal[i])
-	}
-	var sum time.Duration
-	for _, s := range l.Shares(h.cal, until) {
-		if s.Unit == "" || s.Work < 0 {
-			return fmt.Errorf("a share of nobody or less than nothing: %+v", s)
-		}
-		sum += s.Work
-	}
-	end := until
-	for i := range h.journal {
-		if h.journal[i].Outcome != "" {
-			end = h.journal[i].EffectiveAt()
-		}
-	}
-	if whole := h.cal.Between(h.c.Opened, end); sum != whole {
-		return fmt.Errorf("%v charged of %v", sum, whole)
-	}
-	return nil
-}
-
 // sameWithSweeps: the same steps give the same bytes with sweeps in between.
 func sameWithSweeps(tb testing.TB, h *history, sweeps []time.Time, sweep func(*world, time.Time)) error {
 	w := h.fresh()
@@ -171,7 +146,6 @@ func decidedAgain(h *history, journal []Entry) error {
 
 // checkLaws runs all laws on a drawn history.
 func (h *history) checkLaws(r *rapid.T, tb testing.TB) {
-	until := h.c.At.Add(gap(r))
 	first, last := h.steps[0].at, h.steps[len(h.steps)-1].at
 	sweeps := make([]time.Time, rapid.IntRange(0, 8).Draw(r, "sweeps"))
 	for i := range sweeps {
@@ -185,7 +159,6 @@ func (h *history) checkLaws(r *rapid.T, tb testing.TB) {
 		{"fold", foldsToState(h, Apply)},
 		{"prefix", prefixPlusRest(h, rapid.IntRange(0, len(h.journal)-1).Draw(r, "cut"), (*Case).Clone)},
 		{"holder", oneHolder(h)},
-		{"charge", chargeAddsUp(h, h.journal, until)},
 		{"sweeps", sameWithSweeps(tb, h, sweeps, func(w *world, at time.Time) { _ = w.send(tb, nil, at) })},
 		{"eyes", fourEyes(h.journal)},
 		{"again", decidedAgain(h, h.journal)},
@@ -237,9 +210,8 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 		c.fold.actions = nil
 		return c
 	}
-	headless, shortened, altered := slices.Clone(h.journal), slices.Clone(h.journal), slices.Clone(h.journal)
+	headless, altered := slices.Clone(h.journal), slices.Clone(h.journal)
 	headless[1].Holder = Holder{}
-	shortened = slices.DeleteFunc(shortened, func(e Entry) bool { return e.Kind == Opened })
 	altered[4].Deadline.Due = altered[4].Deadline.Due.Add(time.Hour)
 	lazy := func(w *world, at time.Time) { // settles at the sweep, not at its own instant
 		_ = w.send(t, nil, at)
@@ -265,7 +237,6 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 		"fold":   foldsToState(h, forgetful),
 		"prefix": prefixPlusRest(h, len(h.journal)-1, lossy),
 		"holder": oneHolder(&history{world: &headlessWorld}),
-		"charge": chargeAddsUp(h, shortened, at("2026-03-20 10:00")),
 		"sweeps": sameWithSweeps(t, h, []time.Time{at("2026-03-05 12:00")}, lazy),
 		"eyes":   fourEyes(lenient.journal),
 		"again":  decidedAgain(h, altered),
@@ -278,7 +249,6 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 		"fold":   foldsToState(h, Apply),
 		"prefix": prefixPlusRest(h, len(h.journal)-1, (*Case).Clone),
 		"holder": oneHolder(h),
-		"charge": chargeAddsUp(h, h.journal, at("2026-03-20 10:00")),
 		"sweeps": sameWithSweeps(t, h, []time.Time{at("2026-03-05 12:00")}, func(w *world, at time.Time) { _ = w.send(t, nil, at) }),
 		"eyes":   fourEyes(h.journal),
 		"again":  decidedAgain(h, h.journal),

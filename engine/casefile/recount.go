@@ -21,6 +21,9 @@ type Premises struct {
 	Calendar *calendar.Calendar
 	// Without holds the sequence numbers of corrections whose values and effects on timers are ignored.
 	Without []int64
+	// Versions are those that the case was pinned to, in order: that of its opening, and one for each migration. Unless
+	// Machine is set, each limit is chosen again by the version of its time, from the values that Without leaves.
+	Versions []*procedure.Machine
 	// Predecessor is an earlier case whose due date still applies for the first run of its clock or,
 	// if the case has no such clock, of the first one.
 	Predecessor *Predecessor
@@ -47,6 +50,9 @@ type RecountedRun struct {
 // It fails if [Apply] rejects an entry, if the calendar of a run is missing, or if that calendar cannot count a limit.
 func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
 	counter := recounter{decider: decider{m: p.Machine, c: new(Case)}, Premises: p}
+	if counter.followsVersions() {
+		counter.m = p.Versions[0]
+	}
 	if err := counter.readJournal(entries); err != nil {
 		return nil, err
 	}
@@ -65,10 +71,15 @@ func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([
 		}
 
 		end := cmp.Or(run.end, now)
+		counter.m = cmp.Or(run.version, counter.m)
 		due, err := counter.judge(run, end)
 		if err != nil {
 			return nil, err
 		}
+		if err := counter.judgeSuperseded(run); err != nil {
+			return nil, err
+		}
+
 		// A run that keeps its own due date is still late if it needed the time that it gained over the predecessor.
 		if run == continued && !run.WouldBeLate {
 			run.WouldBeLate = counter.missesEarlierDue(run, due, end)
@@ -86,6 +97,9 @@ type recounter struct {
 	runs       []*recordedRun // in the order in which they started
 	migrations []*Entry       // all those of the journal, in order
 }
+
+// followsVersions reports whether the tried version is always the one that the case was pinned to.
+func (r *recounter) followsVersions() bool { return r.Machine == nil && len(r.Versions) > 0 }
 
 // readJournal collects the runs of a journal.
 func (r *recounter) readJournal(entries []Entry) error {
@@ -106,7 +120,7 @@ func (r *recounter) readJournal(entries []Entry) error {
 
 // stateEntered returns the name that the tried version has for the state which an entry enters.
 func (r *recounter) stateEntered(e *Entry) string {
-	if r.m == nil || len(r.migrations) == 0 { // only a migration records how two versions name a state
+	if r.Machine == nil || len(r.migrations) == 0 { // only a migration records how two versions name a state
 		return e.To
 	}
 	split := r.migrationsBeforeTried()
@@ -159,8 +173,17 @@ type recordedRun struct {
 	date        procedure.Value   // of a limit that lasts until a field's date
 	clockLimits []procedure.Limit // of a visit: what each of Premises.Clocks would get if it started with it
 
+	version    *procedure.Machine // the one that gave tried, or nil
+	superseded []supersededLimit  // the tried limits that migrations have replaced
+
 	extensions []extension
 	overdues   []int64 // the entries that record it as overdue
+}
+
+// supersededLimit is a limit that a run had until a migration.
+type supersededLimit struct {
+	limit procedure.Limit
+	until time.Time
 }
 
 // extension is time that an entry added to a run.
@@ -186,6 +209,10 @@ func (r *recounter) run(t *Timer) *recordedRun {
 // step notes what an entry does to the runs, and applies it to the case.
 func (r *recounter) step(e *Entry) error {
 	e = r.withoutIgnoredEffects(e)
+	if e.Migration != nil && r.followsVersions() {
+		nth := slices.IndexFunc(r.migrations, func(migration *Entry) bool { return migration.Seq == e.Seq })
+		r.m = r.Versions[nth+1]
+	}
 	for i := range e.TimerChanges {
 		r.noteChange(e, &e.TimerChanges[i])
 	}
@@ -302,9 +329,29 @@ func (r *recounter) noteNewLimit(e *Entry, change *TimerChange, run *recordedRun
 		}
 	case TimerMigrate:
 		run.recorded = change.BaseLimit
+		if r.followsVersions() && !r.isOfFinishedTimer(*change) {
+			r.migrateRun(e, run)
+		}
 	case TimerExtend, TimerFollow:
 		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
 	}
+}
+
+// migrateRun carries a run that is under way over to r.m, which the case is migrating to. The limit that the migration
+// records was chosen by the corrected values, so using it would bring the effect of an ignored correction back.
+func (r *recounter) migrateRun(e *Entry, run *recordedRun) {
+	before := allowanceIn(run.version, run)
+	run.State = e.Migration.States.Rename(run.State)
+	run.version = r.m
+
+	// As in the migration itself, the guards are not evaluated again if the allowance stays the same.
+	after := allowanceIn(r.m, run)
+	if before != nil && after != nil && after.Equal(*before) {
+		return
+	}
+
+	run.superseded = append(run.superseded, supersededLimit{limit: run.tried, until: e.At})
+	r.choose(run, e, run.recorded)
 }
 
 // isOfFinishedTimer reports whether a change concerns a timer that has stopped or run out.
@@ -349,7 +396,8 @@ func (r *recounter) choose(run *recordedRun, e *Entry, recorded procedure.Limit)
 		return
 	}
 
-	allowance := r.triedAllowance(run)
+	run.version = r.m
+	allowance := allowanceIn(r.m, run)
 	if allowance == nil {
 		run.IsUnknown = true
 		return
@@ -367,13 +415,12 @@ func (r *recounter) choose(run *recordedRun, e *Entry, recorded procedure.Limit)
 	run.IsUnknown = tried.Until != "" && tried != recorded
 }
 
-// triedAllowance returns the allowance of a run in the tried version, or nil if that version has no such clock or
-// open state.
-func (r *recounter) triedAllowance(run *recordedRun) *procedure.Allowance {
-	if clock := r.m.Clock(run.Timer); clock != nil {
+// allowanceIn returns the allowance of a run in a version, or nil if that version has no such clock or open state.
+func allowanceIn(m *procedure.Machine, run *recordedRun) *procedure.Allowance {
+	if clock := m.Clock(run.Timer); clock != nil {
 		return &clock.Within
 	}
-	if state := r.m.State(run.State); state != nil && !state.Final() {
+	if state := m.State(run.State); state != nil && !state.Final() {
 		return &state.Within
 	}
 	return nil

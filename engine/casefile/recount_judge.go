@@ -98,6 +98,27 @@ func (r *recounter) dueWithExtensions(run *recordedRun, limit procedure.Limit) (
 	return due, nil
 }
 
+// judgeSuperseded marks a run as late if one of its earlier limits would have run out before the migration that replaced
+// it, because a migration gives no new limit to a timer that has run out. A share, or a limit that lasts until a date,
+// is not judged.
+func (r *recounter) judgeSuperseded(run *recordedRun) error {
+	for _, earlier := range run.superseded {
+		isAmount := earlier.limit.Unit != 0 && !earlier.limit.IsShare()
+		if run.isWait || !isAmount {
+			continue
+		}
+
+		due, err := r.dueWithExtensions(run, earlier.limit)
+		if err != nil {
+			return err
+		}
+		if !due.IsZero() && earlier.until.After(due) {
+			run.WouldBeLate = true
+		}
+	}
+	return nil
+}
+
 // resolveShare replaces the tried share of a step by what the tried total would have allowed when the step began.
 // The total is the only clock of a procedure with shares.
 func (r *recounter) resolveShare(step *recordedRun) error {

@@ -24,14 +24,14 @@ const (
 	CodeStale       Code = "stale"                // the case changed after the caller read it
 	CodeNoSuchMove  Code = "no_such_move"         // this state has no such event
 	CodeAutomatic   Code = "automatic"            // only the engine takes this move
-	CodeFinal       Code = "final"                // it is too late to take the last move back, or for this correction
+	CodeFinal       Code = "final"                // it is too late to take the last move back, to correct or to revoke
 	CodeNotYours    Code = "not_yours"            // the actor may not make this move
 	CodeAway        Code = "away"                 // the assignee is on leave
 	CodeSeparation  Code = "separation_of_duties" // the actor made an earlier move that bars this one
 	CodeAtMost      Code = "at_most"              // the move was made as often as allowed
 	CodeNeeds       Code = "needs"                // input is missing, ill-typed or not accepted
 	CodePastDate    Code = "past_date"            // a date must be in the future and is not
-	CodeClock       Code = "clock"                // a time limit cannot be changed in this way, or a wait has not run out
+	CodeClock       Code = "clock"                // a limit cannot be changed so, a wait is not over, or a period cannot be ruled on
 	CodeGuard       Code = "guard"                // a guard is false, or a branch refuses
 	CodeGuardError  Code = "guard_error"          // a guard cannot be evaluated
 	CodeNameTheUnit Code = "name_the_unit"        // a unit must be named, or the named one is not allowed

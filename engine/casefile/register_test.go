@@ -125,12 +125,11 @@ func (w *town) load(at time.Time) {
 	}
 }
 
-// journal is a case together with its encoded entries and its ledger.
+// journal is a case together with its encoded entries.
 type journal struct {
-	c      *casefile.Case
-	bytes  []byte
-	ledger casefile.Ledger
-	buf    casefile.Decision
+	c     *casefile.Case
+	bytes []byte
+	buf   casefile.Decision
 }
 
 func (j *journal) send(w *town, m *procedure.Machine, cmd *casefile.Command, now time.Time) {
@@ -141,7 +140,6 @@ func (j *journal) send(w *town, m *procedure.Machine, cmd *casefile.Command, now
 	for i := range j.buf.Entries {
 		e := &j.buf.Entries[i]
 		j.bytes = casefile.EncodeEntry(j.bytes, [32]byte{}, e)
-		j.ledger.Step(e)
 		if err := casefile.Apply(j.c, e); err != nil {
 			w.Fatal(err)
 		}
@@ -150,7 +148,7 @@ func (j *journal) send(w *town, m *procedure.Machine, cmd *casefile.Command, now
 
 // People come and go, units merge, split and are renamed, and offices close, in any
 // order while a case is open. The case is always held by an existing unit, an officer
-// who claimed it still has the role, its time adds up, and its journal is the same with
+// who claimed it still has the role, and its journal is the same with
 // or without a sweep after every change.
 func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
 	m, _, faults := source.Procedure("dossier.yaml", []byte(externalCase), nil)
@@ -192,14 +190,6 @@ func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
 		both(nil)
 		if !bytes.Equal(busy.bytes, idle.bytes) {
 			r.Fatalf("swept often: %d entries, never: %d", busy.c.Seq, idle.c.Seq)
-		}
-		var sum time.Duration
-		cal := w.state.LatestCalendar()
-		for _, s := range busy.ledger.Shares(cal, now) {
-			sum += s.Work
-		}
-		if whole := busy.ledger.Total(cal, now); sum != whole || whole != cal.Between(busy.c.Opened, now) {
-			r.Fatalf("%v charged, %v in all", sum, whole)
 		}
 	})
 }

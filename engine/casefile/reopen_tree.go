@@ -17,7 +17,7 @@ const (
 	EventParentReopened = "correction.parent_reopened"
 )
 
-// WaitParent is the value of Gap.Wait and Share.Wait for the time in which a child case was closed
+// WaitParent is the value of Gap.Wait for the time in which a child case was closed
 // because its parent had ended by mistake.
 const WaitParent = "parent"
 
@@ -389,7 +389,7 @@ func (d *decider) parentReopened(now time.Time) error {
 	draft.Correction = &Correction{Event: EventReopen, By: Parent}
 	draft.Gap = d.gapSinceEnding(before, now)
 	// The mistake was the parent's, so the gap counts as a wait and not as the work of the child's office. A suspended
-	// child keeps WaitSuspended, which tells the ledger that the suspension goes on after the gap.
+	// child keeps WaitSuspended, because its suspension goes on through the gap.
 	if !before.Suspended() {
 		draft.Gap.Wait = WaitParent
 	}

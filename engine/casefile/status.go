@@ -156,3 +156,13 @@ func (c *Case) IsResultOverdue() bool {
 func (c *Case) IsStepTimer(name string) bool {
 	return name == procedure.VisitClock && (c.Parent.Case == "" || len(c.Clocks) > 0)
 }
+
+// HasMissedLimit reports whether a limit of the whole case has ever run out: a clock or, in a request without a clock,
+// the limit of a step.
+func (c *Case) HasMissedLimit() bool {
+	hasRunOut := func(t Timer) bool { return t.Expired || t.WasLate() }
+	if !c.IsStepTimer(procedure.VisitClock) {
+		return hasRunOut(c.Visit)
+	}
+	return slices.ContainsFunc(c.Clocks, hasRunOut)
+}

@@ -63,15 +63,6 @@ func TestAMoveTakenBackLeavesNoTrace(t *testing.T) {
 	if leavesNoTrace(w.journal, forgetful) == nil {
 		t.Error("a visit too many is not found")
 	}
-	var l Ledger
-	for i := range w.journal {
-		l.Step(&w.journal[i])
-	}
-	for _, s := range l.Shares(w.cal, at("2026-03-02 10:00")) {
-		if s.Unit != w.c.Holder.Unit {
-			t.Errorf("time is charged to %+v", s)
-		}
-	}
 	if left := WithoutTakenBack(w.journal); len(left) != 2 || left[1].Kind != Claimed {
 		t.Errorf("what stands: %+v", left)
 	}

@@ -70,6 +70,9 @@ func (h *history) draw(t *rapid.T, now time.Time) *Command {
 	if end := h.drawEnd(t, now); end != nil {
 		return end
 	}
+	if rapid.IntRange(0, 11).Draw(t, "rule") == 11 {
+		return h.drawRuling(t, now)
+	}
 	actor := rapid.SampledFrom(people).Draw(t, "actor")
 	options := OptionsFor(h.m, h.org, h.c, actor, "", now)
 	if len(options) == 0 || rapid.IntRange(0, 9).Draw(t, "wild") == 0 {
@@ -90,6 +93,15 @@ func (h *history) draw(t *rapid.T, now time.Time) *Command {
 		line += " " + text
 	}
 	return h.cmd(line)
+}
+
+// drawRuling returns a ruling by the highest head, or the revocation of one.
+func (h *history) drawRuling(t *rapid.T, now time.Time) *Command {
+	ruling := Ruling{From: h.c.Opened.Add(-time.Hour), To: now, Charge: rapid.SampledFrom([]string{"", "north"}).Draw(t, "charge")}
+	if i := slices.IndexFunc(h.journal, func(e Entry) bool { return e.Kind == Ruled }); i >= 0 && rapid.Bool().Draw(t, "revoke") {
+		ruling = Ruling{Revokes: h.journal[i].Seq}
+	}
+	return h.ruling("head", ruling)
 }
 
 // drawEnd returns the delivery of a child that ended some time ago, or nil.

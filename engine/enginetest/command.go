@@ -1,6 +1,7 @@
 package enginetest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // runLine runs one line of a scenario and prints the result.
@@ -315,46 +317,68 @@ func (r *runner) auditCase(ctx context.Context, named *namedCase) error {
 	return nil
 }
 
-// charge prints the working time of a case up to now, by holder. It fails unless the parts
-// add up to the total.
+// charge prints the account of a case up to now: its working time by party and reason, and the shares of its lateness.
 func (r *runner) charge(ctx context.Context, c *namedCase) error {
-	var ledger casefile.Ledger
-	for entry, err := range r.client.Within(c.district).Journal(ctx, c.id, 0) {
-		if err != nil {
-			return err
-		}
-		ledger.Step(&entry)
-	}
-	now, err := r.engine.Now(ctx)
+	shown, err := r.client.Within(c.district).Case(ctx, c.id)
 	if err != nil {
 		return err
 	}
 
-	var sum time.Duration
-	var parts []string
-	for _, share := range ledger.Shares(r.calendar, now) {
-		sum += share.Work
-		holder := formatHolder(share.Unit, share.Officer, false)
-		if share.Wait != "" {
-			holder += " waiting for " + share.Wait
-		}
-		parts = append(parts, holder+" "+formatMinutes(share.Work))
+	if len(shown.Account.Spans) == 0 {
+		fmt.Fprintln(&r.out, "  no office has owed any work")
+		return nil
 	}
 
-	whole := ledger.Total(r.calendar, now)
-	if sum != whole {
-		return fmt.Errorf("the shares add up to %v, not %v", sum, whole)
+	var labels []string
+	seconds := map[string]int64{}
+	for _, span := range shown.Account.Spans {
+		label := spanLabel(&span)
+		if _, isListed := seconds[label]; !isListed {
+			labels = append(labels, label)
+		}
+		seconds[label] += span.Seconds
+	}
+
+	var whole int64
+	var parts []string
+	for _, label := range labels {
+		whole += seconds[label]
+		parts = append(parts, label+" "+formatMinutes(seconds[label]))
 	}
 	fmt.Fprintf(&r.out, "  %s; whole %s\n", strings.Join(parts, ", "), formatMinutes(whole))
+
+	var shares []string
+	for _, share := range shown.Account.Shares {
+		shares = append(shares, formatParty(&share.Party)+" "+formatMinutes(share.Seconds))
+	}
+	if len(shares) > 0 {
+		fmt.Fprintf(&r.out, "  late by %s: %s\n", formatMinutes(shown.Account.Late), strings.Join(shares, ", "))
+	}
 	return nil
 }
 
-// formatMinutes formats working time in minutes, as clerks count it.
-func formatMinutes(d time.Duration) string {
-	// A change of the register takes effect a microsecond after its record.
-	d = d.Round(time.Millisecond)
-	if d%time.Minute != 0 {
-		return d.String()
+// spanLabel names the party of a span, and its reason unless an officer held the case.
+func spanLabel(span *view.Span) string {
+	switch {
+	case span.Party == nil:
+		return span.Reason
+	case span.Party.Officer != nil:
+		return formatParty(span.Party)
 	}
-	return fmt.Sprintf("%d min", d/time.Minute)
+	return formatParty(span.Party) + " " + span.Reason
+}
+
+func formatParty(party *view.Party) string {
+	if party.Unit != nil {
+		return formatHolder(*party.Unit, deref(party.Officer), false)
+	}
+	return cmp.Or(deref(party.Agency), deref(party.District), party.Kind)
+}
+
+// formatMinutes formats working time in minutes, as clerks count it.
+func formatMinutes(seconds int64) string {
+	if seconds%60 != 0 {
+		return (time.Duration(seconds) * time.Second).String()
+	}
+	return fmt.Sprintf("%d min", seconds/60)
 }

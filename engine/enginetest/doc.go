@@ -20,7 +20,7 @@
 //	DATE TIME sweep                           advances the clock and fires timers
 //	DATE TIME load FILE                       loads a district file; new cases open in its district
 //	show [@CASE]                              the holder, duty and due date
-//	charge [@CASE]                            working time by holder
+//	charge [@CASE]                            working time by party, and shares of the lateness
 //	findings [@CASE]                          what the case's journal proves
 //	asleep, awake                             stops and resumes the automatic sweeps
 //

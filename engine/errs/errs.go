@@ -52,7 +52,7 @@ type Error struct {
 	Message i18n.Text
 	Hint    i18n.Text
 	// Noun is the kind of thing that is unknown or must be named, or "". A front end can use
-	// it to tell its user where to find the valid names.
+	// it to tell its user where to find the valid names. An ErrCorrupt has [NounCase] if the damage is in one case.
 	Noun Noun
 	// Err is the cause, or nil.
 	Err error
@@ -109,4 +109,11 @@ func New(kind error, msg i18n.Msg, args ...any) *Error {
 // Invalid returns an ErrInvalid with the message of its cause.
 func Invalid(err error) error {
 	return &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
+}
+
+// IsDamagedCase reports whether an error says that the data of one case is damaged. Trying again does not help, but
+// other cases are not affected.
+func IsDamagedCase(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Noun == NounCase && errors.Is(e.Kind, ErrCorrupt)
 }

@@ -18,9 +18,6 @@ type Result struct {
 	IsCounted bool
 	// IsLate is set if the case ended after Due. Without a date for the end, a list must have shown it overdue.
 	IsLate bool
-	// Unit is the unit for which the result counts: for a late one, the unit that had the case when it fell due, and
-	// otherwise the one that had it on most lists. It is "" if no list shows the case in progress.
-	Unit string
 }
 
 // unansweredWords are the statuses of statusWords with which a case ends without a decision.
@@ -54,7 +51,7 @@ func ResultOf(seen []Snapshot) (result Result, hasEnded bool) {
 		result.At = Moment{Date: lastOpen.Day}
 		result.IsLate = lastOpen.Condition == InProgress && lastOpen.isListedAfter(result.Due)
 	}
-	// Without both dates the case can be called neither late nor on time, so it counts for no unit.
+	// Without both dates the case can be called neither late nor on time, so it is not counted.
 	if result.At.IsZero() || result.Due.IsZero() {
 		return Result{At: result.At, Due: result.Due}, true
 	}
@@ -62,11 +59,6 @@ func ResultOf(seen []Snapshot) (result Result, hasEnded bool) {
 	// A case that ended in time without a decision is not a timely result. A late one counts however it ended, so that a
 	// withdrawal cannot hide a delay.
 	result.IsCounted = result.IsLate || !slices.Contains(unansweredWords, statusWord(seen[firstEnded].Status))
-	if result.IsLate {
-		result.Unit = unitWhenDue(beforeEnd, result.Due)
-	} else {
-		result.Unit = unitOnMostLists(beforeEnd)
-	}
 	return result, true
 }
 
@@ -94,32 +86,6 @@ func statedEnd(ended []Snapshot) (at Moment) {
 
 // isListedAfter reports whether the snapshot's list was made after a moment.
 func (s Snapshot) isListedAfter(m Moment) bool { return Moment{Date: s.Day, Clock: listClock}.After(m) }
-
-// unitWhenDue returns the last unit that had a case in progress up to its due date or, if no list shows one, the
-// first that had it later.
-func unitWhenDue(snapshots []Snapshot, due Moment) (unit string) {
-	for _, s := range snapshots {
-		if s.Condition == InProgress && (unit == "" || !s.isListedAfter(due)) {
-			unit = s.Unit
-		}
-	}
-	return unit
-}
-
-// unitOnMostLists returns the unit that had a case in progress on most lists, or "".
-func unitOnMostLists(snapshots []Snapshot) (unit string) {
-	lists := map[string]int{} // by unit
-	for _, s := range snapshots {
-		if s.Condition != InProgress {
-			continue
-		}
-		lists[s.Unit]++
-		if unit == "" || lists[s.Unit] > lists[unit] {
-			unit = s.Unit
-		}
-	}
-	return unit
-}
 
 // statusWord returns a status in the form of statusWords.
 func statusWord(status string) string {

@@ -12,19 +12,18 @@ func TestResult(t *testing.T) {
 	for name, c := range map[string]struct{ lists, ended, status, want string }{
 		"open":                    {"14: a kt x 15", "", "", "open"},
 		"open again":              {"14: a kt e 20\n15: a kt x 20", "", "", "open"},
-		"on its due date":         {"14: a kt x 15\n16: a mc e 15", "15", "", "15 on time for kt"},
-		"a day late":              {"14: a kt x 15\n15: a vp x 15\n16: a ld x 15\n17: a mc e 15", "16", "", "16 late for vp"},
-		"where it stayed longest": {"14: a mc x 20\n15: a kt x 20\n16: a kt x 20\n17: a ld x 20\n18: a mc e 20", "17", "", "17 on time for kt"},
-		"never seen open":         {"17: a mc e 15", "16", "", "16 late for "},
-		"undated, around its due": {"15: a kt x 15\n16: a mc e 15", "", "", "15 on time for kt"},
-		"undated, seen overdue":   {"16: a kt x 15\n17: a mc e", "", "", "16 late for kt"},
-		"undated, after a wait":   {"16: a kt p 15\n17: a mc e 15", "", "", "16 on time for "},
+		"on its due date":         {"14: a kt x 15\n16: a mc e 15", "15", "", "15 on time"},
+		"a day late":              {"14: a kt x 15\n15: a vp x 15\n16: a ld x 15\n17: a mc e 15", "16", "", "16 late"},
+		"never seen open":         {"17: a mc e 15", "16", "", "16 late"},
+		"undated, around its due": {"15: a kt x 15\n16: a mc e 15", "", "", "15 on time"},
+		"undated, seen overdue":   {"16: a kt x 15\n17: a mc e", "", "", "16 late"},
+		"undated, after a wait":   {"16: a kt p 15\n17: a mc e 15", "", "", "16 on time"},
 		"undated and never open":  {"17: a mc e 15", "", "", "not counted"},
-		"dated by its collection": {"14: a kt x 15\n15: a mc e 15\n21: a mc e 15", "18", "", "14 on time for kt"},
+		"dated by its collection": {"14: a kt x 15\n15: a mc e 15\n21: a mc e 15", "18", "", "14 on time"},
 		"without a due date":      {"14: a kt x\n16: a mc e", "15", "", "not counted"},
 		"due before its filing":   {"16: A-261214-0001 mc e 3", "15", "", "not counted"},
 		"withdrawn in time":       {"14: a kt x 15\n16: a mc e 15", "15", withdrawn, "not counted"},
-		"withdrawn late":          {"14: a kt x 15\n17: a mc e 15", "16", withdrawn, "16 late for kt"},
+		"withdrawn late":          {"14: a kt x 15\n17: a mc e 15", "16", withdrawn, "16 late"},
 	} {
 		var seen []externallist.Snapshot
 		for _, l := range december(t, c.lists) {
@@ -35,7 +34,7 @@ func TestResult(t *testing.T) {
 		}
 		r, hasEnded := externallist.ResultOf(seen)
 		_, _, day := r.At.Date.Civil()
-		got := fmt.Sprint(day, map[bool]string{true: " late", false: " on time"}[r.IsLate], " for ", r.Unit)
+		got := fmt.Sprint(day, map[bool]string{true: " late", false: " on time"}[r.IsLate])
 		if !hasEnded {
 			got = "open"
 		} else if !r.IsCounted && !r.IsLate {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -26,8 +25,8 @@ func (s *search) actor(e *history.Entry) Party {
 	// An officer who acts for a colleague does so in that colleague's unit. Nobody holds a case before its opening.
 	holdingUnit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
 	unit := cmp.Or(
-		unitOfOfficer(s.Register, onBehalfOf, at, holdingUnit),
-		unitOfOfficer(s.Register, officer, at, holdingUnit),
+		s.UnitOfOfficer(onBehalfOf, at, holdingUnit),
+		s.UnitOfOfficer(officer, at, holdingUnit),
 	)
 	if unit == "" {
 		return Party{Part: Held, Unit: holdingUnit}
@@ -38,21 +37,6 @@ func (s *search) actor(e *history.Entry) Party {
 // requestOf returns the entry that asked for a correction. That is the correction itself if it needed no request.
 func (s *search) requestOf(correction *history.Entry) *history.Entry {
 	return &s.Entries[cmp.Or(correction.Correction.Request, correction.Seq)-1]
-}
-
-// unitOfOfficer returns the unit in which an officer served at a time, or "". For an officer with several units it is
-// preferred, if that is one of them, and otherwise the first.
-func unitOfOfficer(r history.Register, officer string, at time.Time, preferred string) (unit string) {
-	if officer == "" || r.Organisation() == nil {
-		return ""
-	}
-
-	for _, u := range r.Organisation().At(at).Units() {
-		if u.ListsOfficer(officer) && (unit == "" || u.ID == preferred) {
-			unit = u.ID
-		}
-	}
-	return unit
 }
 
 // outsider returns how a message names the author of an administrative act. It is zero for an officer of the district.

@@ -13,68 +13,104 @@ import (
 // therefore consists of the indicator and entries that prove it, as in "idle:7". An
 // ongoing finding cites the same entries and more, so it keeps its id. If it grows into
 // another indicator of its family, its earlier id still leads to it.
+//
+// The delays of two units often cite the same entries. Their ids differ by the first entry, after which only one of
+// the units held the case. The id of any other unit's delay names that unit, as in "overdue:1@board".
+
+// reference is what an id or a question says about a finding.
+type reference struct {
+	indicator string
+	cites     []int64
+	unit      string // whose delay it is, or "" if that is not said
+}
 
 // ID returns the shortest id of found[i], where found are all findings of one case.
 func ID(found []Finding, i int) string {
 	f := &found[i]
-	for n := 1; n < len(f.Cites); n++ {
-		if indexOfEpisode(found, f.Indicator, f.Cites[:n]) == i {
-			return formatID(f.Indicator, f.Cites[:n])
+	ref := reference{indicator: f.Indicator}
+	if f.Indirect {
+		ref.unit = f.Parties[0].Unit
+	}
+
+	for n := range f.Cites {
+		ref.cites = f.Cites[:n+1]
+		if ref.indexIn(found) == i {
+			break
 		}
 	}
-	return formatID(f.Indicator, f.Cites)
+	return ref.id()
 }
 
-func formatID(indicator string, cites []int64) string {
-	seqs := make([]string, len(cites))
-	for i, seq := range cites {
+func (r reference) id() string {
+	seqs := make([]string, len(r.cites))
+	for i, seq := range r.cites {
 		seqs[i] = strconv.FormatInt(seq, 10)
 	}
-	return indicator + ":" + strings.Join(seqs, ",")
+
+	id := r.indicator + ":" + strings.Join(seqs, ",")
+	if r.unit != "" {
+		id += "@" + r.unit
+	}
+	return id
 }
 
 // IndexByID returns the index of the finding that has or once had an id, or -1.
 func IndexByID(found []Finding, id string) int {
-	indicator, list, _ := strings.Cut(id, ":")
+	indicator, rest, _ := strings.Cut(id, ":")
+	list, unit, _ := strings.Cut(rest, "@")
 
-	var cites []int64
+	ref := reference{indicator: indicator, unit: unit}
 	for digits := range strings.SplitSeq(list, ",") {
 		seq, err := strconv.ParseInt(digits, 10, 64)
 		if err != nil {
 			return -1
 		}
-		cites = append(cites, seq)
+		ref.cites = append(ref.cites, seq)
 	}
-
-	return indexOfEpisode(found, indicator, cites)
+	return ref.indexIn(found)
 }
 
-// indexOfEpisode returns the index of the finding that continues one of an indicator with these entries, or -1 if
-// that finding was refuted.
-func indexOfEpisode(found []Finding, indicator string, cites []int64) int {
-	i := indexByCites(found, cites, func(f *Finding) bool { return f.Indicator == indicator })
+// indexIn returns the index of the finding that continues the one referred to, or -1 if that finding was refuted.
+func (r reference) indexIn(found []Finding) int {
+	i := r.closestIn(found, func(f *Finding) bool { return f.Indicator == r.indicator })
 	if i >= 0 {
 		return i
 	}
 
 	// The finding may have grown into another indicator of its family.
-	return indexByCites(found, cites, func(f *Finding) bool { return f.Family == FamilyOf(indicator) })
+	return r.closestIn(found, func(f *Finding) bool { return f.Family == FamilyOf(r.indicator) })
 }
 
-// indexByCites returns the index of the eligible finding that cites these entries and the fewest others, or -1.
-func indexByCites(found []Finding, cites []int64, isEligible func(*Finding) bool) int {
+// closestIn returns the index of the eligible finding that fits the reference best, or -1 if none fits.
+func (r reference) closestIn(found []Finding, isEligible func(*Finding) bool) int {
 	best := -1
 	for i := range found {
 		f := &found[i]
-		if !isEligible(f) || !f.citesAll(cites) {
+		isOtherUnits := f.Family == Delay && r.unit != "" && f.Parties[0].Unit != r.unit
+		if !isEligible(f) || isOtherUnits || !f.citesAll(r.cites) {
 			continue
 		}
-		if best < 0 || len(f.Cites) < len(found[best].Cites) {
+		if best < 0 || r.isCloser(f, &found[best]) {
 			best = i
 		}
 	}
 	return best
 }
+
+// isCloser reports whether f fits the reference better than another finding that cites its entries too. As a rule that
+// is the one with fewer entries. But those of a delay grow, and its id must not pass to another unit when they do.
+func (r reference) isCloser(f, other *Finding) bool {
+	switch {
+	case f.Indirect != other.Indirect:
+		return other.Indirect
+	case f.Family == Delay && r.beginsLike(f) != r.beginsLike(other):
+		return r.beginsLike(f)
+	}
+	return len(f.Cites) < len(other.Cites)
+}
+
+// beginsLike reports whether the reference and a finding cite the same entry first.
+func (r reference) beginsLike(f *Finding) bool { return len(r.cites) > 0 && r.cites[0] == f.Cites[0] }
 
 // citesAll reports whether the finding cites each of these entries.
 func (f *Finding) citesAll(seqs []int64) bool {
@@ -130,8 +166,19 @@ func IsAnswered(found []Finding, i int, given []*casefile.Entry) bool {
 
 // isQuestionAbout reports whether found[i] continues the finding that a question names.
 func isQuestionAbout(found []Finding, i int, q casefile.Question) bool {
-	at := indexOfEpisode(found, q.Indicator, q.Cites)
-	return at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites)
+	ref := reference{indicator: q.Indicator, cites: q.Cites}
+	if len(q.Parties) > 0 {
+		ref.unit = q.Parties[0].Unit
+	}
+
+	at := ref.indexIn(found)
+	if at < 0 {
+		return false
+	}
+
+	// Nothing tells apart two findings of another family that have the same indicator and entries, so both get the answer.
+	isSameEvidence := found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites)
+	return at == i || (isSameEvidence && found[at].Family != Delay)
 }
 
 // AnswersTo selects the answers to found[i] from all answers given in the case. They include those that were given

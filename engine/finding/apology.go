@@ -1,12 +1,14 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -132,71 +134,69 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *casefile.Timer
 }
 
 // owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. As a rule
-// that is whoever could have done so for longest on the last day or, if nobody had working time for it then, the holder
-// at the deadline, whose officer is not named if absent. For a deadline in a gap, as while the case had ended by
-// mistake, it is whoever is charged with the gap.
+// that is whoever could have done so for longest on the last day or, if nobody had working time for it then, the unit
+// that held the case at the deadline. For a deadline in a gap, as while the case had ended by mistake, it is whoever is
+// charged with the gap.
 func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry) (Party, bool) {
 	timer := e.Before.Clock(clock)
-	if s.hasApologisedBeforeVoid(timer) {
+	if deadline.IsZero() || s.hasApologisedBeforeVoid(timer) || s.lacksVoidedCase() {
 		return Party{}, false
 	}
+
 	// A deadline can lie before the opening if the clock counts from an earlier receipt, or was taken over from a voided
-	// case. Nobody could apologise in this case then, but the holder of a voided one may have had to. A zero deadline
-	// takes this path too, and nobody owes an apology for it.
-	if !deadline.After(s.Case.Opened) {
-		return s.owedApologyBeforeVoid(timer, deadline)
+	// case. Nobody could apologise in this case then, but the holder of a voided one may have had to.
+	if !deadline.After(s.Case.Opened) && !s.wasApologyOwedBeforeVoid(timer, deadline) {
+		return Party{}, false
 	}
+
 	// If a migration has since brought the due date forward, nobody knew at the deadline that an apology was owed.
 	if s.wasShortened(clock, deadline, e) {
 		return Party{}, false
 	}
 
-	// Walk back from e, to a gap that contains the deadline or else to the first entry at or after the deadline. The
-	// opening is left out, because the deadline is known to be after it.
-	afterDeadline := e
-	for i := e.Seq - 2; i > 0; i-- {
-		earlier := &s.Entries[i]
-		isInGap := earlier.Gap.From.Before(deadline) && deadline.Before(earlier.Gap.To)
-		// The applicant had come to the desk of another district, and no unit here is charged with the time until the entry.
-		if isInGap && earlier.HasGapAtOtherDesk() {
-			return Party{}, false
-		}
-		// A gap with a Wait is time in which the holder would have owed no work, and so no apology. A gap without a holder,
-		// such as that of a backlog, charges nobody, so the ordinary rules below apply.
-		if isInGap && !earlier.Gap.Holder.IsZero() {
-			return gapHolder(earlier), earlier.Gap.Wait == ""
-		}
-		if !earlier.EffectiveAt().Before(deadline) {
-			afterDeadline = earlier
-		}
-	}
-
-	if steps := s.timeToApologise(deadline); len(steps) > 0 {
-		return longestUnit(steps).party(), true
-	}
-
-	// Nobody had time to apologise on the last day, so it falls to the holder at the deadline, if the state offered it.
-	if !couldApologise(afterDeadline) {
+	a := s.account()
+	last := a.SpanBefore(deadline)
+	if last == nil {
 		return Party{}, false
 	}
-	owing := holder(Held, afterDeadline)
-	absences := s.Register.Organisation().Absences(owing.Officer, deadline.Add(-time.Minute), deadline)
-	if len(absences) > 0 {
-		owing.Officer = ""
+
+	// A gap with a Wait is time in which the holder would have owed no work, and so no apology.
+	if last.Visit == nil {
+		return partyOf(last.Party), a.IsOwn(last.Party) && last.Wait == ""
 	}
-	return owing, owing.Unit != ""
+	if owing, hadTime := s.longestAbleToApologise(deadline); hadTime {
+		return partyOf(owing), a.IsOwn(owing)
+	}
+	return Party{Part: Held, Unit: last.Holder.Unit}, offersApology(last) && last.Reason != account.Ruled
 }
 
-// timeToApologise returns the time that holders spent, on the day of a deadline, in steps that let them apologise.
-func (s *search) timeToApologise(deadline time.Time) []*stepTime {
-	able := slices.DeleteFunc(s.stints(), func(x stint) bool {
-		// couldApologise needs the entry after the one that began the stint.
-		hasNextEntry := int(x.seq) != len(s.Entries)
-		return x.debt != owedByHolder || !hasNextEntry || !couldApologise(&s.Entries[x.seq])
-	})
+// longestAbleToApologise returns the party that had the most time, on the day of a deadline, in steps that let it
+// apologise. That is an officer only if they had more than half of their unit's time.
+func (s *search) longestAbleToApologise(deadline time.Time) (longest account.Party, hadTime bool) {
+	midnight := s.Calendar.Midnight(s.Calendar.DateOf(deadline.Add(-calendar.Tick)))
 
-	day := s.Calendar.DateOf(deadline.Add(-calendar.Tick))
-	return s.timeUsed(able, s.Calendar.Midnight(day), deadline, nil)
+	var able account.Charges
+	for _, span := range s.account().Spans {
+		if span.Wait == "" && offersApology(&span) {
+			able.Add(span.Party, s.Calendar.Between(calendar.Later(span.From, midnight), calendar.Sooner(span.To, deadline)))
+		}
+	}
+	if len(able) == 0 {
+		return account.Party{}, false
+	}
+
+	unit := slices.MaxFunc(able.WithoutOfficers(), func(a, b account.Charge) int { return cmp.Compare(a.Time, b.Time) })
+	for _, own := range able {
+		if own.Party.WithoutOfficer() == unit.Party && 2*own.Time > unit.Time {
+			return own.Party, true
+		}
+	}
+	return unit.Party, true
+}
+
+// offersApology reports whether the procedure offered an apology in a span.
+func offersApology(span *account.Span) bool {
+	return span.Visit != nil && span.Visit.State != nil && offers(span.Visit.State, procedure.Apology)
 }
 
 // couldApologise reports whether the procedure offered an apology just before an entry.

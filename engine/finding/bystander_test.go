@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -28,7 +27,7 @@ func TestASupplementThatIsEnteredLateIsTheDesksDelay(t *testing.T) {
 				12/05/2026 09:00 desk ` + entry + `
 				14/05/2026 09:00 expert sign`)
 			w.wantParties("overdue", "held desk")
-			w.wantLateResult("desk")
+			w.wantLateResult()
 			w.nothingBut("overdue")
 			if says := w.findings()[0].Condition.EN; strings.Contains(says, "ended the case") {
 				t.Errorf("the case never ended, but the finding says: %s", says)
@@ -40,6 +39,7 @@ func TestASupplementThatIsEnteredLateIsTheDesksDelay(t *testing.T) {
 // newOpinion opens an opinion that is due on 7 May at 17:00.
 func newOpinion(t *testing.T, askers ...string) *world {
 	w := newWorld(t, "papers", standard(t))
+	w.addBoard()
 	w.machine = w.machine.Opinion("second")
 	w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
 	w.c.Askers = askers
@@ -56,25 +56,7 @@ func TestNobodyIsBlamedForAnOpinionThatOnlyItsAskersCouldGive(t *testing.T) {
 	w.do("07/05/2026 09:00")
 	w.nothingBut() // only one officer can take it, so it needs no assignment
 	w.do("29/05/2026 09:00")
-	w.wantParties("overdue", "held expert")
-}
-
-func TestAParentChargesNoTimeForAnOpinionThatOnlyItsAskerCouldGive(t *testing.T) {
-	w := newWorld(t, "papers", standard(t))
-	w.reorganise("01/04/2026 08:00", func(f *organisation.File) {
-		f.Unit("expert").Officers = f.Unit("expert").Officers[:1]
-	})
-	w.play(`
-		04/05/2026 08:00 desk open
-		04/05/2026 09:00 expert consult
-		13/05/2026 09:00`)
-	h, err := history.Of(w, w.machine, w.entries, w.now)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if unit, lost := finding.LossOf(h); unit != "expert" || lost != 0 {
-		t.Errorf("%q lost %v, want the expert's unit to be excused", unit, lost)
-	}
+	w.wantParties("overdue", "held expert/expert2")
 }
 
 // correctedWorld is a world that had another calendar until some time.
@@ -94,7 +76,7 @@ func (w correctedWorld) CalendarAt(instant time.Time) *calendar.Calendar {
 func TestAClosureExcusesTheSilenceOfAnOffice(t *testing.T) {
 	w := newOpinion(t, "expert")
 	w.do("08/05/2026 08:00")
-	w.wantParties("overdue", "held expert")
+	w.wantParties("overdue", "held expert/expert2")
 
 	register := correctedWorld{w, w.calendar, at("08/05/2026 09:00")}
 	w.close("08/05/2026 09:00", "2026-05-06", "2026-05-07")

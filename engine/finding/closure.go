@@ -18,7 +18,7 @@ func (s *Survey) addLiftings(h *history.History) {
 		if !liftsLateness(h, e) {
 			continue
 		}
-		f := s.closureFinding(h.Case.District, e)
+		f := s.closureFinding(h, e)
 		if f == nil || slices.ContainsFunc(f.Cites, isThisCase) {
 			continue
 		}
@@ -31,7 +31,7 @@ func (s *Survey) addLiftings(h *history.History) {
 
 // closureFinding returns the finding about the calendar correction that caused e, and starts one if needed. It returns
 // nil if the framework does not look for moved due dates.
-func (s *Survey) closureFinding(district string, e *history.Entry) *OfficeFinding {
+func (s *Survey) closureFinding(h *History, e *history.Entry) *OfficeFinding {
 	author, recorded := s.Register.CalendarAuthor(e.At)
 	for _, f := range s.closures {
 		if f.At.Equal(recorded) {
@@ -55,9 +55,9 @@ func (s *Survey) closureFinding(district string, e *history.Entry) *OfficeFindin
 		Condition:  liftedByCalendar,
 		At:         recorded,
 		To:         recorded,
-		District:   district,
-		CasesOf:    district,
-		Unit:       unitOfOfficer(s.Register, author, recorded, ""),
+		District:   h.Case.District,
+		CasesOf:    h.Case.District,
+		Unit:       h.UnitOfOfficer(author, recorded, ""),
 		OtherActor: outsider(author),
 	}
 	// OtherActor is set for the operator or an officer of another district, who is then named only in the message.

@@ -7,10 +7,13 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 )
 
-// Corrections counts the corrections that took effect on cases that a unit held, or held last.
+// Corrections counts the corrections that took effect on cases that a unit held, or held last. A void counts instead
+// for the unit that asked for it, and a reopening for the unit that is charged with the time since the ending or, if
+// none is, for the one that asked.
 type Corrections struct {
 	District        string `json:"district"`         // the unit's district at the time
 	Unit            string `json:"unit"`             // the id of the unit
@@ -28,9 +31,32 @@ func (s *Sum) countCorrections(h *history.History) {
 		e := &h.Entries[i]
 		lastUnit = cmp.Or(e.Holder.Unit, lastUnit)
 		if e.Correction != nil {
-			s.countCorrection(e.Entry, unitKey{districtAt(h, e.At), lastUnit})
+			s.countCorrection(e.Entry, unitKey{h.DistrictAt(e.At), unitOfCorrection(h, e.Entry, lastUnit)})
 		}
 	}
+}
+
+// unitOfCorrection returns the unit for which a correction counts, so that the table of corrections names the same
+// unit as the account. holder is the unit that holds the case, or held it last.
+func unitOfCorrection(h *history.History, e *casefile.Entry, holder string) string {
+	asker := cmp.Or(h.UnitOfOfficer(e.Correction.By, e.At, holder), holder)
+	switch e.Kind {
+	case casefile.Voided:
+		return asker
+	case casefile.Reopened:
+		return cmp.Or(unitChargedUntil(h, e), asker)
+	}
+	return holder
+}
+
+// unitChargedUntil returns the unit whose time it was between a false ending and its reopening, or "".
+func unitChargedUntil(h *history.History, reopening *casefile.Entry) string {
+	for _, span := range account.Of(h).Spans {
+		if span.Correction == casefile.Reopened && span.Entry == reopening.Seq {
+			return span.Unruled.Party.Unit
+		}
+	}
+	return ""
 }
 
 // countCorrection counts an entry for a unit, if it carries out its correction in the period. A correction

@@ -33,9 +33,9 @@ func TestVoidedWhileSuspended(t *testing.T) {
 	}
 }
 
-// Nobody can apologise for a case that has ended, so whoever ended it by mistake answers for that.
+// Nobody can apologise for a case that has ended, so the unit that ended it by mistake answers for that.
 func TestNoApologyWhileEndedByMistake(t *testing.T) {
-	for by, want := range map[string][]string{"desk2": {"held desk/desk2"}, "applicant": nil} {
+	for by, want := range map[string][]string{"desk2": {"held desk"}, "applicant": nil} {
 		w := newWorld(t, "permit", standard(t))
 		w.play("02/03/2026 09:00 desk open\n17/03/2026 09:00 " + by + ` withdraw
 			25/03/2026 09:00 desk2 correction.reopen reason

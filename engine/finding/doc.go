@@ -19,8 +19,8 @@
 // Some findings arise only because time passes. Their detectors also say when they could fire next
 // ([FindWithNext]), so that stored findings need not be computed again before then.
 //
-// Time is charged to whoever used it, and an act to whoever did it (law 4). One function decides
-// who is responsible for a delay, for findings, late results and time accounts alike.
+// Time is charged to whoever used it, and an act to whoever did it (law 4). The detectors of delay take
+// their parties and hours from the case's account, as every page and report does.
 //
 // Loops that are part of the procedure's design
 // are not findings: only forwards and moves marked sends_back count towards a loop, and a round

@@ -63,6 +63,12 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return i18n.Verbatim(strconv.Itoa(f.Count))
 	case "lost":
 		return FormatWorkingTime(f.Lost)
+	case "shares":
+		var hours []i18n.Text
+		for _, share := range f.Shares {
+			hours = append(hours, FormatWorkingTime(share))
+		}
+		return i18n.Join(hours, ", ")
 	case "from":
 		if f.Seq == 0 { // the start of a period that an office is judged on, which is never a due
 			return i18n.Verbatim(names.Zone().Format(f.From, instantLayout))

@@ -27,16 +27,19 @@ type Finding struct {
 	// [Finding.Explain] puts in the place of {condition} in the indicator's message.
 	Condition i18n.Text `json:"condition,omitzero"`
 	// Seq is the last of Cites. At is when the finding became true: the time of that entry, or a
-	// later one if only time had to pass.
+	// later one if only time had to pass. An ongoing finding is renewed, and At is then its last renewal.
 	Seq   int64     `json:"seq"`
 	At    time.Time `json:"at"`
 	Cites []int64   `json:"cites"` // the entries that prove it, ascending
-	// Since is when an ongoing finding first became true. For others it equals At.
+	// Since is when an ongoing finding first became true. For others it equals At. For a share of lateness it is when
+	// the share began, which may be before it was large enough to be named.
 	Since time.Time `json:"since"`
 	// From and To bound the period concerned. Lost is the working time lost in it.
 	From time.Time     `json:"from"`
 	To   time.Time     `json:"to"`
 	Lost time.Duration `json:"lost"`
+	// Shares divide Lost among Parties, in their order. Only overdue has them.
+	Shares []time.Duration `json:"shares,omitempty"`
 	// Count is how often it happened, or 0 if the indicator does not count.
 	Count int `json:"count,omitempty"`
 	// Designed marks a round that is part of the procedure's design. See [Find].
@@ -44,6 +47,9 @@ type Finding struct {
 	// UntilReplaced marks a finding about a voided case that is dropped once another case counts
 	// from its receipt. Its own journal cannot show that. See [Replaced].
 	UntilReplaced bool `json:"until_replaced,omitempty"`
+	// Indirect marks the delay of a unit that did not hold the case after the first of Cites, such as the unit above a
+	// vacant post. The holder's finding may cite the same entries, so the [ID] of this one names its unit.
+	Indirect bool `json:"indirect,omitempty"`
 	// Timer is the clock concerned, procedure.VisitClock for a visit's limit.
 	Timer string `json:"timer,omitempty"`
 	// Parties are the units and officers involved. If anybody is answerable, it is the
@@ -94,6 +100,11 @@ type Register interface {
 // Of returns the findings that a case's journal proves up to a given time, in the order in which
 // they became true. It uses the indicators in force at the last entry until then. former are the
 // versions in casefile.Case.Former. Errors come from history.Of.
+//
+// Of reads no other journal, so it leaves out whatever the case's requests, or a voided case that it replaces, could
+// refute. In a case that has waited for requests, "overdue" names only the shares of eight hours or more. A replacement
+// has no "overdue", and nobody in it is named for an omitted or late apology. The engine's cases and reports read
+// those journals too.
 func Of(
 	register Register, machine *procedure.Machine, entries []casefile.Entry, until time.Time,
 	former ...*procedure.Machine,
@@ -113,8 +124,9 @@ func Find(r Register, h *History, designed bool) []Finding {
 }
 
 // FindWithNext is [Find] without designed rounds. It also returns the next time at which the passing of time
-// alone may change the findings or the settlement, or zero for never. Until just before then, only a new
-// entry or a new record of the register changes them. That time may be too early, but is never too late.
+// alone may change the findings or the settlement, or zero for never. Until just before then, only a new entry
+// of the case or of a relative, or a new record of the register, changes them, except that the time lost in "overdue"
+// keeps up with the account. The time returned may be too early, but is never too late.
 func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 	s := search{History: h, wantsNext: true}
 	found = s.run(r, false)

@@ -164,7 +164,7 @@ func (d dueMoved) findLateEntry(s *search) {
 				Cites:     []int64{openingSeq},
 				From:      received,
 				To:        entered,
-				Parties:   []Party{gapHolder(&e)},
+				Parties:   []Party{partyAtFault(&e)},
 			})
 			return
 		}
@@ -174,14 +174,13 @@ func (d dueMoved) findLateEntry(s *search) {
 // isBacklog reports whether the case was received before its district began to use the procedure, so that nobody
 // answers for the time before its opening.
 func (s *search) isBacklog() bool {
-	return slices.ContainsFunc(s.Entries, func(e history.Entry) bool {
-		return e.Kind == casefile.ReceivedEarlier && e.Gap.Holder.IsZero()
-	})
+	return slices.ContainsFunc(s.Entries, func(e history.Entry) bool { return history.IsBacklogReceipt(e.Entry) })
 }
 
-// gapHolder returns who is charged with the gap of an entry.
-func gapHolder(e *history.Entry) Party {
-	return Party{Part: Held, Unit: e.Gap.Holder.Unit, Officer: e.Gap.Holder.Officer}
+// partyAtFault returns who made the mistake that an entry corrects.
+func partyAtFault(e *history.Entry) Party {
+	holder := e.AtFault()
+	return Party{Part: Held, Unit: holder.Unit, Officer: holder.Officer}
 }
 
 // endOf returns the last instant of a date.
@@ -231,13 +230,14 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 		return
 	}
 
-	f := Finding{Condition: endedByMistake, Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}
+	ended := e.UndoneEndingAt()
+	f := Finding{Condition: endedByMistake, Cites: []int64{e.TakesBack}, From: ended, Parties: []Party{partyAtFault(e)}}
 	// Before is the case as it had ended, so its state names the ending. The test for nil is a precaution.
 	if ending := e.Machine.State(e.Before.State); ending != nil {
 		f.Steps = ending.Title
 	}
 
-	if e.At.Sub(e.Gap.From) < time.Hour {
+	if e.At.Sub(ended) < time.Hour {
 		f.Condition = i18n.T("%v. Hardly any time was lost; every reopening is listed, because the applicant may have been told that the case had ended", f.Condition)
 	}
 	if !s.Entries[e.TakesBack-1].ByOfficer() {
@@ -278,7 +278,7 @@ func (d refiled) findRestart(s *search, earlier *casefile.Predecessor) {
 // or, if none did, whoever last owed work on it.
 func (s *search) restartFinding(earlier *casefile.Predecessor) Finding {
 	f := Finding{Condition: filedAgainUnfinished, From: earlier.FirstOpened, Parties: lastHolder(earlier)}
-	if unit := unitOfOfficer(s.Register, earlier.EndedBy, earlier.Ended, earlier.Unit); unit != "" {
+	if unit := s.UnitOfOfficer(earlier.EndedBy, earlier.Ended, earlier.Unit); unit != "" {
 		f.Condition = filedAgain
 		f.Parties = []Party{{Part: Held, Unit: unit, Officer: earlier.EndedBy}}
 	}

@@ -78,7 +78,8 @@ func TestCheckLatestCatchesAPlantedBug(t *testing.T) {
 	}
 }
 
-// A corrected calendar makes the step late anew after a handover. The receiver is not charged with it.
+// A corrected calendar makes the step late anew after a handover. Of the 40 hours of excess, the officer has 24, their
+// unit 11 and the receiver, who is not named, 5.
 func TestADelayMayBeProvedAfterItsHandover(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
@@ -92,7 +93,7 @@ func TestADelayMayBeProvedAfterItsHandover(t *testing.T) {
 	w.do("25/05/2026 09:00 expert forward unit=other reason")
 	w.close("25/05/2026 10:00", "2026-05-06")
 	w.do("27/05/2026 08:00")
-	w.wantParties("overdue", "held expert/expert")
+	w.wantParties("overdue", "held expert/expert, held expert")
 }
 
 func TestTheLatestLoopSurvivesAnEarlierRunOfHandovers(t *testing.T) {

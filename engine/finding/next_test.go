@@ -40,10 +40,15 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 			if !next.IsZero() && !next.After(at) || !reflect.DeepEqual(found, finding.Find(w.register, h, false)) {
 				r.Fatalf("at %v the next instant is %v, with %+v", at, next, found)
 			}
+			for i := range found {
+				if isOverdue(found[i]) {
+					found[i].Lost, found[i].Shares = 0, nil // they keep up with the account
+				}
+			}
 			return statement{found, finding.RowOf(h, finding.NotReplaced, time.Time{}, h.Until).Result}, next
 		}
 		now, end := w.now, w.now.AddDate(0, 2, 0)
-		for i := 0; i < 12 && now.Before(end); i++ {
+		for i := 0; i < 40 && now.Before(end); i++ {
 			stored, next := stateAt(now)
 			next = calendar.Sooner(next, end)
 			for _, at := range []time.Time{now.Add(next.Sub(now) / 2).Truncate(calendar.Tick), next.Add(-calendar.Tick)} {
@@ -61,6 +66,27 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 	})
 	if !testing.Short() && (changes["idle"] == 0 || changes["overdue"] == 0) { // a short run draws too few cases
 		t.Errorf("time alone caused only %v", changes)
+	}
+}
+
+// The expert's share is exactly eight hours for good, while the leader's grows.
+func TestAShareThatRestsOnAThresholdDoesNotHaveTheCaseJudgedEverySecond(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play(`
+		04/05/2026 08:00 desk open
+		04/05/2026 08:00 expert claim
+		19/05/2026 17:00 expert submit draft
+		19/05/2026 17:00 leader claim
+		03/06/2026 09:00`)
+	h, err := history.Of(w, w.machine, w.entries, w.now)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	found, next := finding.FindWithNext(w, h)
+	wantHoursOverdue(t, found, "expert 8", "leader 73")
+	if next.Sub(w.now) < time.Hour {
+		t.Errorf("the case is to be judged again after %v", next.Sub(w.now))
 	}
 }
 

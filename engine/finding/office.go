@@ -147,13 +147,13 @@ func (s *officeScan) leaveUnjudged(unit string) {
 func (s *officeScan) citation() Citation { return Citation{s.history.Case.ID, s.entry.Seq} }
 
 // actorUnit returns the unit of the officer who made the current entry, or on whose behalf it was made, as
-// unitOfOfficer does.
+// [history.History.UnitOfOfficer] does.
 func (s *officeScan) actorUnit(preferred string) string {
 	officer := s.entry.Actor
 	if s.entry.For != "" && s.entry.For != casefile.Applicant {
 		officer = s.entry.For
 	}
-	return unitOfOfficer(s.history.Register, officer, s.entry.At, preferred)
+	return s.history.UnitOfOfficer(officer, s.entry.At, preferred)
 }
 
 // isByOtherDesk reports whether an entry was made at the desk of another district, for whose habits no unit of this

@@ -2,188 +2,346 @@ package finding
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // The conditions of overdue.
 var (
-	overdueOverLimit     = i18n.T("«{timer}» ran out on {to}; the time allowed for the step at {holder} was used up on {from}")
-	overdueAtLimit       = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, who had used all the time allowed for the step")
-	overdueThenOverLimit = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, whose step then became late too")
-	overdueLongest       = i18n.T("«{timer}» ran out on {to}; no unit exceeded the time allowed for its step, and the case was longest with {holder} ({lost} of working time)")
-	overdueInGap         = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} ended the case by mistake")
-	overdueEnteredLate   = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the application late")
-	overdueSuppliedLate  = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the applicant's documents late")
-	overdueReplacedLate  = i18n.T("«{timer}» ran out on {to}; {lost} of working time was lost because {holder} had the case voided, and it was entered again late")
-	overdueOverVisits    = i18n.T("«{timer}» ran out on {to}; {holder} had the same step more than once, and had used up its time by {from}")
-	overdueRequest       = i18n.T("{holder} had not answered another office's request by the deadline, {to}")
+	overdueOverLimit    = i18n.T("«{timer}» ran out on {to}; {lost} of working time beyond the time allowed is charged to {holder}")
+	overdueAtLimit      = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, who had used all the time allowed for the step")
+	overdueVacant       = i18n.T("«{timer}» ran out on {to}; {lost} of working time was lost while nobody was there to do the work, which {holder} had to arrange")
+	overdueInGap        = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} ended the case by mistake")
+	overdueEnteredLate  = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the application late")
+	overdueSuppliedLate = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the applicant's documents late")
+	overdueReplacedLate = i18n.T("«{timer}» ran out on {to}; {lost} of working time was lost because {holder} had the case voided, and it was entered again late")
+	overdueRequest      = i18n.T("{holder} had not answered another office's request by the deadline, {to}")
 )
 
-// overdue finds a case clock, or the limit of a request to another office, that ran out. It names the party that
-// [search.responsible] finds, and not whoever held the case at the end. The time lost is the time beyond the limit of
-// that party's step or, if the party kept the limit, all of its time. It cannot know an objective cause.
+// A share of the lateness is worth a question if it is at least a fifth of all shares, or a whole working day.
+const (
+	namedFraction = 5
+	namedTime     = 8 * time.Hour
+)
+
+// overdue finds the parties who have a considerable share in the lateness of a case, according to its account. A unit
+// gets one finding, which names its officers for their own shares and itself for the remainder. The time lost is the
+// sum of those shares. An asked office is named in its request, and another district never. A vacancy alone is
+// no finding, unless the post was left unfilled.
 type overdue struct{}
 
 func (d overdue) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		if s.makesCaseLate(e) {
-			d.report(s, e, e.Deadline.Timer, s.Expiry(e).Deadline.Due, s.delayOf(e))
+	// The first test spares most cases their account.
+	if !s.Case.HasMissedLimit() || s.lacksVoidedCase() {
+		return
+	}
+	a := s.account()
+	if !a.IsLate() {
+		return
+	}
+
+	for _, unit := range namedByUnit(a) {
+		if unit.hasOnlyUnavoidableVacancies() {
+			s.awaitEndOfLeave()
+			continue
+		}
+		d.report(s, unit)
+	}
+
+	if s.wantsNext && s.Settled.IsZero() {
+		nextMidnight := s.Calendar.Midnight(s.Calendar.DateOf(s.Until) + 1) // see lateUnit.grewOn
+		s.next = calendar.Sooner(s.next, nextMidnight)
+
+		if !s.areSharesAtRest() {
+			unchanged := min(timeToNextNaming(a, s.Case.Holder.Unit), timeToNextExcess(a))
+			s.next = calendar.Sooner(s.next, s.afterWorkingTimeFromNow(unchanged))
+		}
+	}
+}
+
+// areSharesAtRest reports whether time alone changes no share of an open case, because it is nobody's time and no
+// missed limit runs. A share that is close to a threshold would otherwise have the case judged again and again.
+func (s *search) areSharesAtRest() bool {
+	a := s.account()
+	isWaiting := s.Case.Suspended() || s.Case.Wait == procedure.WaitsForApplicant
+	isRunning := func(missed account.Limit) bool {
+		return missed.Stopped.Equal(s.Until) && !slices.ContainsFunc(missed.Pauses, calendar.Pause.Open)
+	}
+	return isWaiting && !slices.ContainsFunc(a.Missed, isRunning)
+}
+
+// awaitEndOfLeave notes when a leave that has just ended will show in the account. Leave ends at midnight, and the span
+// that follows it needs a whole second.
+func (s *search) awaitEndOfLeave() {
+	shown := s.Calendar.Midnight(s.Calendar.DateOf(s.Until)).Add(time.Second)
+	if s.Settled.IsZero() && shown.After(s.Until) {
+		s.next = calendar.Sooner(s.next, shown)
+	}
+}
+
+// lateUnit is a unit that has a named share in the lateness of a case.
+type lateUnit struct {
+	id string
+	// shares are the named ones of the unit and its officers, the officers first.
+	shares account.Charges
+	// rows are those with an excess in which the unit had a part, and spans are its own in these rows. Neither depends
+	// on which shares are named, and no ruling removes any, because earlier answers find a finding by its evidence.
+	rows  []*account.Row
+	spans []*account.Span
+}
+
+// namedByUnit returns the units that have a named share.
+func namedByUnit(a *account.Account) (units []*lateUnit) {
+	for _, share := range namedShares(a) {
+		i := slices.IndexFunc(units, func(u *lateUnit) bool { return u.id == share.Party.Unit })
+		if i < 0 {
+			i = len(units)
+			units = append(units, newLateUnit(a, share.Party.Unit))
+		}
+		units[i].shares = append(units[i].shares, share)
+	}
+	return units
+}
+
+// namedShares returns the shares that deserve a question. They are sorted by unit and then by officer, with the unit's
+// own share last, because an order by size would change as they grow.
+func namedShares(a *account.Account) (named account.Charges) {
+	total := totalOfShares(a)
+	for _, share := range a.Shares {
+		// A request that cannot be read may have any share, so the fractions of the others are not known.
+		isLarge := !a.IsIncomplete && share.Time*namedFraction >= total
+		if a.IsOwn(share.Party) && (isLarge || share.Time >= namedTime) {
+			named = append(named, share.Charge)
 		}
 	}
 
-	// A request that a timeout ended has missed its limit too.
-	ending := s.FinalEntry()
-	if ending != nil && s.isRequest() && endsInSilence(ending) && !s.isPremature(ending) {
-		due := ending.EffectiveAt()
-		d.report(s, ending, procedure.VisitClock, due, s.responsible(&ending.Before.Visit, due))
-	}
+	slices.SortFunc(named, func(x, y account.Charge) int {
+		return cmp.Or(
+			cmp.Compare(x.Party.Unit, y.Party.Unit),
+			cmp.Compare(x.Party.Kind, y.Party.Kind), // "officer" comes before "unit"
+			cmp.Compare(x.Party.Officer, y.Party.Officer),
+			cmp.Compare(x.Party.District, y.Party.District),
+		)
+	})
+	return named
 }
 
-// endsInSilence reports whether a timeout ends a step in which an office owed work.
-func endsInSilence(e *history.Entry) bool {
-	if e.Move == nil || e.Move.After == nil {
-		return false
+func totalOfShares(a *account.Account) (total time.Duration) {
+	for _, share := range a.Shares {
+		total += share.Time
 	}
-
-	// The kinds up to TriggerExpiryOf are time limits. The later ones wait for children or for documents.
-	isTimeout := e.Move.After.Kind <= procedure.TriggerExpiryOf
-	return isTimeout && e.Actor == casefile.Engine && isWorkOwed(e.Before)
+	return total
 }
 
-// isPremature reports whether a calendar that was corrected after a timeout gives the expired limit more time.
-func (s *search) isPremature(timeout *history.Entry) bool {
-	t := timeout.Before.Timer(timeout.Deadline.Timer)
-	return t != nil && t.Expired && !s.WasLateAt(t, timeout.EffectiveAt())
-}
-
-// wasSilencedEarly reports whether the limit that e records as overdue ran out while a request was closed, because
-// silence had ended it at a due date that a closure later postponed. Reopening the request does not forfeit that
-// excuse.
-func (s *search) wasSilencedEarly(e *history.Entry) bool {
-	if !s.isRequest() {
-		return false
-	}
-
-	return slices.ContainsFunc(s.Entries, func(reopening history.Entry) bool {
-		if reopening.Kind != casefile.Reopened || reopening.TakesBack == 0 || !gapContains(&reopening.Gap, e.Deadline.Due) {
-			return false
+// newLateUnit returns a unit with its rows and spans, but without its shares.
+func newLateUnit(a *account.Account, id string) *lateUnit {
+	unit := &lateUnit{id: id}
+	for _, row := range a.Rows {
+		if row.Excess > 0 && a.CountsTowardsLateness(row) {
+			unit.addRow(row)
 		}
-		ending := &s.Entries[reopening.TakesBack-1]
-		timer := ending.Before.Timer(e.Deadline.Timer)
-		return ending.Actor == casefile.Engine && timer != nil && timer.Expired
+	}
+
+	// A case that is late by no working time has no excess, and its only share is that of the step under way.
+	if len(unit.rows) == 0 {
+		unit.addRow(a.SpanBefore(a.Missed[0].Due).Visit.Row)
+	}
+	return unit
+}
+
+// addRow adds a row and its spans, if any of them is the unit's.
+func (u *lateUnit) addRow(row *account.Row) {
+	if !slices.ContainsFunc(row.Spans, u.isPartyTo) {
+		return
+	}
+
+	u.rows = append(u.rows, row)
+	for _, span := range row.Spans {
+		if u.isPartyTo(span) {
+			u.spans = append(u.spans, span)
+		}
+	}
+}
+
+// isPartyTo reports whether a span is the unit's, or would be without a ruling.
+func (u *lateUnit) isPartyTo(span *account.Span) bool {
+	return span.Party.Unit == u.id || span.Unruled.Party.Unit == u.id
+}
+
+// chargedSpans returns those of the unit's spans that no ruling has taken from it.
+func (u *lateUnit) chargedSpans() []*account.Span {
+	isRuledAway := func(span *account.Span) bool { return span.Party.Unit != u.id }
+	return slices.DeleteFunc(slices.Clone(u.spans), isRuledAway)
+}
+
+// hasOnlyUnavoidableVacancies reports whether all of the unit's time was vacant, and no post was left unfilled. That
+// time remains its share, but leaves it nothing to explain.
+func (u *lateUnit) hasOnlyUnavoidableVacancies() bool {
+	return !slices.ContainsFunc(u.chargedSpans(), func(span *account.Span) bool {
+		return span.Reason != account.Vacant || span.IsUnfilled
 	})
 }
 
-// gapContains reports whether an instant lies in [gap.From, gap.To).
-func gapContains(gap *casefile.Gap, at time.Time) bool {
-	return !at.Before(gap.From) && at.Before(gap.To)
+// delayedFrom returns when the unit's delay began in one of its rows: when the excess did or, if that is later, when
+// the unit got the case. In a row without an excess it is the due date that was missed.
+func (u *lateUnit) delayedFrom(row *account.Row, due time.Time) time.Time {
+	if row.Excess == 0 {
+		return due
+	}
+	first := row.Spans[slices.IndexFunc(row.Spans, u.isPartyTo)]
+	return calendar.Later(row.OverAt, first.From)
 }
 
-// report adds the finding about a due date that an entry proves to have been missed, unless nobody must explain the
-// delay in this case or a loop explains it. If the unit has a finding for the same run of a clock, that one grows.
-func (d overdue) report(search *search, proof *history.Entry, timer string, due time.Time, cause delay) {
-	// An excused unit and an outside body owe no explanation, and an asked office gives its own in the request. A voided
-	// case that was late already has the finding itself.
-	if !cause.isAnswerable() || search.ranOutInVoidedCase(due) {
+// grewOn returns the start of the last day on which the unit's shares could grow. A share may become large enough to be
+// named on any such day, without an entry. The finding is therefore renewed on each, or no period would report it.
+func (u *lateUnit) grewOn(cal *calendar.Calendar) time.Time {
+	var end time.Time
+	for _, row := range u.rows {
+		end = calendar.Later(end, row.Spans[len(row.Spans)-1].To)
+	}
+	return cal.Midnight(cal.DateOf(end))
+}
+
+// report adds the finding of a unit, unless loops explain all of its delay.
+func (d overdue) report(s *search, unit *lateUnit) {
+	a := s.account()
+	missed := &a.Missed[0]
+	proof := s.proofOf(missed)
+
+	var began time.Time
+	isExplained := true
+	for _, row := range unit.rows {
+		from := unit.delayedFrom(row, missed.Due)
+		began = calendar.Sooner(began, from)
+		isExplained = isExplained && s.isInLoop(unit.id, from, from)
+	}
+	if isExplained {
 		return
 	}
 
 	found := Finding{
-		Condition: d.condition(search, timer, due, cause),
-		Cites:     append(search.evidenceOf(cause), proof.Seq),
-		Since:     proof.At,
-		From:      due,
-		To:        due,
-		Lost:      cause.used,
-		Timer:     timer,
-		Parties:   []Party{cause.party()},
+		Condition: d.condition(s, unit),
+		Cites:     append(unit.evidence(), proof.Seq),
+		Since:     calendar.Later(proof.At, calendar.Later(began, missed.Due.Add(calendar.Tick))),
+		From:      calendar.Sooner(began, missed.Due),
+		To:        missed.Due,
+		Timer:     missed.Timer,
+		// The replacement of a voided case takes its time over, and with it this finding.
+		UntilReplaced: s.Case.Voided,
 	}
-	// A party that went over its limit is charged only with the excess, because the time before that was its to use.
-	if cause.isOver() {
-		found.From = calendar.Sooner(due, cause.overAt)
-		found.Lost = cause.excess()
-	}
-
-	// A holder's time may include some that this case's journal does not show, so the finding says where it comes from.
-	// The sentence for a gap already states the cause of the lost time.
-	if cause.debt == owedByHolder && slices.ContainsFunc(cause.stints, stint.isInherited) {
-		found.Condition = i18n.T("%v. That includes its time in the voided case that this one replaces", found.Condition)
-	}
-	if search.wasBackdatedAfter(proof, timer, due) {
-		found.Condition = i18n.T("%v. This goes by the due date known at the time; an earlier receipt was recorded afterwards", found.Condition)
+	for _, share := range unit.shares {
+		found.Parties = append(found.Parties, partyOf(share.Party))
+		found.Shares = append(found.Shares, share.Time)
 	}
 
-	// If the step under way was followed to its own limit, the party is known only once that limit has passed.
-	if cause.until.After(proof.At) {
-		found.Since = cause.until.Add(calendar.Tick)
+	lastCited := &s.Entries[slices.Max(found.Cites)-1]
+	renewed := calendar.Later(lastCited.At, unit.grewOn(s.Calendar))
+
+	// Idle time in any of the missed runs belongs to this finding.
+	index := len(s.found)
+	for i := range a.Missed {
+		s.delays = append(s.delays, delayEpisode{index: index, state: s.proofOf(&a.Missed[i]).Before})
 	}
 
-	// A request that was answered late has lost at least the time from its due date to the answer. An ending that no
-	// officer made, such as a timeout or a recall by the parent, is not an answer.
-	if answer := search.FinalEntry(); answer != nil && search.isRequest() && answer.ByOfficer() {
-		found.Cites = append(found.Cites, answer.Seq)
-		found.Lost = max(found.Lost, search.Calendar.Between(due, answer.EffectiveAt()))
-	}
-
-	lastCited := &search.Entries[slices.Max(found.Cites)-1]
-	found.At = calendar.Later(found.Since, lastCited.At)
-	if !search.isInLoop(cause.unit, found.From, found.From) {
-		search.addDelay(found, proof.Before)
-	}
+	s.add(calendar.Later(found.Since, renewed), found)
+	s.found[index].Lost = unit.shares.Total() // add would replace a share of no time
 }
 
-// condition chooses the sentence for a missed due date, by when the responsible party went over the limit of its step.
-func (overdue) condition(s *search, timer string, due time.Time, cause delay) i18n.Text {
-	ranOutTogether := cause.overAt.Equal(due)
+// partyOf returns a unit or an officer of an account as the holder in a finding.
+func partyOf(p account.Party) Party { return Party{Part: Held, Unit: p.Unit, Officer: p.Officer} }
+
+// proofOf returns the entry that shows that a limit was missed.
+func (s *search) proofOf(missed *account.Limit) *history.Entry {
+	proof := &s.Entries[0] // a replacement may take over a limit that had ended late already
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		switch {
+		case e.IsOverdue() && e.Deadline.Timer == missed.Timer && e.Deadline.Run == missed.Run:
+			return e
+		case e.Kind == casefile.ReceivedEarlier: // it records no expiry for a limit that had already ended
+			proof = e
+		}
+	}
+	return proof
+}
+
+// evidence returns the entries that gave the unit the case, those that record its late steps, and those that ended
+// them.
+func (u *lateUnit) evidence() (cites []int64) {
+	for _, span := range u.spans {
+		cites = append(cites, span.Entry)
+		if span.Visit == nil || span.IsReplaced {
+			continue
+		}
+
+		cites = append(cites, span.Visit.Expiries...)
+		if span.Visit.End != nil {
+			cites = append(cites, span.Visit.End.Seq)
+		}
+	}
+	return cites
+}
+
+// condition chooses the sentence for the shares of a unit. It names a cause only if all of the time had that cause.
+func (overdue) condition(s *search, unit *lateUnit) (condition i18n.Text) {
+	charged := unit.chargedSpans()
+	first := charged[0]
+	hasOneCause := !slices.ContainsFunc(charged, func(span *account.Span) bool {
+		return span.Reason != first.Reason || span.Correction != first.Correction
+	})
+
 	switch {
-	case cause.debt == owedInGap:
-		return s.gapCondition(cause.stints)
-	case s.isRequest() && (timer == procedure.VisitClock || ranOutTogether):
-		// A request is a case that another case opened, and the limit of its step is the time to answer. A clock that runs
-		// out together with that limit marks the same deadline.
-		return overdueRequest
-	case ranOutTogether:
-		return overdueAtLimit
-	case !cause.isOver():
-		return overdueLongest
-	case cause.overAt.After(due):
-		return overdueThenOverLimit
+	case s.isGapAfterSilence(first):
+		condition = overdueRequest
+	case hasOneCause && first.Reason == account.Unrecorded:
+		return gapCondition(first.Correction)
+	case hasOneCause && first.Reason == account.Vacant:
+		condition = overdueVacant
+	case s.Case.Parent.Case != "" && unit.hadCaseAt(s.account().Missed[0].Due):
+		condition = overdueRequest
+	case unit.shares.Total() == 0:
+		condition = overdueAtLimit
+	case len(unit.shares) > 1: // their sum alone would be read as the time of the officer who is named first
+		condition = i18n.T("%v, who have {shares} respectively", overdueOverLimit)
+	default:
+		condition = overdueOverLimit
 	}
 
-	// The step's time was used up before the due date.
-	first, last := &cause.stints[0], &cause.stints[len(cause.stints)-1]
-	if first.visit != last.visit {
-		return overdueOverVisits
+	// This case's journal does not show all of that time, so the finding says where it comes from.
+	if slices.ContainsFunc(charged, func(span *account.Span) bool { return span.IsReplaced }) {
+		return i18n.T("%v. That includes its time in the voided case that this one replaces", condition)
 	}
-	return overdueOverLimit
+	return condition
 }
 
-// wasBackdatedAfter reports whether an earlier receipt shortened a limit that e had already recorded as overdue. The
-// finding keeps its due date, because a correction could otherwise pass a unit's delay to the desk.
-func (s *search) wasBackdatedAfter(e *history.Entry, timer string, due time.Time) bool {
-	shortens := func(change casefile.TimerChange) bool {
-		return change.Timer == timer && change.OldDue.Equal(due) && change.Due.Before(due)
+// isGapAfterSilence reports whether a span lies between the timeout of a request and its reopening. Nobody has ended
+// such a request by mistake.
+func (s *search) isGapAfterSilence(span *account.Span) bool {
+	if span.Correction != casefile.Reopened || span.IsReplaced {
+		return false
 	}
-	return slices.ContainsFunc(s.Entries[e.Seq:], func(later history.Entry) bool {
-		return later.Kind == casefile.ReceivedEarlier && slices.ContainsFunc(later.TimerChanges, shortens)
+	reopening := &s.Entries[span.Entry-1]
+	return s.Entries[reopening.TakesBack-1].Actor == casefile.Engine
+}
+
+// hadCaseAt reports whether the unit held the case just before an instant.
+func (u *lateUnit) hadCaseAt(at time.Time) bool {
+	return slices.ContainsFunc(u.spans, func(span *account.Span) bool {
+		return span.Holder.Unit == u.id && span.From.Before(at) && !span.To.Before(at.Truncate(time.Second))
 	})
 }
 
-// gapCondition returns the condition that names the cause of the longest of some gaps.
-func (s *search) gapCondition(gaps []stint) i18n.Text {
-	longest := slices.MaxFunc(gaps, func(a, b stint) int {
-		return cmp.Compare(s.Calendar.Between(a.from, a.to), s.Calendar.Between(b.from, b.to))
-	})
-
-	switch longest.gap {
+// gapCondition returns the condition that names the cause of a gap.
+func gapCondition(gap casefile.Kind) i18n.Text {
+	switch gap {
 	case casefile.Voided:
 		return overdueReplacedLate
 	case casefile.ReceivedEarlier:
@@ -194,103 +352,79 @@ func (s *search) gapCondition(gaps []stint) i18n.Text {
 	return overdueInGap
 }
 
-// evidenceOf returns the entries that gave the responsible party the case, and those that record its late steps.
-func (s *search) evidenceOf(cause delay) []int64 {
-	var cites []int64
-	for _, x := range cause.stints {
-		cites = append(cites, x.seq)
-	}
+// timeToNextNaming returns a working time within which no share of an open case can become named or cease to be.
+//
+// In each working second a share changes by at most a second, and their total by at most a second for each missed
+// limit. So a share takes at least as long to cross a threshold as it is away from it.
+func timeToNextNaming(a *account.Account, holdingUnit string) time.Duration {
+	total := totalOfShares(a)
+	marginOf := func(share time.Duration) time.Duration {
+		toTime := (share - namedTime).Abs()
+		toFraction := (share*namedFraction - total).Abs() / time.Duration(namedFraction+len(a.Missed))
 
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		isLateStep := e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock
-		if !isLateStep || e.Deadline.Due.After(cause.until) {
-			continue
+		isLong := share >= namedTime
+		isLarge := share*namedFraction >= total
+		switch {
+		case isLong && isLarge:
+			return max(toTime, toFraction)
+		case isLong:
+			return toTime
+		case isLarge:
+			return toFraction
 		}
-		if slices.ContainsFunc(cause.stints, func(x stint) bool { return x.visit == e.Before.Visits }) {
-			cites = append(cites, e.Seq)
-		}
-	}
-	return cites
-}
-
-// delayEpisode is one run of a clock for one responsible unit.
-type delayEpisode struct {
-	index int            // of its finding in search.found
-	state *casefile.Case // when the delay arose
-}
-
-// addDelay adds a finding, which has its At and Since, about a delay that arose while the case stood as c. If the
-// episode has a finding already, that one grows by the evidence of f.
-func (s *search) addDelay(f Finding, c *casefile.Case) {
-	known := s.findingOfEpisode(f.Parties[0].Unit, c)
-	if known == nil {
-		s.delays = append(s.delays, delayEpisode{index: len(s.found), state: c})
-		s.add(f.At, f)
-		return
+		return min(toTime, toFraction)
 	}
 
-	known.Cites = append(known.Cites, f.Cites...)
-	slices.Sort(known.Cites)
-	known.Cites = slices.Compact(known.Cites)
-	known.Seq = slices.Max(known.Cites)
+	// The only share that can shrink is the remainder of the holding unit. Once its officer exceeds the allowance, their
+	// part grows by every second, but the unit's part grows by less if other units have time in the step.
+	isStepShared := false
+	if visit := a.Spans[len(a.Spans)-1].Visit; visit != nil && visit.Row != nil {
+		_, usable := visit.Row.Weights()
+		isStepShared = len(usable) > 1
+	}
 
-	known.At = calendar.Later(known.At, f.At)
-	known.Since = calendar.Sooner(known.Since, f.Since)
-}
-
-// findingOfEpisode returns the finding about a unit's delay in the same run of a clock as c, or nil.
-func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
-	for _, episode := range s.delays {
-		f := &s.found[episode.index]
-		if f.Parties[0].Unit == unit && isSameRun(episode.state, c) {
-			return f
+	margin := marginOf(0) // of a party that has no share yet
+	for _, share := range a.Shares {
+		mayShrink := isStepShared && share.Party.Kind == account.UnitParty && share.Party.Unit == holdingUnit
+		staysNamed := share.Time >= namedTime && !mayShrink
+		if a.IsOwn(share.Party) && !staysNamed {
+			margin = min(margin, marginOf(share.Time))
 		}
 	}
-	return nil
+	return margin
 }
 
-// isSameRun reports whether two states of a case lie in the same run of a clock, or both outside any.
-func isSameRun(a, b *casefile.Case) bool {
-	if !hasRunningClock(a) {
-		return !hasRunningClock(b)
+// timeToNextExcess returns a working time within which the row of an open case does not begin to have an excess, and
+// so to count as evidence.
+func timeToNextExcess(a *account.Account) time.Duration {
+	visit := a.Spans[len(a.Spans)-1].Visit
+	if visit == nil || visit.Row == nil {
+		return math.MaxInt64
 	}
 
-	return slices.ContainsFunc(a.Clocks, func(clock casefile.Timer) bool {
-		other := b.Clock(clock.Name)
-		return clock.Active && other != nil && other.Active && other.Run == clock.Run
-	})
+	if row := visit.Row; row.HasAllowance && row.Excess == 0 {
+		return row.Allowed - row.Used
+	}
+	return math.MaxInt64
 }
 
-// loopLife is how long after its last handover a loop still explains a delay. Without such a bound, a unit could answer
-// for the loop and then shelve the case for good.
-var loopLife = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
+// afterWorkingTimeFromNow returns an instant after Until before which an account counts less than some more working
+// time, or none at all. It is zero if the calendar ends sooner.
+func (s *search) afterWorkingTimeFromNow(d time.Duration) time.Time {
+	now := s.Until.Truncate(time.Second) // an account counts whole seconds
 
-// allLoops returns the findings of the detector "ping-pong", which it runs only once. The loops in s.found will not
-// do: FindLatest leaves out earlier ones, and Find may add designed ones.
-func (s *search) allLoops() []Finding {
-	if s.loops != nil {
-		return s.loops.found
+	// The calendar counts whole minutes.
+	minutes := calendar.Limit{N: max(int64(d/time.Minute), 1), Unit: calendar.WorkingMinute}
+	due, _, err := s.Calendar.Due(minutes, now, nil)
+	if err != nil {
+		return time.Time{}
 	}
 
-	s.loops = &search{History: s.History, framework: s.framework}
-	for _, c := range s.framework.cases {
-		if c.indicator.Detector == "ping-pong" {
-			s.loops.indicator = c.indicator
-			c.detector.find(s.loops)
-		}
+	switch {
+	case d >= time.Minute:
+		return due
+	case s.Calendar.Between(now, now.Add(time.Minute)) == 0:
+		return due.Add(-time.Minute) // when the office next opens
 	}
-	return s.loops.found
-}
-
-// isInLoop reports whether a unit answers for a loop that had begun when a delay arose, that no progress had ended by
-// then, and that the delay has not outlived. Such a delay belongs to the loop's finding.
-func (s *search) isInLoop(unit string, arose, until time.Time) bool {
-	isEarlierProgress := func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(arose) }
-	return slices.ContainsFunc(s.allLoops(), func(loop Finding) bool {
-		isParty := slices.ContainsFunc(loop.Answerable(), func(p Party) bool { return p.Unit == unit })
-		hadBegun := !arose.Before(loop.From)
-		hadEnded := slices.ContainsFunc(s.Entries[loop.Seq:], isEarlierProgress)
-		return isParty && hadBegun && !hadEnded && isWithin(s.Calendar, loopLife, loop.To, until)
-	})
+	return now.Add(max(d.Truncate(time.Second), time.Second))
 }

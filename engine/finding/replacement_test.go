@@ -1,11 +1,11 @@
 package finding_test
 
 import (
+	"slices"
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -23,15 +23,6 @@ func (w *world) replace(when string) {
 	w.do(when + " desk open")
 }
 
-func (w *world) historyNow() *history.History {
-	w.t.Helper()
-	h, err := history.Of(w, w.machine, w.entries, w.now)
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	return h
-}
-
 // claimedPermit returns a case that is due on 25 May at 17:00. The step of its appraiser is due on the 20th.
 func claimedPermit(t *testing.T) *world {
 	w := newWorld(t, "permit", standard(t))
@@ -43,36 +34,32 @@ func claimedPermit(t *testing.T) *world {
 
 func TestADelayInAVoidedCaseIsChargedOnce(t *testing.T) {
 	shelver := []string{"held appraiser/appraiser2"}
+	withUnit := []string{"held appraiser/appraiser2, held appraiser"} // the second case lay unassigned for 8 hours
 	for _, c := range []struct {
 		name                    string
 		voids                   []string
 		inVoided, inReplacement []string
-		lost                    time.Duration
 	}{
-		{"the clock runs out in the replacement", []string{"25/05/2026 16:00"}, nil, shelver, 23 * time.Hour},
-		{"it had run out before", []string{"26/05/2026 16:00"}, shelver, nil, 31 * time.Hour},
-		{"voided twice", []string{"22/05/2026 16:00", "25/05/2026 16:00"}, nil, shelver, 23 * time.Hour},
+		{"the clock runs out in the replacement", []string{"25/05/2026 16:00"}, nil, shelver},
+		{"it had run out before", []string{"26/05/2026 16:00"}, shelver, shelver},
+		{"voided twice", []string{"22/05/2026 16:00", "25/05/2026 16:00"}, nil, withUnit},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := claimedPermit(t)
 			for _, when := range c.voids {
 				w.void(when, "appraiser")
 				w.wantParties("overdue", c.inVoided...)
+				if left := finding.Replaced(w.findings()); slices.ContainsFunc(left, isOverdue) {
+					t.Errorf("the replacement takes the delay over, but the voided case keeps %+v", left)
+				}
 				w.replace(when)
 			}
 			w.do(c.voids[len(c.voids)-1] + " appraiser submit")
-			w.do("27/05/2026 09:00")
-			if x := finding.InheritedLateness(w.historyNow()); x == nil || x.From.Officer != "appraiser2" {
-				t.Errorf("the signer inherits %+v", x)
-			}
 			w.do("27/05/2026 09:00 signer sign")
 			w.wantParties("overdue", c.inReplacement...)
-			w.wantLateResult("appraiser")
-			if unit, lost := finding.LossOf(w.historyNow()); unit != "appraiser" || lost != c.lost {
-				t.Errorf("%s lost %v, want the appraiser and %v", unit, lost, c.lost)
-			}
-			if cause := finding.TimeUseOf(w.historyNow()).Cause; cause == nil || cause.Unit != "appraiser" {
-				t.Errorf("the cause is %+v", cause)
+			w.wantLateResult()
+			if largest := account.Of(w.historyNow()).Shares[0]; largest.Party.Officer != "appraiser2" {
+				t.Errorf("the largest share is %+v", largest)
 			}
 		})
 	}
@@ -89,7 +76,7 @@ func TestAVoidAfterALateRunDoesNotChargeTheLastHolder(t *testing.T) {
 	w.play(`
 		27/05/2026 11:00 appraiser submit
 		28/05/2026 11:00 signer sign`)
-	w.wantLateResult("appraiser")
+	w.wantLateResult()
 }
 
 func TestTheTimeUntilALateReplacementIsChargedToWhoeverVoided(t *testing.T) {
@@ -97,7 +84,7 @@ func TestTheTimeUntilALateReplacementIsChargedToWhoeverVoided(t *testing.T) {
 	w.void("15/05/2026 09:00", "appraiser")
 	w.replace("25/05/2026 09:00")
 	w.do("26/05/2026 09:00")
-	w.wantParties("overdue", "held desk/desk2")
+	w.wantParties("overdue", "held desk")
 }
 
 // With the closure, the appraiser's step is due on 22 May and the case on the 27th.
@@ -108,10 +95,8 @@ func TestALateClosureReachesTheStepsOfAVoidedCase(t *testing.T) {
 	w.do("21/05/2026 16:00 appraiser submit")
 	w.close("22/05/2026 09:00", "2026-05-12", "2026-05-13")
 	w.do("28/05/2026 09:00 signer sign")
-	for _, step := range finding.TimeUseOf(w.historyNow()).Steps {
-		if isOver := step.Excess() > 0; isOver != (step.Unit == "signer") {
-			t.Errorf("%s went %v over", step.Unit, step.Excess())
-		}
+	if shares := account.Of(w.historyNow()).Shares; len(shares) != 1 || shares[0].Party.Unit != "signer" {
+		t.Errorf("want a share only for the signer: %+v", shares)
 	}
 }
 
@@ -141,9 +126,6 @@ func TestTheTimeOfAnOfficeThatWasAskedBeforeAVoidStaysWithIt(t *testing.T) {
 	w.replace("11/05/2026 09:00")
 	w.do("12/05/2026 09:00 expert sign")
 	w.wantParties("overdue")
-	if cause := finding.TimeUseOf(w.historyNow()).Cause; cause == nil || !cause.IsAsked {
-		t.Errorf("the cause is %+v, want the asked office", cause)
-	}
 }
 
 func TestTheReplacementOfABacklogCaseChargesNobodyWithTheBacklog(t *testing.T) {
@@ -158,20 +140,19 @@ func TestTheReplacementOfABacklogCaseChargesNobodyWithTheBacklog(t *testing.T) {
 		w.replace("11/05/2026 09:00")
 		w.do("12/05/2026 09:00 expert sign")
 		w.nothingBut()
-		w.wantLateResult("")
+		w.wantLateResult()
 	}
 }
 
-// A replacement has no stints if another district voided the case.
-func TestAReplacementWithoutStintsBlamesNoBystander(t *testing.T) {
+func TestAReplacementWhoseVoidedCaseCannotBeReadBlamesNoBystander(t *testing.T) {
 	w := claimedPermit(t)
 	w.void("25/05/2026 09:00", "appraiser")
 	w.follow()
-	w.c.Predecessor.Stints = nil
+	clear(w.followed)
 	w.play(`
 		25/05/2026 15:00 desk open
 		25/05/2026 15:10 appraiser submit
 		26/05/2026 08:10 signer sign`)
 	w.nothingBut()
-	w.wantLateResult("appraiser")
+	w.wantLateResult()
 }

@@ -28,6 +28,15 @@ type Row struct {
 	age    int           // of a remaining case in working days, or -1 if the calendar cannot tell
 }
 
+// Settlement is how an application was settled under a time limit. It is zero for other cases.
+type Settlement struct {
+	// At is when the case was settled, and IsLate says whether that was after the due date in force.
+	// Month is the local month of At, such as "2026-03".
+	At     time.Time
+	IsLate bool
+	Month  string
+}
+
 // Flow places a case in the balance of a period: carried over + new = settled + dropped + remaining. A case is in one
 // term on each side, or in none.
 type Flow struct {
@@ -90,9 +99,9 @@ func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 		IsChild:   hist.Case.Parent.Case != "",
 		IsOverdue: hist.Case.IsOverdue(hist.Machine),
 	}
-	// Sum.Results lists the results of applications only; see Row.IsChild.
 	if row.IsSettled && !row.IsChild {
-		row.Result = settlementOf(hist, row.IsLate)
+		row.Result = result
+		row.Result.Month = hist.Calendar.Local(result.At).Format("2006-01")
 	}
 
 	switch {

@@ -8,18 +8,26 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
 // late returns who held the case after its clock was due, and for how long.
 func (w *world) late(clock, until string) map[string]string {
-	var l casefile.Ledger
-	for i := range w.entries {
-		l.Step(&w.entries[i])
+	h, err := history.Of(w, w.machine, w.entries, at(until))
+	if err != nil {
+		w.t.Fatal(err)
 	}
+
+	due := w.c.Clock(clock).Due
+	held := map[string]time.Duration{}
 	late := map[string]string{}
-	for _, s := range l.Between(w.calendar, w.c.Clock(clock).Due, at(until)) {
-		late[s.Unit] = s.Work.String()
+	for _, span := range account.Of(h).Spans {
+		if unit := span.Holder.Unit; span.To.After(due) {
+			held[unit] += w.calendar.Between(calendar.Later(span.From, due), span.To)
+			late[unit] = held[unit].String()
+		}
 	}
 	return late
 }
@@ -34,7 +42,7 @@ func TestShelvedThenSignedInAHurry(t *testing.T) {
 		25/05/2026 16:40 expert submit
 		26/05/2026 08:10 leader sign`)
 	w.wantFindings("overdue", "1,2,4,6,7 25/05/2026 17:00 39h40m0s")
-	w.wantParties("overdue", "held expert/expert")
+	w.wantParties("overdue", "held expert/expert, held expert") // it lay unassigned for 8 h 10 min
 	if diff := cmp.Diff(map[string]string{"leader": "10m0s"}, w.late("legal", "01/06/2026 08:00")); diff != "" {
 		t.Error(diff)
 	}
@@ -52,7 +60,7 @@ func TestLateAndSilentOverTheHolidays(t *testing.T) {
 		15/01/2026 09:00 desk open complex=true
 		15/01/2026 10:00 expert claim
 		24/02/2026 17:00`)
-	w.wantFindings("overdue", "1,2,4,6 12/02/2026 17:00 80h0m0s")
+	w.wantFindings("overdue", "1,2,4,6 24/02/2026 00:00 103h0m0s")
 	if diff := cmp.Diff(map[string]string{"expert": "24h0m0s"}, w.late("legal", "24/02/2026 17:00")); diff != "" {
 		t.Error(diff)
 	}
@@ -62,7 +70,7 @@ func TestLateAndSilentOverTheHolidays(t *testing.T) {
 }
 
 // A unit is abolished overnight and its cases handed on: nobody passed anything.
-// Lateness until then is the old unit's, stillness afterwards the new one's.
+// The step is 232 hours over its 48. The units had it for 168 and 112 hours, and share the excess in that proportion.
 func TestInheritedOvernight(t *testing.T) {
 	w := newWorld(t, "land", standard(t))
 	w.play(`
@@ -79,13 +87,9 @@ func TestInheritedOvernight(t *testing.T) {
 	w.play(`
 		01/07/2025 00:00 ward forward unit=commune reason=x
 		18/07/2025 17:00`)
-	for _, f := range w.findings() {
-		if who, before := f.Parties[0].Unit, f.To.Before(at("01/07/2025 00:01")); before != (who == "ward") {
-			t.Errorf("%s until %v is the doing of %s", f.Indicator, f.To, who)
-		}
-	}
-	w.wantParties("overdue", "held ward/ward")
-	w.wantFindings("idle", "5 15/07/2025 17:00 88h0m0s")
+	w.wantParties("overdue", "held commune/an, held commune", "held ward/ward, held ward")
+	w.wantFindings("overdue", "3,4,5 18/07/2025 00:00 92h48m0s", "1,2,3,4,5 18/07/2025 00:00 139h12m0s")
+	w.nothingBut("overdue")
 	if diff := cmp.Diff(map[string]string{"ward": "40h0m0s", "commune": "112h0m0s"}, w.late("legal", "18/07/2025 17:00")); diff != "" {
 		t.Error(diff)
 	}
@@ -113,7 +117,7 @@ func TestPlannedConsultation(t *testing.T) {
 		05/05/2026 09:00 asked claim
 		15/05/2026 17:00 asked answer`)
 	w.wantFindings("overdue", "1,2,3,4,5 15/05/2026 17:00 32h0m0s")
-	w.wantParties("overdue", "held asked/asked")
+	w.wantParties("overdue", "held asked/asked, held asked") // it lay unassigned for 8 hours
 
 	lead := newWorld(t, "licence", standard(t))
 	lead.play(`

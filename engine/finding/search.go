@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
@@ -28,12 +29,27 @@ type search struct {
 	skip int64
 
 	delays []delayEpisode
-	loops  *search // see allLoops
+	loops  *search          // see allLoops
+	times  *account.Account // see account
 
 	// next is the earliest instant after Until at which a detector could report something else. It is
 	// collected only if wantsNext is set.
 	next      time.Time
 	wantsNext bool
+}
+
+// account returns the account of the case, which it makes at first use. Most cases need none.
+func (s *search) account() *account.Account {
+	if s.times == nil {
+		s.times = account.Of(s.History)
+	}
+	return s.times
+}
+
+// lacksVoidedCase reports whether the case replaces one whose journal is not at hand. The account then knows neither
+// how much of each step's time had been used, nor how much had been allowed.
+func (s *search) lacksVoidedCase() bool {
+	return !s.Case.Predecessor.Receipt.IsZero() && s.Relatives[s.Case.Follows].History == nil
 }
 
 // hasCome reports whether an instant lies within a span. If it does not and the span lasts, time alone will
@@ -140,6 +156,7 @@ func (s *search) add(at time.Time, f Finding) {
 	slices.Sort(f.Cites)
 	f.Cites = slices.Compact(f.Cites)
 	f.Seq = f.Cites[len(f.Cites)-1]
+	s.markIndirect(&f)
 
 	f.At = at
 	if f.Since.IsZero() {

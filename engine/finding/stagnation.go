@@ -5,7 +5,9 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // span is the period between two consecutive entries of some kind.
@@ -45,18 +47,18 @@ func (s *search) eachSpan(isBoundary func(*history.Entry) bool, visit func(span)
 // longSpan returns a finding, with its At, if a span lasts as long as a limit and beyond allowedUntil.
 // The finding is renewed each time the span has doubled, so that a case left alone for
 // months is not forgotten, and once more by the entry that ends it. Only the last
-// version stands. Time in which the desk was vacant does not count.
+// version stands. Vacant and ruled time does not count.
 func (s *search) longSpan(
 	period span, limit calendar.Limit, allowedUntil time.Time, pauses []calendar.Pause,
 ) (Finding, bool) {
 	from := period.from.EffectiveAt()
 	allowedUntil = calendar.Later(allowedUntil, period.from.At) // a finding cannot precede its proof
-	// A vacancy can only postpone the expiry, so a span that is too short without vacancies needs no lookup of them.
+	// Such time can only postpone the expiry, so a span that is too short with it needs no account.
 	if !s.hasCome(allowedUntil, &period) || s.expiry(limit, from, &period, pauses).IsZero() {
 		return Finding{}, false
 	}
 
-	pauses = joinPauses(pauses, s.spanVacancies(&period, from))
+	pauses = joinPauses(pauses, s.account().Periods(from, period.end, isUnusable))
 	first, last := s.doublingExpiries(limit, from, &period, pauses)
 	if first.IsZero() {
 		return Finding{}, false
@@ -78,8 +80,8 @@ func (s *search) longSpan(
 	}
 
 	// An officer does not answer for days of leave.
-	if officer := f.Parties[0].Officer; officer != "" {
-		pauses = joinPauses(pauses, s.Register.Organisation().Absences(officer, f.From, f.To))
+	if f.Parties[0].Officer != "" {
+		pauses = joinPauses(pauses, s.account().Periods(f.From, f.To, isUnitsOwn))
 	}
 	f.Lost = runningTime(s.Calendar, f.From, f.To, pauses)
 	return f, true
@@ -104,27 +106,35 @@ func (s *search) doublingExpiries(
 	}
 }
 
-// spanVacancies returns the periods of a span, since an instant, in which nobody
-// in the holding unit could work on the case.
-func (s *search) spanVacancies(x *span, since time.Time) []calendar.Pause {
-	h := &x.state.Holder
-	return s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end, s.Case.Askers...)
+// isUnusable reports whether the holder could not have worked on the case in a span, or a ruling has decided whose time
+// it was.
+func isUnusable(span *account.Span) bool { return span.IsVacant || span.Reason == account.Ruled }
+
+// isUnitsOwn reports whether a span belongs to the holding unit, and to none of its officers.
+func isUnitsOwn(span *account.Span) bool {
+	return span.Reason == account.Leave || span.Reason == account.Unassigned
 }
 
 // idleParty returns the unit that left a case alone for as long as a limit. Its officer
-// is named only if they were present for that long.
+// is named only if they held it for that long.
 func (s *search) idleParty(period *span, limit calendar.Limit, since time.Time, pauses []calendar.Pause) Party {
-	party := period.holder()
-	absences := s.Register.Organisation().Absences(party.Officer, since, period.end)
-	if len(absences) > 0 && s.expiry(limit, since, period, joinPauses(pauses, absences)).IsZero() {
-		party.Officer = ""
+	a := s.account()
+	party := Party{Part: Held, Unit: period.state.Holder.Unit}
+
+	// A span of the account may begin a fraction of a second before the period does.
+	officer := ""
+	for i := range a.Spans {
+		held := &a.Spans[i]
+		if held.Reason == account.Held && held.To.After(since) && held.From.Before(period.end.Truncate(time.Second)) {
+			officer = held.Party.Officer
+		}
+	}
+
+	withoutOfficer := a.Periods(since, period.end, isUnitsOwn)
+	if len(withoutOfficer) == 0 || !s.expiry(limit, since, period, joinPauses(pauses, withoutOfficer)).IsZero() {
+		party.Officer = officer
 	}
 	return party
-}
-
-// holder returns the holder at the end of the span.
-func (x *span) holder() Party {
-	return Party{Part: Held, Unit: x.state.Holder.Unit, Officer: x.state.Holder.Officer}
 }
 
 // pauses returns the periods in which the holder owed nothing. Once the awaited documents
@@ -159,10 +169,10 @@ func (s *search) allowedUntil(period *span) time.Time {
 	return due.Add(calendar.Tick)
 }
 
-// dueAfterVacancy postpones a due date that falls in a vacancy. The time that was left when the vacancy began counts
-// from its end. Any other due date is returned as it is.
+// dueAfterVacancy postpones a due date that falls in a vacancy, or in ruled time. The time that was left when that
+// period began counts from its end. Any other due date is returned as it is.
 func (s *search) dueAfterVacancy(period *span, due time.Time) time.Time {
-	for _, vacancy := range s.spanVacancies(period, period.state.Visit.Started) {
+	for _, vacancy := range s.account().Periods(period.state.Visit.Started, period.end, isUnusable) {
 		containsDue := vacancy.From.Before(due) && !vacancy.To.Before(due)
 		if !containsDue {
 			continue
@@ -175,4 +185,18 @@ func (s *search) dueAfterVacancy(period *span, due time.Time) time.Time {
 		}
 	}
 	return due
+}
+
+// answerableFrom returns the due after which the holder of a case answers for its current step, or zero if there is
+// none. It is later than the step's due if a faulty table has cut the step short; see [casefile.PublishedTime].
+func (s *search) answerableFrom(m *procedure.Machine, c *casefile.Case) time.Time {
+	if m == nil || c.Visit.Due.IsZero() {
+		return c.Visit.Due
+	}
+	if published, isExcused := casefile.PublishedTime(m, c); isExcused {
+		if due, _, err := s.Calendar.Due(published, c.Visit.Started, c.Visit.Pauses); err == nil {
+			return calendar.Later(due, c.Visit.Due)
+		}
+	}
+	return c.Visit.Due
 }

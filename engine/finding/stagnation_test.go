@@ -163,8 +163,8 @@ func TestAClockParkedAndItsHonestCounterpart(t *testing.T) {
 	}
 }
 
-// A holder who got the case late is not blamed for the time before, nor is one who kept
-// the step's limit.
+// The first step is 31 hours over, of which the first expert has 24. The second is 30 hours over, and the desk had it
+// for 32 of its 39 hours. Neither the second expert nor the leader is named.
 func TestWhoMadeItLate(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
@@ -174,7 +174,7 @@ func TestWhoMadeItLate(t *testing.T) {
 		22/05/2026 16:00 expert2 submit draft
 		25/05/2026 15:00 leader forward unit=desk reason=x
 		29/05/2026 15:00 desk sign`)
-	w.wantParties("overdue", "held expert/expert")
+	w.wantParties("overdue", "held expert/expert", "held desk")
 }
 
 // A signing desk that sends a draft back once more each time.
@@ -204,7 +204,7 @@ func TestNoAnswer(t *testing.T) {
 	w := open(t)
 	w.do("01/06/2026 09:00")
 	w.wantFindings("overdue", "1,2,4,5,6 19/05/2026 00:00 0s")
-	w.wantParties("overdue", "held consulted/consulted")
+	w.wantParties("overdue", "held consulted") // its officer took it an hour after it came
 
 	w = open(t)
 	w.do("14/05/2026 09:00 consulted agree opinion")
@@ -286,6 +286,7 @@ func TestADeskOfOne(t *testing.T) {
 func TestAStepThatRunsOutAtAVacantDeskIsNotIdle(t *testing.T) {
 	for until, want := range map[string][]string{"25/03/2026 16:00": nil, "26/03/2026 09:00": {"held appraiser/appraiser"}} {
 		w := newWorld(t, "permit", standard(t))
+		w.addBoard()
 		w.play("02/03/2026 09:00 desk open\n02/03/2026 10:00 appraiser claim")
 		from, _ := calendar.ParseDate("2026-03-16")
 		w.reorganise("13/03/2026 18:00", func(f *organisation.File) {

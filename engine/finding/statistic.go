@@ -245,13 +245,7 @@ type oneStopReading struct{}
 // Values implements statistic. In the first two indices a case or step gets 2 points if it ended early, and 1 if on
 // time. In the third a case gets 2 if the applicant was not asked for a supplement, and 1 if asked once.
 func (oneStopReading) Values(s *Sum) []Value {
-	var steps UnitWork
-	for i := range s.Units {
-		steps.Early += s.Units[i].Early
-		steps.InTime += s.Units[i].InTime
-		steps.Late += s.Units[i].Late
-	}
-
+	steps := &s.Steps
 	cases := &s.Filed.Due
 	requests := s.Filed.Requests
 	values := []Value{
@@ -266,7 +260,7 @@ func (oneStopReading) Values(s *Sum) []Value {
 			Name:  "2",
 			Title: i18n.T("time taken by each unit involved"),
 			Part:  classPoints(steps.Early, steps.InTime),
-			Whole: int64(steps.Early + steps.InTime + steps.Late),
+			Whole: int64(steps.Settled()),
 			Among: i18n.T("steps handled by units"),
 		},
 		{

@@ -101,7 +101,7 @@ func (d clockStopped) longPause(s *search, began *history.Entry, f Finding) (lon
 		return Finding{}, false
 	}
 
-	vacancies := s.Register.Organisation().Vacancies(began.Holder.Unit, began.Holder.Role, f.From, pause.end)
+	vacancies := s.account().Periods(f.From, pause.end, isUnusable)
 	first, last := s.doublingExpiries(d.longest, f.From, &pause, vacancies)
 	if first.IsZero() {
 		return Finding{}, false

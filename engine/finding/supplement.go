@@ -195,8 +195,8 @@ func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
 
 	for i := len(s.Entries) - 1; i > 0; i-- {
 		e := &s.Entries[i]
-		if e.Kind == casefile.ReceivedEarlier && !e.Gap.Holder.IsZero() { // the gap of a backlog has no holder
-			return s.Case.Arrived, e, gapHolder(e)
+		if e.Kind == casefile.ReceivedEarlier && !history.IsBacklogReceipt(e.Entry) {
+			return s.Case.Arrived, e, partyAtFault(e)
 		}
 	}
 	return s.Case.Opened, opening, Party{}

@@ -13,9 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Survey reads a district's log once, in order, and collects the findings and counts of
-// a period. It keeps the histories only of the cases that are open or may still be reopened or recounted, and its
-// result is a function of the log, the register and the period (law 5).
+// Survey reads a district's log once, in order, and collects the findings and counts of a period. Its result is a
+// function of the log, the journals that its cases rest on, the register and the period (law 5).
 //
 // Set the first group of fields, and read the second after Finish:
 //
@@ -31,8 +30,15 @@ type Survey struct {
 	Register Register
 	// Machine looks a procedure up by its rules hash.
 	Machine func(rulesHash string) (*procedure.Machine, error)
-	// From and To bound the period, both inclusive. Entries after To are ignored, except those with which a corrected
-	// calendar gives more time to work that was late in the period.
+	// Link gives a page of histories their requests and the voided cases that they replace. If it is nil, the findings
+	// are those of [Of].
+	Link func(page []*History) error
+	// ReadAhead returns, for each history of a page, the entries of its journal that it does not have yet. The survey
+	// then need not keep the cases that can no longer be reopened, although a ruling or a correction may come at any
+	// time. If it is nil, every history is kept until Finish.
+	ReadAhead func(page []*History) ([][]*casefile.Entry, error)
+	// From and To bound the period, both inclusive. Entries after To are ignored, except rulings and those with which a
+	// corrected calendar gives more time to work that was late in the period.
 	From, To time.Time
 	// Now, if it is after To, is the time up to which cases are read for their rows in Sum. See [RowOf].
 	Now time.Time
@@ -63,10 +69,9 @@ type Survey struct {
 	present  *Survey // reads the same log until Now
 	open     map[string]*history.History
 	ended    []endedCase                  // those of open that have ended, in the order of the log
-	finished map[string]unitKey           // who held each finished case last, since a value may be corrected at any time
 	replaced map[string]bool              // the voided cases from whose receipt another counts, in all logs so far
 	answers  map[string][]*casefile.Entry // to findings, by case
-	later    map[string][]*casefile.Entry // the corrections of the calendar after To, by case
+	later    map[string][]*casefile.Entry // the entries after To that apply in hindsight, by case
 	pending  []pendingFinding             // one for each of the last Cases, until Finish
 	office   *officeScan                  // nil while no framework is in force
 	closures []*OfficeFinding             // about the calendar corrections of the current log
@@ -103,9 +108,8 @@ func (s *Survey) Add(id string, entry *casefile.Entry) error {
 	}
 
 	if entry.At.After(s.To) {
-		// A corrected calendar may still give more time to work that was late in the period. A case that is not in s.open
-		// was filtered out, finished or opened after To, so finishCase will not ask for its corrections.
-		if s.open[id] != nil && isCalendarCorrection(entry) {
+		// A case that is not in s.open was filtered out, finished or opened after To.
+		if s.open[id] != nil && history.AppliesInHindsight(entry) {
 			s.later[id] = append(s.later[id], entry)
 		}
 		return nil
@@ -126,8 +130,8 @@ func (s *Survey) Add(id string, entry *casefile.Entry) error {
 	return s.appendEntry(id, h, entry)
 }
 
-// noteWithoutHistory records what matters of an entry even if the survey has no history of its case: an answer, the
-// replacement of a voided case, or the correction of a finished one.
+// noteWithoutHistory records what matters of an entry even if the survey has no history of its case: an answer, or the
+// replacement of a voided case.
 func (s *Survey) noteWithoutHistory(id string, e *casefile.Entry) {
 	if e.Kind.IsAnnotation() && s.answers != nil {
 		s.answers[id] = withAnswer(s.answers[id], e)
@@ -138,11 +142,6 @@ func (s *Survey) noteWithoutHistory(id string, e *casefile.Entry) {
 			s.replaced = map[string]bool{}
 		}
 		s.replaced[opening.Follows] = true
-	}
-
-	if unit, isFinished := s.finished[id]; isFinished && e.Kind == casefile.Corrected {
-		unit.district = cmp.Or(s.Register.Organisation().At(e.At).ContinuedBy(), unit.district)
-		s.Sum.countCorrection(e, unit)
 	}
 }
 
@@ -179,11 +178,13 @@ func (s *Survey) addToPresent(id string, e *casefile.Entry) error {
 	if s.present == nil {
 		now := calendar.Later(s.Now, s.To)
 		s.present = &Survey{
-			Register: withoutIndicators{s.Register},
-			Machine:  s.Machine,
-			From:     now,
-			To:       now,
-			Each:     func(h *History, _ time.Time) { s.count(h) },
+			Register:  withoutIndicators{s.Register},
+			Link:      s.Link,
+			ReadAhead: s.ReadAhead,
+			Machine:   s.Machine,
+			From:      now,
+			To:        now,
+			Each:      func(h *History, _ time.Time) { s.count(h) },
 		}
 	}
 	return s.present.Add(id, e)
@@ -197,8 +198,8 @@ func (withoutIndicators) Framework(int64) *Framework { return nil }
 // count adds the row of a case to Sum, given its history up to the present.
 func (s *Survey) count(h *History) {
 	s.Sum.noteReplacement(h.Case)
-	if s.selects(h) {
-		s.Sum.count(h)
+	if s.Procedure == "" || h.Case.Procedure == s.Procedure {
+		s.Sum.count(countedCase{History: h, isSelected: s.selects(h)})
 	}
 }
 
@@ -222,18 +223,71 @@ type endedCase struct {
 // endOfTime is later than every record of a register.
 var endOfTime = time.Date(9000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// finishEnded finishes the cases that can no longer be reopened once the log has reached an instant.
+// surveyPage is the number of cases that a survey finishes together, so that it need not read the store for each.
+const surveyPage = 500
+
+// finishEnded finishes the oldest page of ended cases, if none of them can be reopened once the log has reached an
+// instant.
 func (s *Survey) finishEnded(at time.Time) error {
+	if s.ReadAhead == nil || len(s.ended) < surveyPage {
+		return nil
+	}
+
 	// A later entry of the log may be dated up to LogSkew earlier, and so could still be a timely reopening.
-	for len(s.ended) > 0 && s.ended[0].until.Add(history.LogSkew).Before(at) {
-		oldest := s.ended[0]
-		if h := s.open[oldest.id]; h != nil && s.hasEndedForGood(h, oldest.seq) {
-			delete(s.open, oldest.id)
-			if err := s.finishCase(h); err != nil {
-				return err
+	oldest := s.ended[:surveyPage]
+	for _, ended := range slices.Backward(oldest) {
+		if !ended.until.Add(history.LogSkew).Before(at) {
+			return nil
+		}
+	}
+	s.ended = s.ended[surveyPage:]
+
+	var ids []string
+	for _, ended := range oldest {
+		if h := s.open[ended.id]; h != nil && s.hasEndedForGood(h, ended.seq) {
+			ids = append(ids, ended.id)
+		}
+	}
+
+	page := s.take(ids)
+	if err := s.addEntriesAhead(page); err != nil {
+		return err
+	}
+	return s.finishPage(page)
+}
+
+// take removes some cases from those that are kept, and returns their histories.
+func (s *Survey) take(ids []string) []*History {
+	page := make([]*History, len(ids))
+	for i, id := range ids {
+		page[i] = s.open[id]
+		delete(s.open, id)
+	}
+	return page
+}
+
+// addEntriesAhead gives the histories of ended cases the entries that the rest of the log would have given them.
+func (s *Survey) addEntriesAhead(page []*History) error {
+	ahead, err := s.ReadAhead(page)
+	if err != nil {
+		return err
+	}
+
+	for i, h := range page {
+		var later []*casefile.Entry
+		for _, entry := range ahead[i] {
+			switch {
+			case !entry.At.After(s.To):
+				if err := h.Append(entry); err != nil {
+					return err
+				}
+			case history.AppliesInHindsight(entry):
+				later = append(later, entry)
 			}
 		}
-		s.ended = s.ended[1:]
+		if len(later) > 0 {
+			s.later[h.Case.ID] = later
+		}
 	}
 	return nil
 }
@@ -279,7 +333,6 @@ func (s *Survey) startHistory(id string, opening *casefile.Opening) (*history.Hi
 
 	if s.open == nil { // this is the first case of a log
 		s.answers = map[string][]*casefile.Entry{}
-		s.finished = map[string]unitKey{}
 		s.later = map[string][]*casefile.Entry{}
 		s.open = map[string]*history.History{}
 	}
@@ -290,8 +343,8 @@ func (s *Survey) startHistory(id string, opening *casefile.Opening) (*history.Hi
 
 // Finish evaluates the remaining cases and sorts the results.
 func (s *Survey) Finish() error {
-	for _, id := range slices.Sorted(maps.Keys(s.open)) {
-		if err := s.finishCase(s.open[id]); err != nil {
+	for ids := range slices.Chunk(slices.Sorted(maps.Keys(s.open)), surveyPage) {
+		if err := s.finishPage(s.take(ids)); err != nil {
 			return err
 		}
 	}
@@ -306,11 +359,13 @@ func (s *Survey) Finish() error {
 	s.present = nil
 	s.open = nil
 	s.ended = nil
-	s.finished = nil
 	s.later = nil
 
 	s.finishOfficeFindings()
 	s.finishCaseFindings()
+
+	// The account of a replacement has the time of the voided case too.
+	s.Accounts = slices.DeleteFunc(s.Accounts, func(a Account) bool { return s.replaced[a.Case] })
 	slices.SortFunc(s.Accounts, func(a, b Account) int { return strings.Compare(a.Case, b.Case) })
 	return nil
 }
@@ -344,17 +399,30 @@ func (s *Survey) finishCaseFindings() {
 	})
 }
 
-// finishCase collects the findings and counts of a case that has ended or is open at To.
-func (s *Survey) finishCase(hist *history.History) error {
-	if err := hist.FireTimers(s.To); err != nil {
-		return err
+// finishPage brings some histories up to To, links them to their relatives, and finishes their cases.
+func (s *Survey) finishPage(page []*History) error {
+	for _, hist := range page {
+		if err := hist.FireTimers(s.To); err != nil {
+			return err
+		}
+	}
+	if s.Link != nil {
+		if err := s.Link(page); err != nil {
+			return err
+		}
 	}
 
+	for _, hist := range page {
+		s.finishCase(hist)
+	}
+	return nil
+}
+
+// finishCase collects the findings and counts of a case that has ended or is open at To.
+func (s *Survey) finishCase(hist *history.History) {
 	// The calendar corrections up to To are findings of the period. Later ones only take lateness away.
 	s.addLiftings(hist)
-	if later := s.later[hist.Case.ID]; len(later) > 0 {
-		hist.CorrectInHindsight(later)
-	}
+	hist.CorrectInHindsight(s.later[hist.Case.ID])
 	s.addFindings(hist)
 
 	// Each and Traffic get the case whether or not Unit held it, so the network is that of the district, in which a unit
@@ -371,17 +439,12 @@ func (s *Survey) finishCase(hist *history.History) error {
 	}
 
 	if !s.selects(hist) {
-		return nil
-	}
-	// The history is not kept, so a later correction needs the last holder, if any unit held the case at all.
-	if periods := hist.HoldingPeriods[history.Units]; len(periods) > 0 {
-		s.finished[hist.Case.ID] = unitKey{hist.Case.District, periods[len(periods)-1].Holder}
+		return
 	}
 	belongsToPeriod := s.Sum.addWork(hist)
 	if belongsToPeriod {
 		s.addAccount(hist)
 	}
-	return nil
 }
 
 // addFindings adds to Cases the findings of a case that became true in the period and, if Unit is set, name that unit.
@@ -398,7 +461,7 @@ func (s *Survey) addFindings(h *history.History) {
 			Finding:      f,
 			ID:           ID(found, i),
 			District:     h.Case.District,
-			UnitDistrict: districtAt(h, f.At),
+			UnitDistrict: h.DistrictAt(f.At),
 			Case:         h.Case.ID,
 			Procedure:    h.Case.Procedure,
 			Machine:      h.Machine,
@@ -458,56 +521,4 @@ func (s *Survey) keepOfficeFinding(f *OfficeFinding) {
 	if !f.At.Before(s.From) && (s.Unit == "" || f.Unit == s.Unit) {
 		s.Offices = append(s.Offices, *f)
 	}
-}
-
-// Owner is a unit, an officer, or an officer in a unit.
-type Owner struct{ Unit, Officer string }
-
-// owns reports whether the owner held the case in a share, even if only overnight.
-func (o Owner) owns(x casefile.Share) bool {
-	return (o.Unit == "" || o.Unit == x.Unit) && (o.Officer == "" || o.Officer == x.Officer)
-}
-
-// Account splits a case's working time in the period into the time that the owner held
-// it and the time that others did.
-type Account struct {
-	casefile.Account
-	District  string // the district whose log has the case
-	Case      string
-	Procedure string
-	Open      bool
-	Overdue   bool // a clock ran out, whoever held the case then
-	// Responsible reports that the case is overdue and that the owner is responsible for the delay.
-	Responsible bool
-}
-
-// addAccount adds the owner's account of a case if they held it in the period.
-func (s *Survey) addAccount(hist *history.History) {
-	if s.Owner == (Owner{}) {
-		return
-	}
-
-	var ledger casefile.Ledger
-	for i := range hist.Entries {
-		ledger.Step(hist.Entries[i].Entry)
-	}
-	shares := ledger.Between(hist.Calendar, s.From, s.To)
-	if !slices.ContainsFunc(shares, s.Owner.owns) {
-		return
-	}
-
-	cause, isLate := (&search{History: hist}).firstDelay()
-	account := Account{
-		Account:   casefile.AccountOf(shares, s.Owner.Unit, s.Owner.Officer),
-		District:  hist.Case.District,
-		Case:      hist.Case.ID,
-		Procedure: hist.Case.Procedure,
-		Open:      !hist.Case.Ended(),
-		Overdue:   isLate,
-	}
-	// A delay is excused if the unit could not have done the work, as when its post was vacant.
-	if isLate && !cause.isExcused {
-		account.Responsible = s.Owner.owns(casefile.Share{Unit: cause.unit, Officer: cause.party().Officer})
-	}
-	s.Accounts = append(s.Accounts, account)
 }

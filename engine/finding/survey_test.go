@@ -12,7 +12,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -42,15 +41,12 @@ func TestAPeriodAndAUnit(t *testing.T) {
 			Carried: 1, New: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
 			First: finding.Outcomes{InTime: 1, Overdue: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
-		Results: []finding.Settlement{{At: at("16/03/2026 10:00"), Month: "2026-03", Unit: "expert"}},
-		Overdue: map[string]int{"expert": 1},
+		// The permit was settled in the period, and the letter became late in it.
 		Units: []finding.UnitWork{
-			{District: "d1", Unit: "desk", Cases: 1},
-			{District: "d1", Unit: "expert", Cases: 2, Early: 1, Late: 1, Open: 1, Worked: (25 + 47) * time.Hour},
-			{District: "d1", Unit: "leader", Cases: 1, Late: 1, Worked: 33 * time.Hour},
+			{District: "d1", Unit: "expert", Steps: 2, Over: 1_000_000, Excess: 16 * time.Hour},
+			{District: "d1", Unit: "leader", Steps: 1, Over: 1_000_000, Excess: 10 * time.Hour},
 		},
-		ResultOverdue: map[string]int{"expert": 1},
-		Delaying:      map[string]bool{"expert": true},
+		Steps: finding.Outcomes{Early: 1, Late: 2},
 		Queues: []finding.Queue{{
 			Unit: "expert", Procedure: "letter", State: "write", Role: "expert", Title: i18n.Text{VI: "Giấy xác nhận", EN: "Letter of confirmation"},
 			Step: i18n.Text{VI: "Viết giấy xác nhận", EN: "Write it"}, Cases: 1, Late: 1, Overdue: 1, Since: at("10/03/2026 09:00"),
@@ -80,8 +76,15 @@ func TestWhatWasNotTheirs(t *testing.T) {
 	w.do("c", at("17/03/2026 11:00"), "leader", "sign")
 	s := w.survey(finding.Survey{To: at("17/03/2026 17:00"), Owner: finding.Owner{Unit: "leader"}})
 	want := []finding.Account{{
-		Account: casefile.Account{Worked: 2 * time.Hour, Others: 93 * time.Hour}, District: "d1", Case: "c", Procedure: "permit", Open: true, Overdue: true,
+		Worked: 2 * time.Hour, Others: 88 * time.Hour, District: "d1", Case: "c", Procedure: "permit", Open: true, Overdue: true,
 	}}
+	if diff := gocmp.Diff(want, s.Accounts); diff != "" {
+		t.Error(diff)
+	}
+
+	// From 10:00 on, only their last hour is in the period.
+	s = w.survey(finding.Survey{From: at("17/03/2026 10:00"), To: at("17/03/2026 17:00"), Owner: finding.Owner{Unit: "leader"}})
+	want[0].Worked, want[0].Others = time.Hour, 0
 	if diff := gocmp.Diff(want, s.Accounts); diff != "" {
 		t.Error(diff)
 	}
@@ -90,8 +93,7 @@ func TestWhatWasNotTheirs(t *testing.T) {
 	}
 }
 
-// A day declared closed after the office passed the case on is not its working time, in
-// its account or in the counts.
+// A day declared closed after the office passed the case on is not its working time.
 func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 08:00"))
@@ -106,8 +108,8 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	}
 	w.do("c", at("04/03/2026 09:00"))
 	s := w.survey(finding.Survey{To: at("04/03/2026 10:00"), Owner: finding.Owner{Unit: "expert"}})
-	if desk := s.Sum.Units[0]; desk.Unit != "expert" || desk.Worked != 3*time.Hour || s.Accounts[0].Worked != desk.Worked {
-		t.Errorf("%+v, by its own account %+v", desk, s.Accounts)
+	if s.Accounts[0].Worked != 3*time.Hour {
+		t.Errorf("%+v", s.Accounts)
 	}
 }
 

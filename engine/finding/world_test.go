@@ -36,7 +36,8 @@ type world struct {
 	c         *casefile.Case
 	designed  bool // asked for, too
 	entries   []casefile.Entry
-	now       time.Time // of the last command
+	followed  map[string][]casefile.Entry // the journals of earlier cases, by id
+	now       time.Time                   // of the last command
 	buf       casefile.Decision
 }
 
@@ -47,17 +48,36 @@ func (w *world) Framework(int64) *finding.Framework              { return w.fram
 
 func (w *world) Organisation() *organisation.Timeline { return w.org }
 
-// findings returns the findings until now.
-func (w *world) findings() []finding.Finding {
+// historyNow returns the history until now, with those of the cases that it replaces.
+func (w *world) historyNow() *history.History {
 	w.t.Helper()
 	h, err := history.Of(w, w.machine, w.entries, w.now)
-	if err == nil && len(w.entries) <= 30 {
-		err = checkLatest(w, w.machine, w.entries, finding.FindLatest)
-	}
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	found := finding.Find(w, h, w.designed)
+	if err := history.Link(w.load, h); err != nil {
+		w.t.Fatal(err)
+	}
+	return h
+}
+
+// load is a [history.Loader] of the earlier cases.
+func (w *world) load(cases []casefile.CaseRef) (journals []history.Journal, err error) {
+	for _, ref := range cases {
+		journals = append(journals, history.Journal{Entries: w.followed[ref.Case], Register: w, Machine: w.machine})
+	}
+	return journals, nil
+}
+
+// findings returns the findings until now.
+func (w *world) findings() []finding.Finding {
+	w.t.Helper()
+	if len(w.entries) <= 30 {
+		if err := checkLatest(w, w.machine, w.entries, finding.FindLatest); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+	found := finding.Find(w, w.historyNow(), w.designed)
 	for i := range found {
 		checkArguments(w.t, &found[i])
 	}
@@ -109,7 +129,7 @@ func newWorld(t testing.TB, name string, framework string) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &world{t: t}
+	w := &world{t: t, followed: map[string][]casefile.Entry{}}
 	var faults source.Faults
 	if w.machine, _, faults = source.Procedure(name+".yaml", text, lookup); w.machine == nil {
 		t.Fatal(faults.Err())
@@ -146,6 +166,18 @@ func (w *world) reorganise(when string, change func(*organisation.File)) {
 		w.t.Fatal(err)
 	}
 	w.org = org
+}
+
+// addBoard puts a unit "board" above all others.
+func (w *world) addBoard() {
+	w.t.Helper()
+	w.reorganise("02/01/2025 00:00", func(f *organisation.File) {
+		for i := range f.Units {
+			f.Units[i].Parent = "board"
+		}
+		chair := organisation.Officer{ID: "chair"}
+		f.Units = append(f.Units, organisation.Unit{ID: "board", Level: "commune", Head: "chair", Officers: []organisation.Officer{chair}})
+	})
 }
 
 // at reads a local instant: "02/03/2026 09:00".
@@ -319,13 +351,17 @@ func (w *world) recompute(now time.Time) {
 // follow starts another case of the same applicant that follows the current one.
 func (w *world) follow() {
 	w.t.Helper()
-	past := casefile.PredecessorBuilder{Machine: func(string) (*procedure.Machine, error) { return w.machine, nil }}
+	var past casefile.PredecessorBuilder
 	for i := range w.entries {
 		if err := past.Step(&w.entries[i]); err != nil {
 			w.t.Fatal(err)
 		}
 	}
-	w.c, w.entries = &casefile.Case{ID: "c2", District: "d1", Follows: "c1", Predecessor: past.Predecessor(w.machine.Name)}, nil
+
+	w.followed[w.c.ID] = w.entries
+	id := fmt.Sprintf("c%d", len(w.followed)+1)
+	w.c = &casefile.Case{ID: id, District: "d1", Follows: w.c.ID, Predecessor: past.Predecessor(w.machine.Name)}
+	w.entries = nil
 }
 
 func cites(seqs []int64) string {

@@ -114,9 +114,9 @@ func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
 		t.Errorf("overdue cases: %v", got)
 	}
 	d := c.WardReport(report.ReportQuery{})
-	isCounted := slices.ContainsFunc(d.Units, func(u report.UnitReport) bool { return u.Unit == "desk" && u.Late == 1 })
+	isCounted := slices.ContainsFunc(d.Backlogs, func(b report.Backlog) bool { return b.Unit == "desk" && b.Late == 1 })
 	if !isCounted || len(d.Findings) > 0 {
-		t.Errorf("units %+v, findings %+v", d.Units, d.Findings)
+		t.Errorf("backlogs %+v, findings %+v", d.Backlogs, d.Findings)
 	}
 }
 

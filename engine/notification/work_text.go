@@ -173,9 +173,6 @@ func (n *workNotification) sentencesAbout(p *view.Printer, item workItem) []stri
 		listedOn := view.ShortDate(c.External.Listed).In(p.Lang)
 		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+listedOn)
 	}
-	if item.Finding == nil { // a finding says itself who is responsible
-		sentences = append(sentences, deref(c.Inherited).Message)
-	}
 	return sentences
 }
 

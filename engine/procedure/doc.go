@@ -32,8 +32,9 @@
 //	             "states": {NAME: state}, "version": INT}
 //	field     = {"personal": true, "type": TYPE, "values": [NAME]}
 //	clock     = {"paused_in": [STATE], "starts": [STATE], "stops": [STATE], "warn_at": [warning], "within": [guarded]}
-//	state     = {"forward_to": [ROLE], "moves": {EVENT: move}, "opens": {NAME: child}, "owner": ROLE,
-//	             "task": NAME, "waits_for": WORD, "warn_at": [warning], "within": [guarded]}      a stated wait has no "within"
+//	state     = {"agency": {"en": TEXT, "vi": TEXT}, "forward_to": [ROLE], "moves": {EVENT: move},
+//	             "opens": {NAME: child}, "owner": ROLE, "task": NAME, "waits_for": WORD, "warn_at": [warning],
+//	             "within": [guarded]}            a stated wait has no "within"
 //	          | {"outcome": WORD}
 //	child     = {"at": ROLE, "procedure": NAME, "returns": {OWN: FIELD}, "when": CEL, "with": {NAME: OWN}}
 //	          | {"at": ROLE, "follows": "opinion-1", "procedure": PARENT"--"NAME, "silence": "agrees", "when": CEL,
@@ -54,7 +55,8 @@
 // by kind (before, after, percent), then unit, then number. Branches and guarded limits keep
 // the order of the file. A week is 7 days, a year 12 months, an hour 60 minutes. A guard is
 // its source text, trimmed and in NFC. A child is identified by its procedure's name, not by
-// its hash.
+// its hash. The name of an outside body is the only text in the canonical form, because time
+// is charged to that name.
 //
 // The paths of the texts are as follows, with N counting from 1:
 //

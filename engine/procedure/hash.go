@@ -81,7 +81,12 @@ func (k *Clock) form() object {
 }
 
 func (s *State) form() object {
+	// Time is charged to an outside body by its name, and stored sums use that name as their key. It is therefore a
+	// rule, which a correction of the texts must not change.
+	agency := compact(object{"vi": s.Agency.VI, "en": s.Agency.EN})
+
 	return compact(object{
+		"agency":     agency,
 		"outcome":    s.Outcome,
 		"owner":      s.Owner,
 		"within":     mapSlice(s.Within.Limits, GuardedLimit.form), // a stated wait has none

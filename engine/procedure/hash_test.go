@@ -301,3 +301,18 @@ func TestGoldenHashes(t *testing.T) {
 		}
 	}
 }
+
+func TestRenamingAnOutsideBodyChangesTheRulesHash(t *testing.T) {
+	names := []i18n.Text{{}, {VI: "Thuế", EN: "Tax"}, {VI: "Thuế", EN: "Revenue"}, {VI: "Cục thuế", EN: "Tax"}}
+	hashes := map[string]bool{}
+	for _, name := range names {
+		d := sevenDays()
+		d.stateDef("supplement").WaitsFor = WaitsForAgency
+		d.stateDef("supplement").Agency = name
+		hashes[form(d).RulesHash] = true
+	}
+
+	if len(hashes) != len(names) {
+		t.Errorf("%d names give %d rules hashes", len(names), len(hashes))
+	}
+}

@@ -21,7 +21,7 @@ type CaseRow struct {
 	Field string
 	// System is the official system of an external case, and "" for an own case.
 	System string
-	// Unit is the name of the unit for which the result counts, or else of the holding unit.
+	// Unit is the name of the unit that holds the case, or "".
 	Unit string
 	// The dates are 0 if they have not come or are not known. Lists do not say when a result was handed over.
 	Received, Due, Decided, HandedOver calendar.Date
@@ -75,10 +75,6 @@ func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
 	if !counted.IsChild {
 		row.Flow = counted.Flow
 	}
-	// A result is shown under the unit that the figures count it for, which need not be the one that holds the case.
-	if row.IsSettled {
-		row.Unit = unitTitleOn(own.District, counted.Result.Unit, last)
-	}
 	return row
 }
 
@@ -126,12 +122,7 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 	}
 
 	from, to := boundsOf(external.District, first, last)
-	settlement := external.Settlement()
-	row.Flow = finding.FlowOf(cal.Midnight(row.Received), endedAt, settlement, from, to)
-	// As in ownRow, a result is shown under the unit that the figures count it for.
-	if row.IsSettled {
-		row.Unit = unitTitleOn(external.District, settlement.Unit, last)
-	}
+	row.Flow = finding.FlowOf(cal.Midnight(row.Received), endedAt, external.Settlement(), from, to)
 	return row
 }
 

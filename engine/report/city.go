@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -12,8 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// City is the overview of one or more districts: their results in a period, and what needs attention now. Its figures
-// count own and external cases together. Its lists are short, and name no applicant.
+// City is the overview of one or more districts: their results in a period, and what needs attention now. The results
+// count own and external cases together. Units, Lost, Bottlenecks and the comparisons add up the accounts of own cases.
+// Its lists name no applicant.
 type City struct {
 	Until  time.Time     `json:"until"`  // the time that the overview describes
 	Period view.Period   `json:"period"` // the month, quarter or year whose results are counted
@@ -35,17 +37,21 @@ type City struct {
 	// Trend has the results of the six months up to the end of the period, or up to this month if
 	// that is earlier. The oldest comes first.
 	Trend []MonthCount `json:"trend"`
-	// Units divide the results of a single district, those with the most late ones first. A late result counts where the
-	// delay arose, and any other for the unit that worked on it longest. An external case that no list shows in progress
-	// counts for no unit. They are empty for several districts.
+	// Units are those of all districts that had a part in the period's cases, the most time beyond the limits first.
 	Units []UnitCount `json:"units"`
-	// FollowUp are the ids of at most five districts. Those with overdue cases come first, the most first. The others
-	// are in the worse half by their late results and late steps.
+	// Tau measures how much the districts ordinarily vary in their lateness. It is 0 if fewer than ten get a verdict.
+	Tau float64 `json:"tau"`
+	// Lost is the working time beyond the limits that each party is charged with, the most first. Officers are merged
+	// into their units.
+	Lost []view.Charge `json:"lost"`
+	// Bottlenecks are the ten steps with the most time beyond their limits, the slowest first.
+	Bottlenecks []Bottleneck `json:"bottlenecks"`
+	// FollowUp are the ids of the districts that are worse in any of their three figures or, for a single district, of
+	// its units that are worse. The worst come first.
 	FollowUp []string `json:"follow_up"`
-	// Praised are the ids of at most five other districts or, for a single district, of its units, the best first. Each
-	// had at least ten results on time. A district had a smaller share of late cases than all together, or none. A unit
-	// had no late result, neither holds nor has delayed a late case, and was not found to pass the buck or to have a
-	// habit.
+	// Praised are the ids of the districts or, for a single district, of its units that did well, the best first. A
+	// district is better in its lateness, and neither other figure is to watch or worse. A unit is better, or had no
+	// excess in at least 20 steps. The period has no finding against it for passing the buck, figures or habits.
 	Praised []string `json:"praised"`
 	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
 	// and forth between two units.
@@ -59,10 +65,12 @@ type City struct {
 	// ResultOverdue and StepLate are the cases behind the districts' figures of those names. The most urgent of each
 	// district come first.
 	ResultOverdue, StepLate []CaseKey `json:"-"`
-	// Families has the findings of each family, in the usual order. Lost has the units of a single district, or else the
-	// districts, that lost time in the period, the most first. Both are set if the query asks for findings.
+	// Funnels give the limits of the comparisons, for a plot.
+	Funnels Funnels `json:"-"`
+	// Workday is the length of a full working day in the first district, for showing working time in days.
+	Workday time.Duration `json:"-"`
+	// Families has the findings of each family, in the usual order, if the query asks for findings.
 	Families []FamilyCount `json:"-"`
-	Lost     []TimeLost    `json:"-"`
 	// DueToday and DueNext are the cases of a single district that are not overdue, and that an office must finish today
 	// or on NextWorkingDay. They are set if the query asks for urgent cases.
 	DueToday, DueNext []view.Case   `json:"-"`
@@ -100,9 +108,9 @@ type DistrictCount struct {
 	StepLate int `json:"step_late"`
 	// External is the part of Overdue, Settled and OnTime that comes from the lists of official systems.
 	External SourceCount `json:"external"`
-	// Slowest is the name of the unit in which most of the period's delays arose. It is omitted if
-	// no result was late.
-	Slowest string `json:"slowest,omitempty"`
+	// Comparison judges the own cases that count in the period against those of all districts in the overview. It has
+	// applications and requests from other districts, but no backlog.
+	Comparison DistrictComparison `json:"comparison"`
 }
 
 // SourceCount counts either the own or the external cases of a district.
@@ -139,17 +147,39 @@ type MonthCount struct {
 	Punctuality
 }
 
-// UnitCount counts the results of a unit.
+// UnitCount has the figures of a unit.
 type UnitCount struct {
-	Unit  string `json:"unit"`  // the id of the unit
-	Title string `json:"title"` // its name at the end of the period, in the reader's language
+	// District is the id of the district that the unit belonged to, which differs before a merger.
+	District string `json:"district"`
+	Unit     string `json:"unit"`  // the id of the unit
+	Title    string `json:"title"` // its name at the end of the period, in the reader's language
 	// CurrentTitle is the name that the unit has today, if that differs.
 	CurrentTitle string `json:"current_title,omitempty"`
-	Punctuality
+	// FormerTitles are the other names that it had in the period, the earliest first.
+	FormerTitles []string `json:"former_titles"`
+	Steps
+	// Comparison judges its steps over the limit against those of all units in the overview.
+	Comparison Comparison `json:"comparison"`
+
+	// DistrictTitle names the district of the overview in whose figures the unit counts.
+	DistrictTitle string `json:"-"`
 }
 
-// Label returns the title of the unit, followed by today's title if that differs.
-func (u UnitCount) Label() i18n.Text { return unitLabel(u.Title, u.CurrentTitle) }
+// Label returns the title of the unit, followed by those that it had earlier in the period, and by today's.
+func (u UnitCount) Label() i18n.Text {
+	if len(u.FormerTitles) == 0 {
+		return unitLabel(u.Title, u.CurrentTitle)
+	}
+	return i18n.T("%v (formerly %s)", unitLabel(u.Title, u.CurrentTitle), strings.Join(u.FormerTitles, "; "))
+}
+
+// UnitLabel is [UnitCount.Label], followed by the unit's district if the overview has several.
+func (v City) UnitLabel(u UnitCount) i18n.Text {
+	if len(v.Districts) == 1 {
+		return u.Label()
+	}
+	return i18n.T("%s (%s)", u.Label(), u.DistrictTitle)
+}
 
 // StateCount counts the cases of a district in one state of a procedure.
 type StateCount struct {
@@ -163,7 +193,7 @@ type StateCount struct {
 	Overdue        int     `json:"overdue"`         // how many of them are overdue
 }
 
-// Total adds up Districts. It has no id and no title.
+// Total adds up Districts. It has no id, no title and no comparison.
 func (v City) Total() (sum DistrictCount) {
 	// A figure that needs a census stays nil unless some district has it.
 	addOptional := func(total **int, n *int) {
@@ -201,14 +231,31 @@ func (v City) Total() (sum DistrictCount) {
 func (v City) Definitions() []i18n.Text {
 	all := []i18n.Text{
 		i18n.T("Settled: cases with a time limit that got a result or a refusal in the period, whether or not it was handed over. A withdrawal counts only if it was late."),
-		i18n.T("Settled late: after the due date. A late result counts where the delay arose, and any other for the unit that worked on it longest."),
+		i18n.T("Settled late: after the due date."),
 		i18n.T("Overdue: open cases that are past the due date on the applicant's receipt now, whatever the period. Time spent waiting for the applicant does not count."),
 		i18n.T("Step late: open cases in which an office has missed an internal limit, but which are not overdue."),
+		i18n.T("Steps and time over: a case received here counts in the period in which it first missed a due date, even if it is still open, and otherwise in the period in which it ended. Time over is working time beyond the limit of a step. A step that several units overran counts for each in proportion."),
+		i18n.T("Expected: what a district or a unit would have had at the rate of all in this report, with its own procedures or steps. A verdict needs 20 cases, and 20 of others to compare them with. «As expected» means that chance explains the difference."),
+	}
+	if len(v.Districts) > 1 {
+		all = append(all,
+			i18n.T("Late in the district: the late cases, less their shares that are excused, or belong to an outside body or another district. Excused shares and refusals are compared too, because they could hide lateness."),
+			v.Caveat(),
+		)
 	}
 	if len(v.Systems) == 0 {
 		return all
 	}
-	return append(all, i18n.T("External cases: the due date and the end come from the official lists. A case with doubtful data is not counted as late, and a case that has only left the lists is not counted as settled. An external case that no list shows in progress does not count for any unit."))
+	return append(all, i18n.T("External cases: the due date and the end come from the official lists. A case with doubtful data is not counted as late, and a case that has only left the lists is not counted as settled. They are in no comparison, and count for no unit."))
+}
+
+// Caveat says how current the figures of several districts are. It is the zero Text for a single district, whose
+// overdue cases are counted afresh.
+func (v City) Caveat() i18n.Text {
+	if len(v.Districts) <= 1 {
+		return i18n.Text{}
+	}
+	return i18n.T("The time of a case that is still open may be counted as of the last midnight.")
 }
 
 // ListsTitle names the lists that the figures count: "Danh sách chính thức (H99, ngày 25/12)".
@@ -237,9 +284,9 @@ func (v City) District(id string) DistrictCount {
 	return DistrictCount{}
 }
 
-// Unit returns the results of a unit, which are zero if the overview lacks it.
-func (v City) Unit(id string) UnitCount {
-	if i := slices.IndexFunc(v.Units, func(u UnitCount) bool { return u.Unit == id }); i >= 0 {
+// Unit returns the figures of a unit, which are zero if the overview lacks it.
+func (v City) Unit(district, id string) UnitCount {
+	if i := slices.IndexFunc(v.Units, func(u UnitCount) bool { return u.District == district && u.Unit == id }); i >= 0 {
 		return v.Units[i]
 	}
 	return UnitCount{}

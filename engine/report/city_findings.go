@@ -1,10 +1,7 @@
 package report
 
 import (
-	"time"
-
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -40,20 +37,6 @@ type UnitHabits struct {
 	Unit, UnitTitle string
 	Findings        []OfficeFinding
 }
-
-// TimeLost is the working time that a unit or a district lost in the late applications for which it is responsible.
-type TimeLost struct {
-	ID, Title string
-	Time      time.Duration
-	Workday   time.Duration // the length of a full working day
-	Cases     []CaseKey
-}
-
-// Amount describes the time: "3.5 days".
-func (t TimeLost) Amount() i18n.Text { return view.WorkingSpan(t.Time, t.Workday) }
-
-// MostLost returns the three units or districts that lost the most time.
-func (v City) MostLost() []TimeLost { return v.Lost[:min(len(v.Lost), 3)] }
 
 // Family returns the element of Families for a family, or nil.
 func (v City) Family(family finding.Family) *FamilyCount {

@@ -59,10 +59,12 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 		t.Errorf("by the first due date: %+v, but before %+v", after.Cases.First, before.Cases.First)
 	}
 	i := slices.IndexFunc(after.Units, func(u report.UnitReport) bool { return u.Unit == "office" })
-	if office := after.Units[i]; office.InTime != 1 || office.Late != 1 {
+	if office := after.Units[i]; office.Steps != (report.Steps{Count: 2, Over: 1, ExcessSeconds: 9 * 3600}) {
 		t.Errorf("the steps of the office: %+v", office)
 	}
-	if found := findingsOf(after, "overdue"); len(found) != 1 || found[0].Case != hopeless || !found[0].To.Equal(march(11, 17)) {
+	// The desk was 17 hours over in that case, and the office 9.
+	isOfOther := func(f report.CaseFinding) bool { return f.Case != hopeless || !f.To.Equal(march(11, 17)) }
+	if found := findingsOf(after, "overdue"); len(found) != 2 || slices.ContainsFunc(found, isOfOther) {
 		t.Errorf("overdue: %+v", found)
 	}
 

@@ -2,211 +2,249 @@ package report
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// completedWorkIn returns the work that an officer completed in a case in [from, to). It needs no History.
-func completedWorkIn(loaded *presenter.Case, officer string, from, to time.Time) ([]CompletedWork, error) {
-	var all []CompletedWork
-	visitEndedBy := map[int64]int{} // the visit that each piece of work ended, by its entry
+// monthlyWork collects from accounts the work of one officer in a month, and who else did a step in it.
+type monthlyWork struct {
+	officer  string
+	receipts []datedWork
+	visits   map[visitID]workedVisit
+}
 
-	var ledger casefile.Ledger
-	arrivals := stepArrivals{officer: officer, beforeRelease: map[int]time.Time{}}
-	folded := &casefile.Case{ID: loaded.File.ID, District: loaded.File.District}
-	for i := range loaded.Entries {
-		entry := &loaded.Entries[i]
-		if isCompletedWork(entry, officer, from, to) {
-			all = append(all, describeWork(loaded, entry, folded, &ledger, arrivals.withOfficer(folded)))
-			visitEndedBy[entry.Seq] = folded.Visit.Run
+// datedWork is a piece of work with its place in the log.
+type datedWork struct {
+	CompletedWork
+	at    time.Time
+	visit int // its index in the account, or -1 for a receipt
+	unit  string
+}
+
+// second returns the time by which work is sorted. An account drops the fractions of a second, and a step must not come
+// before the receipt of its case because of that.
+func (w *datedWork) second() time.Time { return w.at.Add(calendar.Tick).Truncate(time.Second) }
+
+// visitID identifies a visit in every account that has it. The account of a replacement begins with the visits of the
+// voided case, so their indexes are the same in both.
+type visitID struct {
+	caseID string
+	index  int
+}
+
+// workedVisit is a visit as one account shows it.
+type workedVisit struct {
+	// opened and visits are the opening and the number of visits of that account's case.
+	opened time.Time
+	visits int
+	// officers are those for whom the visit belongs to the month. own is nil unless the log's officer is one of them.
+	officers []string
+	own      *datedWork
+}
+
+// isNewerThan reports whether v is from the account of a later case, such as the replacement of the other.
+func (v workedVisit) isNewerThan(other workedVisit) bool {
+	return cmp.Or(v.opened.Compare(other.opened), cmp.Compare(v.visits, other.visits)) > 0
+}
+
+// add adds the work in a case that belongs to a month.
+func (w *monthlyWork) add(c *presenter.Case, month store.TimeRange) {
+	if opening := &c.Entries[0]; opening.Actor == w.officer && isDuring(month, opening.At) {
+		w.receipts = append(w.receipts, describeReceipt(c, opening))
+	}
+
+	a := c.Account()
+	for i, visit := range a.Visits {
+		worked := workedVisit{opened: c.File.Opened, visits: len(a.Visits)}
+		for _, part := range partsOf(visit) {
+			if !isDuring(month, part.at) {
+				continue
+			}
+
+			worked.officers = append(worked.officers, part.officer)
+			if part.officer == w.officer {
+				worked.own = describeVisit(c, i, &part)
+			}
 		}
-		// A later entry can extend the due date of a step that has ended, so work that was late may no longer be.
-		for j := range all {
-			recountWork(loaded, &all[j], visitEndedBy[all[j].Entry], entry)
-		}
 
-		arrivals.noteRelease(entry, folded)
-		holderBefore := folded.Holder
-		if err := casefile.Apply(folded, entry); err != nil {
-			return nil, err
-		}
-		ledger.Step(entry)
-		arrivals.advance(entry, holderBefore, folded.Holder)
-
-		// A move that is undone is nobody's work. Reopening a case cancels every later move too.
-		switch entry.Kind {
-		case casefile.TakenBack:
-			all = slices.DeleteFunc(all, func(work CompletedWork) bool { return work.Entry == entry.TakesBack })
-		case casefile.Reopened:
-			all = slices.DeleteFunc(all, func(work CompletedWork) bool { return work.Entry >= entry.TakesBack })
-		}
-	}
-
-	for i := range all {
-		excuseLeave(loaded, &all[i], officer)
-	}
-	return all, nil
-}
-
-// stepArrivals follows a journal entry by entry, to tell when the current step came to an officer.
-type stepArrivals struct {
-	officer string
-	// current is when the step came to its holder, and afterEntry has the value of current after each entry.
-	current    time.Time
-	afterEntry []time.Time
-	// beforeRelease is, by visit, when the officer had got a case that they released and nobody else took. Without
-	// it, they could release a late case and claim it again, and it would count as late on arrival.
-	beforeRelease map[int]time.Time
-}
-
-// withOfficer returns when the current step of a case came to the officer.
-func (a *stepArrivals) withOfficer(c *casefile.Case) time.Time {
-	return cmp.Or(a.beforeRelease[c.Visits], a.current)
-}
-
-// noteRelease updates beforeRelease for an entry that has not been applied to the case yet.
-func (a *stepArrivals) noteRelease(entry *casefile.Entry, before *casefile.Case) {
-	isOwnRelease := entry.Kind == casefile.Released && entry.Actor == a.officer && before.Holder.Officer == a.officer
-	isHeldByOther := entry.Holder.Officer != "" && entry.Holder.Officer != a.officer
-	goesToOthers := isHeldByOther || entry.Kind == casefile.Forwarded
-
-	switch {
-	case isOwnRelease:
-		a.beforeRelease[before.Visits] = a.withOfficer(before)
-	case goesToOthers && entry.To == "":
-		delete(a.beforeRelease, before.Visits)
-	}
-}
-
-// advance moves past an entry, given the holders of the case before and after it.
-func (a *stepArrivals) advance(entry *casefile.Entry, before, after casefile.Holder) {
-	// Claiming a case from the unit's pool is no arrival, because the case was already there.
-	leftItsOfficer := before.Officer != "" && after.Officer != before.Officer
-
-	switch {
-	case entry.Kind == casefile.TakenBack:
-		a.current = a.afterEntry[entry.TakesBack-2] // the entry before the undone move; sequence numbers start at 1
-	case entry.Kind == casefile.Reopened:
-		a.current = entry.At
-	case entry.To != "" || after.Unit != before.Unit || leftItsOfficer:
-		a.current = entry.EffectiveAt()
-	}
-	a.afterEntry = append(a.afterEntry, a.current)
-}
-
-// excuseLeave treats a step that fell due during an officer's leave as one that reached them late, on their return.
-// That holds only if they were late by no more working time than the leave took from them.
-func excuseLeave(c *presenter.Case, work *CompletedWork, officer string) {
-	if !work.Late || work.LateBefore {
-		return
-	}
-
-	cal := c.Calendar()
-	overrun := cal.Between(*work.Due, work.Done)
-	for _, leave := range c.Register.Timeline.Absences(officer, work.Received, work.Done) {
-		coversDue := leave.From.Before(*work.Due) && !leave.To.Before(*work.Due)
-		if coversDue && overrun <= cal.Between(leave.From, leave.To) {
-			work.Received = leave.To
-			work.LateBefore = true
+		// A replacement takes over the time of the voided case, which must not be listed twice.
+		id := visitID{caseID: visit.Case, index: i}
+		if known, isKnown := w.visits[id]; !isKnown || worked.isNewerThan(known) {
+			w.visits[id] = worked
 		}
 	}
 }
 
-// describeWork describes the work that an entry completes. before and ledger stand before the entry.
-func describeWork(
-	loaded *presenter.Case, entry *casefile.Entry, before *casefile.Case, ledger *casefile.Ledger, receivedAt time.Time,
-) CompletedWork {
-	machine := machineOf(loaded, before.RulesHash)
-	work := CompletedWork{
-		Case:      loaded.File.ID,
-		Number:    loaded.Number,
-		District:  loaded.File.District,
+func isDuring(period store.TimeRange, at time.Time) bool {
+	return !at.Before(period.From) && at.Before(period.Until)
+}
+
+// officerPart is what one officer had to do with a visit.
+type officerPart struct {
+	officer, unit string
+	held, excess  time.Duration
+	hasFinished   bool
+	// at decides the month. It is the last instant of their last span or, if that is later, of the move that they made.
+	at time.Time
+}
+
+// partsOf returns the part of each officer who held the case in a visit, or ended the visit.
+func partsOf(visit *account.Visit) []officerPart {
+	var parts []officerPart
+	indexOf := func(officer string) int {
+		return indexOrLen(parts, func(part officerPart) bool { return part.officer == officer })
+	}
+
+	// An officer who serves in two units has a holding in each.
+	for _, holding := range visit.Holdings {
+		i := indexOf(holding.Officer.Officer)
+		if i == len(parts) {
+			parts = append(parts, officerPart{officer: holding.Officer.Officer, unit: holding.Officer.Unit})
+		}
+		parts[i].held += holding.Held
+		parts[i].excess += holding.Excess
+		parts[i].at = calendar.Later(parts[i].at, holding.Until.Add(-calendar.Tick))
+	}
+
+	if end := visit.End; end != nil && end.ByOfficer() {
+		i := indexOf(end.Actor)
+		if i == len(parts) {
+			parts = append(parts, officerPart{officer: end.Actor, unit: end.Before.Holder.Unit})
+		}
+		parts[i].at = calendar.Later(parts[i].at, end.At)
+		parts[i].hasFinished = true
+	}
+	return parts
+}
+
+// newWork returns a piece of work in a case, under one version of a procedure.
+func newWork(c *presenter.Case, machine *procedure.Machine) CompletedWork {
+	return CompletedWork{
+		Case:      c.File.ID,
+		Number:    c.Number,
+		District:  c.File.District,
 		Procedure: machine.Name,
-		Title:     machine.Title.In(loaded.Lang),
-		Did:       machine.Open.Title.In(loaded.Lang),
-		Entry:     entry.Seq,
-		For:       orNull(entry.For),
-		ForName:   loaded.NameAt(entry.For, entry.At),
-		Issued:    nonNil(entry.Issued),
-		Received:  entry.At,
-		Done:      entry.At,
-		Zone:      loaded.Calendar().Zone(),
+		Title:     machine.Title.In(c.Lang),
+		Issued:    []procedure.IssuedDocument{},
+		Zone:      c.Calendar().Zone(),
 	}
+}
+
+// finishWith records the entry with which the officer finished the work.
+func (w *CompletedWork) finishWith(c *presenter.Case, entry *casefile.Entry, title i18n.Text) {
+	w.Finished = true
+	w.Did = title.In(c.Lang)
+	w.Done = new(entry.At)
+	w.Entry = new(entry.Seq)
+	w.Issued = nonNil(entry.Issued)
+
+	w.For = orNull(entry.For)
+	w.ForName = c.NameAt(entry.For, entry.At)
 	if entry.For == casefile.Applicant { // a keyword and no officer's id, so NameAt has no name for it
-		work.ForName = view.Keyword(entry.For).In(loaded.Lang)
+		w.ForName = view.Keyword(entry.For).In(c.Lang)
+	}
+}
+
+// describeReceipt describes the opening of a case. That is no step, and takes no time.
+func describeReceipt(c *presenter.Case, opening *casefile.Entry) datedWork {
+	machine := c.History.Entries[0].Machine
+	title := machine.Open.Title
+	if slices.Contains(machine.Open.By, procedure.ByApplicant) { // filing is the applicant's part
+		title = i18n.T("Receive at the desk")
 	}
 
-	// The opening of a case ends no step, so it has no duty and no due date.
-	if !before.Started() {
-		if slices.Contains(machine.Open.By, procedure.ByApplicant) { // filing is the applicant's part
-			work.Did = i18n.T("Receive at the desk").In(loaded.Lang)
+	work := newWork(c, machine)
+	work.Received = opening.At
+	work.finishWith(c, opening, title)
+	return datedWork{CompletedWork: work, at: opening.At, visit: -1}
+}
+
+// describeVisit describes an officer's part in one of the visits of a case's account.
+func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
+	visit := c.Account().Visits[index]
+	work := newWork(c, visit.Machine)
+	work.Step = new(visit.Step)
+	work.Duty = orNull(visit.State.Duty.In(c.Lang))
+	work.Did = i18n.T("Held, but not finished").In(c.Lang)
+	work.Held = part.held.Seconds()
+	work.Excess = part.excess.Seconds()
+
+	// The limit of a wait is for whoever is waited for, and not for the officer who records its end.
+	if row := visit.Row; row != nil && row.HasAllowance && row.Spans[0].Wait == "" {
+		work.Allowed = new(row.Allowed.Seconds())
+		work.StepExcess = row.Excess.Seconds()
+		work.Due = timeOrNull(visit.Due)
+		work.DueIsProvisional = view.IsProvisional(c.Calendar(), visit.Due)
+	}
+
+	isTheirs := func(span account.Span) bool { return span.Visit == visit && span.Unruled.Party.Officer == part.officer }
+	spans := c.Account().Spans
+	if i := slices.IndexFunc(spans, isTheirs); i >= 0 {
+		work.Received = spans[i].From
+	} else { // they ended the visit without having held the case
+		work.Received = visit.End.Before.Visit.Started
+	}
+
+	if part.hasFinished {
+		work.finishWith(c, visit.End.Entry, visit.End.Move.Title)
+	}
+	if visit.Case != c.File.ID { // the move is in the journal of the voided case
+		work.Entry = nil
+	}
+	return &datedWork{CompletedWork: work, at: part.at, visit: index, unit: part.unit}
+}
+
+// own returns the work of the log's officer, in the order of time.
+func (w *monthlyWork) own() []datedWork {
+	all := slices.Clone(w.receipts)
+	for visit := range maps.Values(w.visits) {
+		if visit.own != nil {
+			all = append(all, *visit.own)
 		}
-		return work
 	}
 
-	state := machine.State(before.State)
-	work.Duty = orNull(state.Duty.In(loaded.Lang))
-	work.Did = state.Move(entry.Event).Title.In(loaded.Lang)
-	work.Received = appointedAt(loaded.Register.Timeline, entry.Actor, before.Holder, receivedAt, entry.At)
-	work.Worked = workedInVisit(loaded, entry, before, ledger).Seconds()
-	if state.Works() { // otherwise the office was not the one waited for
-		judgeWork(loaded, &work, before.Visit.Due)
-	}
-	return work
-}
-
-// workedInVisit returns the working time for which the actor of an entry owed the step that it ends, and was not on
-// leave. before and ledger stand before the entry.
-func workedInVisit(
-	c *presenter.Case, entry *casefile.Entry, before *casefile.Case, ledger *casefile.Ledger,
-) time.Duration {
-	cal := c.Register.Calendar(before.Calendar)
-	owedBetween := func(from, to time.Time) time.Duration {
-		return casefile.AccountOf(ledger.Between(cal, from, to), "", entry.Actor).Worked
-	}
-
-	worked := owedBetween(before.Visit.Started, entry.At)
-	for _, leave := range c.Register.Timeline.Absences(entry.Actor, before.Visit.Started, entry.At) {
-		worked -= owedBetween(leave.From, leave.To)
-	}
-	return worked
-}
-
-// judgeWork sets the due date of completed work, and whether the work was late.
-func judgeWork(c *presenter.Case, work *CompletedWork, due time.Time) {
-	work.Due = timeOrNull(due)
-	work.DueIsProvisional = view.IsProvisional(c.Calendar(), due)
-	work.Late = work.Due != nil && work.Done.After(due)
-	work.LateBefore = work.Late && work.Received.After(due)
-}
-
-// recountWork judges the work of a visit again, if an entry gives that visit a later due date.
-func recountWork(c *presenter.Case, work *CompletedWork, visit int, entry *casefile.Entry) {
-	for _, change := range entry.TimerChanges {
-		isOfVisit := change.Timer == procedure.VisitClock && change.Run == visit
-		if change.Kind == casefile.TimerRecount && isOfVisit && work.Due != nil {
-			judgeWork(c, work, change.Due)
-		}
-	}
-}
-
-// sumWork sorts completed work by time, and counts it by kind and in all.
-func sumWork(all []CompletedWork) WorkLog {
-	slices.SortStableFunc(all, func(a, b CompletedWork) int {
-		return cmp.Or(a.Done.Compare(b.Done), cmp.Compare(a.Case, b.Case))
+	slices.SortFunc(all, func(a, b datedWork) int {
+		return cmp.Or(a.second().Compare(b.second()), cmp.Compare(a.Number, b.Number), cmp.Compare(a.visit, b.visit))
 	})
+	return all
+}
 
-	doc := WorkLog{Kinds: []WorkCount{}, Items: nonNil(all)}
+// medianSteps returns the median number of steps of some officers, of whom there is at least one.
+func (w *monthlyWork) medianSteps(officers []string) float64 {
+	steps := make([]int, len(officers))
+	for _, visit := range w.visits {
+		for _, officer := range visit.officers {
+			if i := slices.Index(officers, officer); i >= 0 {
+				steps[i]++
+			}
+		}
+	}
+
+	slices.Sort(steps)
+	n := len(steps)
+	return float64(steps[(n-1)/2]+steps[n/2]) / 2
+}
+
+// sumWork lists work, and counts it by kind and in all.
+func sumWork(all []datedWork) WorkLog {
+	doc := WorkLog{Kinds: []WorkCount{}, Items: []CompletedWork{}}
 	for i := range all {
-		work := &all[i]
+		work := &all[i].CompletedWork
+		doc.Items = append(doc.Items, *work)
+		if work.Step != nil {
+			doc.Steps++
+		}
+
 		at := indexOrLen(doc.Kinds, func(k WorkCount) bool { return k.Procedure == work.Procedure && k.Did == work.Did })
 		if at == len(doc.Kinds) {
 			doc.Kinds = append(doc.Kinds, WorkCount{Procedure: work.Procedure, Title: work.Title, Did: work.Did})
@@ -222,43 +260,9 @@ func sumWork(all []CompletedWork) WorkLog {
 func countWork(totals *WorkTotals, work *CompletedWork) {
 	totals.Count++
 	switch {
-	case work.Due == nil:
+	case work.Allowed == nil:
 		totals.NoDue++
-	case work.LateBefore:
-		totals.LateBefore++
-	case work.Late:
-		totals.Late++
-	default:
+	case work.Excess == 0:
 		totals.InTime++
 	}
-}
-
-// isCompletedWork reports whether an entry is completed work of an officer in [from, to). Notes, claims and
-// forwards do not count, nor does what someone else did while the officer held the case.
-func isCompletedWork(entry *casefile.Entry, officer string, from, to time.Time) bool {
-	isInPeriod := !entry.At.Before(from) && entry.At.Before(to)
-	endsStep := entry.Kind == casefile.Moved && entry.To != ""
-	return entry.Actor == officer && isInPeriod && (entry.Kind == casefile.Opened || endsStep)
-}
-
-// appointedAt returns the first instant in [from, until) at which an officer had the
-// holder's role. If there is none, they acted in another role, and it returns from.
-func appointedAt(org *organisation.Timeline, officer string, h casefile.Holder, from, until time.Time) time.Time {
-	at := from
-	for !org.At(at).HasRole(officer, h.Unit, h.Role) {
-		next := org.NextChange(at)
-		if next.IsZero() || !next.Before(until) {
-			return from
-		}
-		at = next.Add(calendar.Tick)
-	}
-	return at
-}
-
-// machineOf returns the version of the case's procedure that has a rules hash.
-func machineOf(c *presenter.Case, rulesHash string) *procedure.Machine {
-	if i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.RulesHash == rulesHash }); i >= 0 {
-		return c.Former[i]
-	}
-	return c.Machine
 }

@@ -29,7 +29,8 @@ func (c *call) streamSound(ctx context.Context, reader *periodReader) error {
 	for _, id := range damaged {
 		isDamaged[id] = true
 	}
-	return reader.stream(ctx, 1, endOfLog, func(rec store.Record) error {
+	never := func(store.Record) bool { return false }
+	return reader.stream(ctx, 1, never, func(rec store.Record) error {
 		if isDamaged[rec.Case] {
 			return nil
 		}

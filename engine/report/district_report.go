@@ -9,25 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Score sums up the findings of a unit or district.
-type Score struct {
-	Cases    int     `json:"cases"`                       // the number of cases that it had in the period
-	Findings int     `json:"findings"`                    // the number of findings for which it is responsible
-	Per100   float64 `json:"cases_with_findings_per_100"` // the cases with such a finding per hundred cases, to one decimal
-	Rank     *int    `json:"rank"`                        // its place by Per100, from 1 for the highest; null if it had too few cases
-}
-
-// DistrictRank is a district's row in the ranking.
-type DistrictRank struct {
-	District string           `json:"district"`     // the id of the district
-	Title    string           `json:"title"`        // its name, in the reader's language
-	First    finding.Outcomes `json:"by_first_due"` // the cases that applicants filed, by their status against the original due date
-	Late     int              `json:"late"`         // the number of open cases in which an office is late now, whatever the period
-	// ResultOverdue is how many of Late have missed the applicant's due date. The others are late only in a step.
-	ResultOverdue int `json:"result_overdue"`
-	Score
-}
-
 // DistrictReport is the report of one district.
 type DistrictReport struct {
 	District   string     `json:"district"`   // the id of the district
@@ -43,18 +24,13 @@ type DistrictReport struct {
 	Offices  []OfficeFinding        `json:"offices"`  // the findings about the habits of officers, units or the district, and about calendar corrections
 	Unjudged []Unjudged             `json:"unjudged"` // the units that had too few cases for their habits to be judged
 	Cycles   []view.DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
-	Units    []UnitReport           `json:"units"`    // the units by their share of cases with a finding, the highest first
+	Units    []UnitReport           `json:"units"`    // the units, those with the most time beyond the limits first
 
 	Cases      CaseFlow           `json:"cases"`       // the outcomes of the cases that applicants filed
 	Children   CaseFlow           `json:"child_cases"` // the outcomes of child cases
 	Procedures []ProcedureCount   `json:"procedures"`  // the same counts for each procedure
 	Readings   []Reading          `json:"readings"`    // the figures that the set of indicators asks for, with one on-time rate
 	External   []view.SystemCount `json:"external"`    // external cases, which are counted only here
-
-	// Praised are the ids of at most five units, the best first, chosen as in the overview.
-	Praised []string `json:"praised"`
-	// PraisedTitles are their names.
-	PraisedTitles []string `json:"-"`
 
 	// Agencies are the outside bodies that cases waited for, sorted by title. They are omitted if there are none.
 	Agencies []AgencyWait `json:"agencies,omitempty"`
@@ -75,12 +51,12 @@ type DistrictReport struct {
 	Zone   calendar.Zone   `json:"zone"`   // the district's time zone, such as "Europe/London", or its fixed offset
 }
 
-// AgencyWait is the time for which cases waited for one outside body.
+// AgencyWait is the time for which the cases that count in the period waited for one outside body.
 type AgencyWait struct {
 	Title  string  `json:"title"`           // the name of the body, in the reader's language
-	Asked  int     `json:"asked"`           // the number of waits for the body's answer that overlap the period
+	Asked  int     `json:"asked"`           // the number of waits for the body's answer
 	Late   int     `json:"late"`            // the number of those waits that exceeded their time limit
-	Waited float64 `json:"waiting_seconds"` // the working time of those waits within the period, in seconds
+	Waited float64 `json:"waiting_seconds"` // the working time of those waits, in seconds
 }
 
 // UnitCorrections counts the corrections of one unit.
@@ -120,10 +96,6 @@ type Backlog struct {
 	Since          time.Time `json:"since"`           // when the oldest of the cases arrived
 	// ResultOverdue is how many of Late have missed the applicant's due date. The others are late only in a step.
 	ResultOverdue int `json:"result_overdue"`
-	// Inherited is how many of Late became late before they came to their present holder.
-	Inherited int `json:"inherited"`
-	// InheritedFrom are the names of the units in which those became late.
-	InheritedFrom []string `json:"inherited_from"`
 	// Awaited are the names of the offices whose answers the cases wait for. They are omitted if there are none.
 	Awaited []string `json:"awaited,omitempty"`
 }
@@ -163,7 +135,7 @@ type Unjudged struct {
 	UnitTitles []string    `json:"unit_titles"` // the titles of those units
 }
 
-// UnitReport holds the workload and the score of a unit.
+// UnitReport holds the figures of a unit. Its steps are those of the overview of the same days.
 type UnitReport struct {
 	// District is the id of the district that the unit belonged to, which differs before a merger.
 	District string `json:"district"`
@@ -171,13 +143,8 @@ type UnitReport struct {
 	Title    string `json:"title"` // its name at the end of the period, in the reader's language
 	// CurrentTitle is the name that the unit has today, if that differs.
 	CurrentTitle string `json:"current_title,omitempty"`
-	Score
-	Early  int     `json:"early"`           // the number of steps that it ended ahead of their due date
-	InTime int     `json:"in_time"`         // the number of steps that it ended in time, but not early
-	Late   int     `json:"late"`            // the number of steps whose limit ran out while it held the case
-	Open   int     `json:"open"`            // the number of steps that it still holds
-	Worked float64 `json:"working_seconds"` // the working time in which it owed work, in seconds, summed over its cases
-	Items  int     `json:"free_text_items"` // the number of documents that it requested as free text, which the procedure does not list
+	Steps
+	Items int `json:"free_text_items"` // the number of documents that it requested as free text, which the procedure does not list
 }
 
 // Label returns the title of the unit, followed by today's title if that differs.
@@ -235,11 +202,11 @@ type Manifestation struct {
 // TimeAccount splits the working time of a case from the viewpoint of one unit or officer.
 type TimeAccount struct {
 	CaseRef
-	Worked  float64 `json:"worked_seconds"`  // working seconds in which they held the case and owed work
-	Watched float64 `json:"watched_seconds"` // working seconds in which they held it while it waited or was suspended
-	Others  float64 `json:"others_seconds"`  // working seconds in which somebody else held it
+	Worked  float64 `json:"worked_seconds"`  // working seconds of which the case's account makes them the party
+	Watched float64 `json:"watched_seconds"` // working seconds in which they had it while it waited, was suspended or was excused
+	Others  float64 `json:"others_seconds"`  // the other working seconds until the result
 	Open    bool    `json:"open"`            // whether the case is still open
 	Overdue bool    `json:"overdue"`         // whether one of its clocks ran out, whoever held it then
-	// Responsible is whether the case is overdue and they are responsible for the delay.
+	// Responsible is whether they have a share of at least a fifth, or of eight hours, in the case's lateness.
 	Responsible bool `json:"responsible"`
 }

@@ -12,7 +12,7 @@
 //   - [Client.Report] returns a [Report]: the findings and counts of a period. A finding is a pattern in a journal that
 //     deserves a review, such as a case that bounces between two offices; package finding defines them.
 //   - [Client.Inspect] returns an [Inspection]: the cases behind one kind of finding, or behind a loop between two units.
-//   - [Client.WorkLog] returns a [WorkLog]: the work that one officer completed in a month.
+//   - [Client.WorkLog] returns a [WorkLog]: the cases that one officer received in a month, and the steps that they held.
 //   - [Totals] counts the open and overdue cases of the whole store, for monitoring. It needs no caller.
 //
 // Most other types of the package are parts of these responses.

@@ -15,7 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// addHabits adds the units of a district in which a habit was found in the period, and excludes them from praise.
+// addHabits adds the units of a district in which a habit was found in the period. It excludes from praise
+// every unit with a finding about its office, which may also be about its figures.
 func (o *overview) addHabits(ctx context.Context, district string) error {
 	family := o.doc.Family(finding.OfficeHabits)
 	// Finding habits reads a district's log, which costs too much to do for each of many districts.
@@ -35,7 +36,7 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 	// Even one district's log is too costly to read at every call if the district is busy.
 	const mayLag = true
 	found, err := readOrReuse(o, district, mayLag, func() ([]finding.OfficeFinding, int, error) {
-		return o.findHabits(ctx, surveyed)
+		return o.findInOffices(ctx, surveyed)
 	})
 	if errors.Is(err, store.ErrCorrupt) {
 		// One damaged journal must not make the whole overview fail.
@@ -46,9 +47,11 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 		return errmap.Wrap(err)
 	}
 
+	for i := range found {
+		o.blamed[found[i].Unit] = true
+	}
 	for _, unit := range surveyed.habits(found) {
 		family.Units = append(family.Units, unit)
-		o.blamed[unit.Unit] = true
 		for _, f := range unit.Findings {
 			if !slices.Contains(family.Indicators, f.Title) {
 				family.Indicators = append(family.Indicators, f.Title)
@@ -58,9 +61,9 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 	return nil
 }
 
-// findHabits returns the habits that a report on the survey's period finds, and the number of entries that it has
-// read.
-func (c *call) findHabits(ctx context.Context, s *survey) (found []finding.OfficeFinding, entries int, err error) {
+// findInOffices returns the findings about offices that a report on the survey's period has, and the number of entries
+// that it has read.
+func (c *call) findInOffices(ctx context.Context, s *survey) (found []finding.OfficeFinding, entries int, err error) {
 	addEntry := func(id uuid.UUID, entry *casefile.Entry) error {
 		entries++
 		return s.Add(id.String(), entry)
@@ -76,23 +79,20 @@ func (c *call) findHabits(ctx context.Context, s *survey) (found []finding.Offic
 			return nil, 0, err
 		}
 	}
-
-	// The survey also finds single acts of an office, which the overview does not show.
-	for _, f := range s.Offices {
-		if isHabit(f) {
-			found = append(found, f)
-		}
-	}
-	return found, entries, nil
+	return s.Offices, entries, nil
 }
 
 // isHabit reports whether a finding about an office concerns its habits, rather than one act.
 func isHabit(f finding.OfficeFinding) bool { return f.CasesOf == "" }
 
-// habits describes findings about habits by unit. Those about the whole district have a group of their own.
+// habits describes the habits among some findings, by unit. Those of the whole district have a group of their own.
 func (s *survey) habits(found []finding.OfficeFinding) []UnitHabits {
 	var units []UnitHabits
 	for _, f := range found {
+		if !isHabit(f) { // the overview does not show the single acts of an office
+			continue
+		}
+
 		i := indexOrLen(units, func(u UnitHabits) bool { return u.Unit == f.Unit })
 		if i == len(units) {
 			units = append(units, UnitHabits{DistrictTitle: s.Title(), Unit: f.Unit, UnitTitle: s.unitTitleAtEnd(f.Unit)})

@@ -91,8 +91,7 @@ func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspect
 
 	// One survey serves both kinds of query. If the query names a finding, Between is empty and matches no handover.
 	rounds := &roundFinder{between: query.Between, designed: query.Designed}
-	// MinCases must not be 0: survey.report ranks the units, and compareEnoughCases divides by it.
-	period := ReportQuery{From: query.From, To: query.To, Designed: query.Designed, MinCases: 1}
+	period := ReportQuery{From: query.From, To: query.To, Designed: query.Designed}
 	surveyed, err := call.survey(ctx, described, &period, &finding.Survey{Each: rounds.add})
 	if err != nil {
 		return Inspection{}, err
@@ -146,7 +145,7 @@ func (c *call) resolveInspection(ctx context.Context, d *presenter.District, que
 // inspection returns the survey's findings of the kind that a query asks for, and the round trips that were found
 // during the survey. numbers has the case numbers of those round trips, by id.
 func (s *survey) inspection(query *InspectionQuery, rounds []caseRound, numbers map[string]string) Inspection {
-	report, _ := s.report()
+	report := s.report()
 	doc := Inspection{
 		District: report.District,
 		Title:    s.inspectionTitle(query),

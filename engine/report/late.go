@@ -20,13 +20,13 @@ type lateCase struct {
 type lateKeys struct{ overdue, stepLate []CaseKey }
 
 // addLate tells the overdue cases from those with a late step, which summaries count together. For a single district
-// it also lists the most urgent ones, and excludes the holders of late cases from praise.
+// it also lists the most urgent ones.
 func (o *overview) addLate(ctx context.Context) error {
 	o.doc.Overdue = []view.OverdueCase{}
 	for i, district := range o.districts {
 		figures := &o.doc.Districts[i]
 		// Among several districts, one without late cases has nothing to divide, so its cases are not read. A single
-		// district is read anyway: its figure comes from summaries, which may lag, and its late cases decide on praise.
+		// district is read anyway: its figure comes from summaries, which may lag.
 		if figures.Overdue == 0 && len(o.districts) > 1 {
 			continue
 		}
@@ -94,14 +94,8 @@ func divideLate(district string, cases []*lateCase) (keys lateKeys) {
 	return keys
 }
 
-// addMostUrgent lists the first late cases of a single district, and excludes the holders of all from praise.
+// addMostUrgent lists the first late cases of a single district.
 func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
-	for _, c := range cases {
-		if c.Holder != nil {
-			o.blamed[c.Holder.Unit] = true
-		}
-	}
-
 	// The list is a short sample, unless the caller has asked for the urgent cases in order to work through them.
 	limit := maxOverdue
 	if o.query.Urgent {

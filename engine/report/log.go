@@ -80,11 +80,10 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 	if err != nil {
 		return err
 	}
-	later, err := reader.selectBySummaries(ctx)
-	if err != nil {
+	if err := reader.selectBySummaries(ctx); err != nil {
 		return err
 	}
-	if err := reader.selectByJournals(ctx, append(unsummarised, later...)); err != nil {
+	if err := reader.selectByJournals(ctx, unsummarised); err != nil {
 		return err
 	}
 	if err := c.deselectDamaged(ctx, &reader); err != nil {
@@ -133,30 +132,25 @@ type selectedCase struct {
 }
 
 // selectBySummaries selects the cases that are open or have changed since the period began. Those opened after the
-// period count only with withLater. Of them, it returns the ended ones instead of selecting them, because a summary
-// lacks the time of receipt.
-func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID, err error) {
-	// The second query includes open cases, so that it finds any that changes while the first is read.
+// period count only with withLater.
+func (r *periodReader) selectBySummaries(ctx context.Context) error {
+	byEndOfPeriod := store.TimeRange{Until: r.to.Add(calendar.Tick)}
+
+	// An open case is selected whatever its receipt, because a report also counts the cases that are late now. The
+	// second query includes open cases, so that it finds any of the period that changes while the first is read.
 	queries := []store.SummaryQuery{
 		{Status: store.Open, Order: store.ByDue},
-		{Changed: store.TimeRange{From: r.from}, Order: store.ByChange},
+		{Changed: store.TimeRange{From: r.from}, Received: byEndOfPeriod, Order: store.ByChange},
 	}
 	for _, query := range queries {
 		query.District = r.district
 		if !r.withLater {
-			query.Opened.Until = r.to.Add(calendar.Tick)
+			query.Opened = byEndOfPeriod
 		}
 
 		for summary, err := range store.AllSummaries(ctx, r.store, query) {
 			if err != nil {
-				return nil, err
-			}
-			// A case that was opened after the period may count from a receipt within it, which only its journal shows. An
-			// open one is selected whatever its receipt, because a report also counts the cases that are late now.
-			hasEnded := summary.Outcome != ""
-			if hasEnded && summary.Opened.After(r.to) {
-				later = append(later, summary.Case)
-				continue
+				return err
 			}
 
 			// The summary of a confidential case does not say whether it is a child, so it may be one.
@@ -164,7 +158,7 @@ func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID
 			r.cases[summary.Case] = &selectedCase{opened: summary.Opened, isFiled: isFiled, length: summary.Seq}
 		}
 	}
-	return later, nil
+	return nil
 }
 
 // selectByJournals selects among the cases that their summaries cannot decide.
@@ -210,10 +204,6 @@ func (r *periodReader) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	end, err := r.endPosition(ctx)
-	if err != nil {
-		return err
-	}
 
 	// The log is in the order of time only to within LogSkew, so a case that was opened
 	// a little after the first one may still come before it.
@@ -222,7 +212,7 @@ func (r *periodReader) read(ctx context.Context) error {
 		return err
 	}
 
-	if err := r.stream(ctx, start, end, r.visitIfNext); err != nil {
+	if err := r.stream(ctx, start, r.isLaterOpening, r.visitIfNext); err != nil {
 		return err
 	}
 
@@ -245,17 +235,18 @@ func (r *periodReader) firstFiled() (firstID uuid.UUID, first *selectedCase) {
 	return firstID, first
 }
 
-// endPosition returns the position of the first case that was opened after the period, or endOfLog.
-func (r *periodReader) endPosition(ctx context.Context) (int64, error) {
-	after := store.TimeRange{From: r.to.Add(history.LogSkew)}
-	next, err := r.store.Summaries(ctx, store.SummaryQuery{District: r.district, Opened: after, Limit: 1})
+// isLaterOpening reports whether a record opens a case so long after the period that no record of the period follows.
+func (r *periodReader) isLaterOpening(rec store.Record) bool {
+	if rec.Seq != 1 {
+		return false
+	}
+
+	// Damage tells nothing about the time. It is reported if the case is a selected one.
+	opening, err := record.DecodeEntry(rec)
 	if err != nil {
-		return endOfLog, err
+		return false
 	}
-	if len(next) == 0 {
-		return endOfLog, nil
-	}
-	return r.openingPosition(ctx, next[0].Case)
+	return !opening.At.Before(r.to.Add(history.LogSkew))
 }
 
 // openingPosition returns the position of a case's first record, or endOfLog if the case is newer than the call.
@@ -266,13 +257,15 @@ func (r *periodReader) openingPosition(ctx context.Context, id uuid.UUID) (int64
 	return endOfLog, nil
 }
 
-// stream visits the records at the positions in [start, end).
-func (r *periodReader) stream(ctx context.Context, start, end int64, visit func(store.Record) error) error {
+// stream visits the records from the position start, and stops before the first for which isEnd is true.
+func (r *periodReader) stream(
+	ctx context.Context, start int64, isEnd func(store.Record) bool, visit func(store.Record) error,
+) error {
 	for rec, err := range r.store.Log(ctx, r.district, start-1) {
 		if err != nil {
 			return err
 		}
-		if rec.Position >= end {
+		if isEnd(rec) {
 			return nil
 		}
 		if err := visit(rec); err != nil {

@@ -1,11 +1,18 @@
 package report_test
 
 import (
+	"context"
+	"iter"
+	"slices"
+	"sync/atomic"
 	"testing"
+	"time"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // A report on March depends on cases that were opened and ended in May, whether or not they have summaries yet.
@@ -53,4 +60,57 @@ func TestLaterCasesCorrectAPastPeriod(t *testing.T) {
 
 	c.MustDo(open(voided), "withdraw", "applicant", may)
 	expectReceived("after a case of May has replaced it", 2) // in its place, and with its receipt
+}
+
+// loadCounter counts the cases whose journals are loaded, and the records that are read from the log.
+type loadCounter struct {
+	store.Store
+	read atomic.Int64
+}
+
+func (s *loadCounter) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	s.read.Add(int64(len(keys)))
+	return s.Store.Load(ctx, keys)
+}
+
+func (s *loadCounter) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+	return func(yield func(store.Record, error) bool) {
+		for rec, err := range s.Store.Log(ctx, district, after) {
+			s.read.Add(1)
+			if !yield(rec, err) {
+				return
+			}
+		}
+	}
+}
+
+// A case of March stays open for good, and June is busy. Neither March nor November has anything to do with June.
+func TestAReportReadsNoCaseOfAnotherPeriod(t *testing.T) {
+	costs := func(casesInJune int) (read []int64) {
+		s := &loadCounter{Store: memory.New(memory.Config{Virtual: true})}
+		c := NewCity(t, s, nil)
+		c.Open("")
+		work := func(month time.Month, cases int) {
+			Must(t, c.Advance(t.Context(), time.Date(2026, month, 3, 2, 0, 0, 0, time.UTC)))
+			for range cases {
+				c.Act(c.OpenNow(), "withdraw", "applicant")
+			}
+			Must(t, c.RunOnce(t.Context()))
+		}
+		work(time.June, casesInJune)
+		work(time.November, 1)
+
+		for _, query := range []report.ReportQuery{{From: "2026-03-01", To: "2026-03-31"}, {From: "2026-11-01"}} {
+			s.read.Store(0)
+			if cases := c.WardReport(query).Cases; cases.Received == 0 {
+				t.Errorf("the report from %s has no case", query.From)
+			}
+			read = append(read, s.read.Load())
+		}
+		return read
+	}
+
+	if few, many := costs(2), costs(20); !slices.Equal(few, many) {
+		t.Errorf("the reports read %v after 2 cases in June, and %v after 20", few, many)
+	}
 }

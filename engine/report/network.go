@@ -37,11 +37,9 @@ type NetworkMember struct {
 	GotBack  int    `json:"got_back"` // how often a case came straight back to it
 	Handed   int    `json:"handed"`   // the number of its visits that ended in a handover
 	Idle     int    `json:"idle"`     // how many of Handed had no work in them
-	// BouncedPercent is Bounced as a percentage of Cases. It is null if there are too few cases to
-	// rank.
+	// BouncedPercent is Bounced as a percentage of Cases. It is null for fewer than 20 cases.
 	BouncedPercent *float64 `json:"thrown_percent"`
-	// IdlePercent is Idle as a percentage of Handed. It is null if there are too few cases to rank,
-	// or no handovers.
+	// IdlePercent is Idle as a percentage of Handed. It is null for fewer than 20 cases, or without handovers.
 	IdlePercent *float64 `json:"pass_through_percent"`
 	// Entropy measures how unpredictable the next holder is, in bits: 0 if it is always the same, 1
 	// for a coin toss. It is null whenever IdlePercent is.
@@ -66,11 +64,11 @@ type NetworkPair struct {
 	Reciprocity int    `json:"reciprocity_percent"` // the smaller of There and Back as a percentage of the larger
 }
 
-func newNetwork(traffic *finding.Traffic, minCases int) *Network {
+func newNetwork(traffic *finding.Traffic) *Network {
 	return &Network{
-		Units:     newNetworkLevel(&traffic.Units, minCases),
-		Divisions: newNetworkLevel(&traffic.Divisions, minCases),
-		Officers:  unranked(newNetworkLevel(&traffic.Officers, minCases)),
+		Units:     newNetworkLevel(&traffic.Units),
+		Divisions: newNetworkLevel(&traffic.Divisions),
+		Officers:  unranked(newNetworkLevel(&traffic.Officers)),
 	}
 }
 
@@ -86,13 +84,13 @@ func unranked(doc NetworkLevel) NetworkLevel {
 	return doc
 }
 
-// newNetworkLevel describes the traffic of one level. Members with fewer than minCases cases come last, and get no
-// percentages and no entropy.
-func newNetworkLevel(traffic *finding.LevelTraffic, minCases int) NetworkLevel {
+// newNetworkLevel describes the traffic of one level. Members with fewer than minNetworkCases cases come last, and
+// get no percentages and no entropy.
+func newNetworkLevel(traffic *finding.LevelTraffic) NetworkLevel {
 	doc := NetworkLevel{Members: []NetworkMember{}, Pairs: []NetworkPair{}, Cycles: [][]string{}}
 	// A share of a few cases says little: one case out of one would be 100%.
 	percent := func(part, whole, cases int) *float64 {
-		if whole == 0 || cases < minCases {
+		if whole == 0 || cases < minNetworkCases {
 			return nil
 		}
 		return new(math.Round(1000*float64(part)/float64(whole)) / 10)
@@ -116,7 +114,7 @@ func newNetworkLevel(traffic *finding.LevelTraffic, minCases int) NetworkLevel {
 	}
 
 	for _, fanOut := range traffic.Network.FanOuts() {
-		if member := &doc.Members[memberIndex[fanOut.Unit]]; member.Cases >= minCases {
+		if member := &doc.Members[memberIndex[fanOut.Unit]]; member.Cases >= minNetworkCases {
 			member.Entropy = new(float64(fanOut.Entropy) / 1000) // from thousandths of a bit
 		}
 	}
@@ -135,7 +133,7 @@ func newNetworkLevel(traffic *finding.LevelTraffic, minCases int) NetworkLevel {
 
 	slices.SortStableFunc(doc.Members, func(a, b NetworkMember) int {
 		byBouncedShare := cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases)
-		return cmp.Or(compareEnoughCases(a.Cases, b.Cases, minCases), byBouncedShare, cmp.Compare(b.Cases, a.Cases))
+		return cmp.Or(compareEnoughCases(a.Cases, b.Cases), byBouncedShare, cmp.Compare(b.Cases, a.Cases))
 	})
 	return doc
 }
@@ -161,6 +159,14 @@ func addPairs(doc *NetworkLevel, traffic *finding.LevelTraffic) {
 	slices.SortStableFunc(doc.Pairs, func(a, b NetworkPair) int {
 		return cmp.Or(cmp.Compare(b.Passed, a.Passed), cmp.Compare(b.There+b.Back, a.There+a.Back))
 	})
+}
+
+// minNetworkCases is the fewest cases for which a member's percentages mean something.
+const minNetworkCases = 20
+
+// compareEnoughCases orders a number of cases that reaches minNetworkCases before one that does not.
+func compareEnoughCases(a, b int) int {
+	return cmp.Compare(min(b/minNetworkCases, 1), min(a/minNetworkCases, 1))
 }
 
 // minCyclePasses is how often a pair must pass cases on to be part of a cycle.

@@ -42,15 +42,16 @@ type OverviewQuery struct {
 	// instead of ten. Rows adds a row for each case of the period, and all rates and indices, which costs a read of the
 	// period's journals. Both apply only to the overview of a single district.
 	Urgent, Rows bool
-	// Findings adds the families of findings and the time lost. It costs a read of the journals of the period's cases
-	// that are late or have a finding and, for up to four districts, of the logs of the period's quarters.
+	// Findings adds the families of findings. It costs a read of the journals of the period's cases that are
+	// late or have a finding and, for up to four districts, of the logs of the period's quarters.
 	Findings bool
 }
 
 // Overview returns the figures of the client's district or, if the client has none, of all districts on which the
-// caller may report. It also says whom to follow up with and whom to praise. [engine.Client.Cases] lists the cases
-// behind each figure. External cases count like the engine's own, as Result of package externallist defines, unless
-// there are more than four districts.
+// caller may report. It compares those districts and their units with each other, and with no others, and says whom to
+// follow up with and whom to praise. [engine.Client.Cases] lists the cases behind each figure. In the results,
+// external cases count like the engine's own, as Result of package externallist defines, unless there are
+// more than four districts.
 //
 // The figures of own cases come from stored summaries, and from the journals of the cases that are late, so their cost
 // does not grow with the history. Before a unit is praised, the findings of the period are read too. Short logs, of up
@@ -59,6 +60,7 @@ type OverviewQuery struct {
 //
 //   - If the summaries of a long log are behind, City.Behind says by how many entries. A timer that is due but has not
 //     fired yet then makes its case overdue, but does not move it.
+//   - In an overview of several districts, the time of an open case may be counted as of the last midnight.
 //   - In an overview of more than four districts, a result that is recorded for an earlier month may count for the
 //     current month until its district is counted again.
 //   - Office habits in a busy district may be a quarter of an hour old. In an overview of more than four districts, so
@@ -76,21 +78,23 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 	}
 
 	o := overview{
-		call:         call,
-		query:        query,
-		doc:          City{Until: call.At, Period: query.Period, OmitsExternal: len(districts) > maxDistrictsWithExternal},
-		districts:    districts,
-		recounted:    map[string][]store.Count{},
-		described:    map[string]*presenter.District{},
-		settled:      map[string]Punctuality{},
-		external:     map[string][]unitResult{},
-		lateExternal: map[string][]lateResult{},
-		blamed:       map[string]bool{},
+		call:            call,
+		query:           query,
+		doc:             City{Until: call.At, Period: query.Period, OmitsExternal: len(districts) > maxDistrictsWithExternal},
+		districts:       districts,
+		recounted:       map[string][]store.Count{},
+		recountedTotals: map[string]store.Totals{},
+		described:       map[string]*presenter.District{},
+		settled:         map[string]Punctuality{},
+		external:        map[string][]MonthCount{},
+		lateExternal:    map[string][]lateResult{},
+		blamed:          map[string]bool{},
 	}
 
 	// The order matters: a step reads what the earlier ones have left in o.
 	steps := []func(context.Context) error{
-		o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addLate, o.addFindings, o.addDueSoon, o.addRows, o.addReadings,
+		o.catchUp, o.addFigures, o.addResults, o.addAccounts, o.addLoop, o.addLate, o.addFindings,
+		o.addDueSoon, o.addRows, o.addReadings,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
@@ -112,10 +116,11 @@ type overview struct {
 	recounted map[string][]store.Count       // fresh counts by log, which replace the stored summaries
 	described map[string]*presenter.District // by district
 	settled   map[string]Punctuality         // the own results of all time, by district
-	external  map[string][]unitResult        // the results of external cases, by district
+	external  map[string][]MonthCount        // the results of external cases, by district
 
-	lateExternal map[string][]lateResult // by district
-	blamed       map[string]bool         // the units of a single district that must not be praised
+	recountedTotals map[string]store.Totals // the figures of the logs in recounted
+	lateExternal    map[string][]lateResult // by district
+	blamed          map[string]bool         // the units of a single district that must not be praised
 }
 
 // lateResult is an external case that was settled late.
@@ -216,7 +221,9 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 		}
 	}
 	o.recounted[log] = counts
-	return true, nil
+
+	o.recountedTotals[log] = store.Totals{}
+	return true, errmap.Wrap(addSummaries(o.recountedTotals[log], summaries))
 }
 
 // countCases returns the counts of each district, its predecessors included. It reads summaries, so its cost does not
@@ -259,6 +266,7 @@ func (o *overview) addFigures(ctx context.Context) error {
 		o.described[district] = described
 		if i == 0 { // an overview has one zone, even if its districts differ
 			o.doc.Zone = described.Calendar().Zone()
+			o.doc.Workday = view.WorkdayFrom(described.Calendar(), o.doc.Zone.DateOf(o.At))
 		}
 
 		figures := &o.doc.Districts[i]

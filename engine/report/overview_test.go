@@ -110,19 +110,14 @@ func checkFigures(t *testing.T, when string, client *engine.Client) report.Distr
 		}
 		return report.Punctuality{Settled: listed(q), OnTime: listed(onTime)}
 	}
-	var ofMonths, ofUnits report.Punctuality
+	var ofMonths report.Punctuality
 	for _, m := range doc.Trend {
 		if ofMonths = ofMonths.Plus(m.Punctuality); m.Punctuality != results(engine.Query{Settled: m.Month}) {
 			t.Errorf("%s: %+v is not what its list has", when, m)
 		}
 	}
-	for _, u := range doc.Units {
-		if ofUnits = ofUnits.Plus(u.Punctuality); u.Punctuality != results(engine.Query{Settled: "2026", SettledBy: u.Unit}) {
-			t.Errorf("%s: %+v is not what its list has", when, u)
-		}
-	}
-	if ofMonths != want.Punctuality || ofUnits != want.Punctuality || doc.Loop != nil && doc.Loop.Cases != listed(engine.Query{Between: doc.Loop.Units}) {
-		t.Errorf("%s: the months have %+v, the units %+v, and the loop %+v", when, ofMonths, ofUnits, doc.Loop)
+	if ofMonths != want.Punctuality || doc.Loop != nil && doc.Loop.Cases != listed(engine.Query{Between: doc.Loop.Units}) {
+		t.Errorf("%s: the months have %+v, and the loop %+v", when, ofMonths, doc.Loop)
 	}
 	return got
 }
@@ -226,7 +221,7 @@ func TestOverviewFindsTheLoopAndTheOverdueCases(t *testing.T) {
 	}
 }
 
-// A result counts in the month in which it was settled, and a late one where the delay arose.
+// A result counts in the month in which it was settled, but the steps of a late case in the month of its due date.
 func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 	c := overviewCity(t)
 	quick, slow, slowest := c.Open("").Case, c.Open("").Case, c.Open("").Case
@@ -234,20 +229,20 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 	c.MustDo(quick, "pass", "an", Monday.Add(time.Minute))
 	c.MustDo(quick, "sign", "chi", Monday.Add(time.Hour))
 	c.MustDo(quick, "give", "an", Monday.Add(5*time.Hour))
-	c.MustDo(slow, "pass", "an", Monday.AddDate(0, 0, 7)) // the desk overran its step, but the time runs out at the office
+	c.MustDo(slow, "pass", "an", Monday.AddDate(0, 0, 7)) // 25 hours over, but the time runs out at the office
 	c.MustDo(slow, "sign", "chi", Monday.AddDate(0, 0, 8))
-	c.MustDo(slowest, "sign", "chi", Monday.AddDate(0, 0, 30))
+	c.MustDo(slowest, "sign", "chi", Monday.AddDate(0, 0, 30)) // 161 hours over
 	Must(t, c.RunOnce(t.Context()))
 	an := c.AsOfficer("ward", "an")
 	for period, want := range map[view.Period]string{
-		"2026-03": "[{desk Desk  {1 0}} {office Office  {1 1}}], trend until {2026-03 {2 1}}",
-		"":        "[{office Office  {1 0}}], trend until {2026-04 {1 0}}",
-		"2026-Q1": "[{desk Desk  {1 0}} {office Office  {1 1}}], trend until {2026-03 {2 1}}",
-		"2026":    "[{office Office  {2 1}} {desk Desk  {1 0}}], trend until {2026-04 {1 0}}",
+		"2026-03": "[office 1 of 3, 161 h desk 1 of 3, 25 h], trend until {2026-03 {2 1}}",
+		"":        "[], trend until {2026-04 {1 0}}",
+		"2026-Q1": "[office 1 of 3, 161 h desk 1 of 3, 25 h], trend until {2026-03 {2 1}}",
+		"2026":    "[office 1 of 3, 161 h desk 1 of 3, 25 h], trend until {2026-04 {1 0}}",
 	} {
 		doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Period: period})
 		Must(t, err)
-		if got := fmt.Sprintf("%v, trend until %v", doc.Units, doc.Trend[5]); got != want {
+		if got := fmt.Sprintf("%v, trend until %v", stepsOfUnits(doc), doc.Trend[5]); got != want {
 			t.Errorf("%q: %s", period, got)
 		}
 	}
@@ -360,42 +355,5 @@ func TestOverviewOfALongLog(t *testing.T) {
 	}
 	if text := render.Text(doc, "en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1090 more") {
 		t.Error(text)
-	}
-}
-
-func TestPraiseNeedsTenResultsAndNoBlame(t *testing.T) {
-	c := overviewCity(t)
-	an := c.AsOfficer("ward", "an")
-	expect := func(when string, want ...string) {
-		t.Helper()
-		doc, err := report.For(an).Report(t.Context(), report.ReportQuery{})
-		Must(t, err)
-		if got := overviewOf(t, an).Praised; !slices.Equal(got, want) || !slices.Equal(doc.Districts[0].Praised, want) {
-			t.Errorf("%s, the overview praises %q and the report %q", when, got, doc.Districts[0].Praised)
-		}
-	}
-	var ids []string
-	for range 11 {
-		id := c.Open("").Case
-		c.MustDo(id, "pass", "an", Monday)
-		ids = append(ids, id)
-	}
-	for _, id := range ids[:9] {
-		c.MustDo(id, "sign", "chi", Monday.Add(time.Hour))
-	}
-	expect("after nine results")
-	c.MustDo(ids[9], "sign", "chi", Monday.Add(time.Hour))
-	expect("after ten results", "office")
-	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 14)))
-	expect("while the office holds an overdue case")
-	_, err := c.Do(t.Context(), ids[10], engine.Command{Event: "back", Actor: "chi", Values: map[string]string{engine.Reason: "check it"}})
-	Must(t, err)
-	expect("after the office has sent that case back")
-
-	doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Findings: true})
-	Must(t, err)
-	// The step was due at the end of Tuesday, 3 March. Eight days of eight hours and one more hour have passed since.
-	if len(doc.Lost) != 1 || doc.Lost[0].ID != "office" || doc.Lost[0].Time != 65*time.Hour {
-		t.Errorf("the time was lost by %+v", doc.Lost)
 	}
 }

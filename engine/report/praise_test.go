@@ -5,27 +5,53 @@ import (
 	"testing"
 )
 
-func TestWhoIsFollowedUpAndWhoIsPraised(t *testing.T) {
-	ward := func(id string, settled, late, overdue int) DistrictCount {
-		return DistrictCount{District: id, Cases: settled + overdue, Overdue: overdue, Punctuality: Punctuality{Settled: settled, OnTime: settled - late}}
+func TestWhichDistrictsAreFollowedUpAndPraised(t *testing.T) {
+	figure := func(observed float64, verdict Verdict) Comparison {
+		return Comparison{Cases: 100, Observed: observed, Expected: 16, Verdict: verdict}
 	}
+	usual := figure(16, AsExpected)
+	ward := func(id string, late, excused, refused Comparison) DistrictCount {
+		return DistrictCount{District: id, Comparison: DistrictComparison{late, excused, refused}}
+	}
+
 	doc := City{Districts: []DistrictCount{
-		ward("offices", 0, 0, 0), ward("good", 100, 1, 0), ward("hides", 100, 0, 9), ward("perfect", 50, 0, 0),
-		ward("slow", 100, 10, 0), ward("slower", 100, 10, 1), ward("slowest", 100, 12, 0),
+		ward("excuses", figure(0, Better), figure(40, Worse), usual),
+		ward("good", figure(4, Better), usual, figure(0, Better)),
+		ward("perfect", figure(0, Better), usual, usual),
+		ward("refuses", usual, usual, figure(60, Worse)),
+		ward("refuses-a-little", figure(0, Better), usual, figure(26, Watch)),
+		ward("slow", figure(50, Worse), usual, usual),
+		ward("slowish", figure(26, Watch), usual, usual),
+		ward("tiny", figure(90, TooFew), usual, usual),
 	}}
-	if singleOut(&doc, nil); fmt.Sprint(doc.FollowUp, doc.Praised) != "[slowest slower slow] [perfect good]" {
-		t.Error(doc.FollowUp, doc.Praised)
+	singleOut(&doc, nil)
+	if got := fmt.Sprint(doc.FollowUp, doc.Praised); got != "[refuses slow excuses] [perfect good]" {
+		t.Error(got)
 	}
 }
 
-func TestDistrictsWithOverdueCasesAreFollowedUpFirst(t *testing.T) {
-	doc := City{Districts: []DistrictCount{
-		{District: "was-late", Cases: 12, Punctuality: Punctuality{Settled: 12, OnTime: 6}},
-		{District: "one", Children: 9, Overdue: 1, ResultOverdue: 1},
-		{District: "two", Cases: 5, Overdue: 2, ResultOverdue: 2},
+func TestWhichUnitsAreFollowedUpAndPraised(t *testing.T) {
+	unit := func(id string, steps int, excess int64, verdict Verdict) UnitCount {
+		return UnitCount{
+			District: "ward", Unit: id,
+			Steps:      Steps{Count: steps, ExcessSeconds: excess},
+			Comparison: Comparison{Cases: steps, Verdict: verdict},
+		}
+	}
+	former := unit("former", 50, 0, Better)
+	former.District = "merged"
+
+	doc := City{Districts: []DistrictCount{{District: "ward"}}, Units: []UnitCount{
+		unit("slow", 40, 9000, Worse),
+		unit("quick", 40, 60, Better),
+		unit("one-second-over", 40, 1, TooFew),
+		unit("blamed", 40, 0, Better),
+		unit("twenty", 20, 0, TooFew),
+		unit("nineteen", 19, 0, TooFew),
+		former,
 	}}
-	singleOut(&doc, nil)
-	if got := fmt.Sprint(doc.FollowUp); got != "[two one was-late]" {
+	singleOut(&doc, map[string]bool{"blamed": true})
+	if got := fmt.Sprint(doc.FollowUp, doc.Praised); got != "[slow] [quick twenty]" {
 		t.Error(got)
 	}
 }

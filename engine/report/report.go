@@ -29,10 +29,9 @@ type ReportQuery struct {
 	Network, Designed bool
 	// Indicators, if set, replaces the district's own framework.
 	Indicators *finding.Framework
-	// MinCases is the number of cases that a unit needs to be ranked; 0 counts as 1. Top is the
-	// number of lines that the text shows of each list.
-	MinCases, Top int
-	// All makes the text show every finding, even those that still await an answer.
+	// Top is the number of lines that the text shows of each list.
+	Top int
+	// All makes the text show every finding, even those that still await an answer, and the manifestations.
 	All bool
 	// Progress, if set, is called before a district's log is read. The function it returns
 	// receives the number of entries read so far, and 0 at the end.
@@ -43,7 +42,6 @@ type ReportQuery struct {
 // requested language, and its seconds are working time.
 type Report struct {
 	Districts []DistrictReport `json:"districts"` // the report of each district
-	Ranking   []DistrictRank   `json:"ranking"`   // the districts by their share of cases with a finding, the highest first
 	AsOf      view.AsOf        `json:"as_of"`     // the time and the log positions that the response reflects
 
 	// Query says how much the text shows.
@@ -84,11 +82,8 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	query.MinCases = max(query.MinCases, 1) // compareEnoughCases divides by it
 
-	doc := Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, Query: query}
-	// The ranking compares districts by their findings, which is not what a report on time accounts or a network asks.
-	hasRanking := query.Owner == "" && !query.Network
+	doc := Report{Districts: []DistrictReport{}, Query: query}
 	// filtersMatch becomes true at the first district that has the unit, the owner and the procedure of the query.
 	filtersMatch := query.Unit == "" && query.Owner == "" && query.Procedure == ""
 	for _, district := range districts {
@@ -110,14 +105,11 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 		}
 		filtersMatch = filtersMatch || surveyed.matchesProcedureFilter()
 
-		part, place := surveyed.report()
+		part := surveyed.report()
 		if err := call.completeReport(ctx, &part, surveyed); err != nil {
 			return Report{}, err
 		}
 		doc.Districts = append(doc.Districts, part)
-		if hasRanking {
-			doc.Ranking = append(doc.Ranking, place)
-		}
 	}
 
 	// A single district may lack what the query names. Only if all do is the query wrong.
@@ -126,7 +118,6 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 		return Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
 	}
 
-	rankDistricts(doc.Ranking, query.MinCases)
 	doc.AsOf, err = call.Read.AsOf(ctx, call.Within)
 	if err != nil {
 		return Report{}, err
@@ -158,7 +149,7 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 	return finding.Owner{}
 }
 
-// completeReport adds what no log shows: dependency cycles, and the figures that include external cases.
+// completeReport adds what no log shows: dependency cycles, and external cases.
 func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *survey) error {
 	for _, machine := range s.runs {
 		if s.query.Procedure != "" && s.query.Procedure != machine.Name {
@@ -183,7 +174,6 @@ func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *surve
 		externalCases = nil
 	}
 
-	s.addPraised(doc, externalCases)
 	doc.External = presenter.CountSystems(externalCases, s.query.Unit)
 	return nil
 }

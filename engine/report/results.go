@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -30,10 +29,10 @@ const (
 // trendMonths is the length of [City.Trend].
 const trendMonths = 6
 
-// districtResults are the results of a district by month and unit, as of readAt. Calls share them through the cache, so
+// districtResults are the results of a district by month, as of readAt. Calls share them through the cache, so
 // they must not be changed.
 type districtResults struct {
-	results []unitResult
+	results []MonthCount
 	sum     Punctuality
 	readAt  time.Time
 }
@@ -58,24 +57,12 @@ func (o *overview) addResults(ctx context.Context) error {
 
 	// The trend of a period that has not ended stops at this month, because later months would be empty.
 	o.doc.Trend = emptyTrend(min(last, today))
-	o.doc.Units = []UnitCount{}
 	for i, district := range o.districts {
-		described := o.described[district]
 		figures := &o.doc.Districts[i]
 		results := slices.Concat(ownResults[district], o.external[district])
 
-		_, figures.External.Punctuality = resultsByUnit(described, o.external[district], firstMonth, lastMonth)
-		units, sum := resultsByUnit(described, results, firstMonth, lastMonth)
-		figures.Punctuality = sum // until now, it had the results of all time
-		// The units are sorted by their late results, the most first.
-		if len(units) > 0 && units[0].Late() > 0 {
-			figures.Slowest = units[0].Title
-		}
-		// An overview of several districts compares the districts, and lists no units.
-		if len(o.districts) == 1 {
-			o.doc.Units = units
-		}
-
+		figures.External.Punctuality = sumResults(o.external[district], firstMonth, lastMonth)
+		figures.Punctuality = sumResults(results, firstMonth, lastMonth) // until now, it had the results of all time
 		addToTrend(o.doc.Trend, results)
 	}
 	return nil
@@ -83,28 +70,26 @@ func (o *overview) addResults(ctx context.Context) error {
 
 // emptyTrend returns the months of a trend that ends with the month of a day, the oldest first.
 func emptyTrend(lastDay calendar.Date) []MonthCount {
-	year, month, _ := lastDay.Civil()
 	trend := make([]MonthCount, trendMonths)
 	for i := range trend {
-		monthsBack := time.Month(trendMonths - 1 - i)
-		trend[i].Month = view.MonthOf(calendar.DateOf(year, month-monthsBack, 1))
+		trend[i].Month = monthBefore(lastDay, trendMonths-1-i)
 	}
 	return trend
 }
 
 // addToTrend adds the results that fall in the months of a trend.
-func addToTrend(trend []MonthCount, results []unitResult) {
+func addToTrend(trend []MonthCount, results []MonthCount) {
 	for _, result := range results {
-		if i := slices.IndexFunc(trend, func(m MonthCount) bool { return m.Month == result.month }); i >= 0 {
+		if i := slices.IndexFunc(trend, func(m MonthCount) bool { return m.Month == result.Month }); i >= 0 {
 			trend[i].Punctuality = trend[i].Plus(result.Punctuality)
 		}
 	}
 }
 
 // resultsOfEach returns the own results of each district. If a district's results come from the cache, the results
-// that were recorded since are added to the current month, without a unit.
-func (o *overview) resultsOfEach(ctx context.Context) (map[string][]unitResult, error) {
-	all := map[string][]unitResult{}
+// that were recorded since are added to the current month.
+func (o *overview) resultsOfEach(ctx context.Context) (map[string][]MonthCount, error) {
+	all := map[string][]MonthCount{}
 	readAt := map[string]time.Time{}
 	var uncached, outdated []string
 	for _, district := range o.districts {
@@ -116,7 +101,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]unitResult, 
 
 		all[district] = append(slices.Clip(cached.results), since) // other calls share the cached slice
 		readAt[district] = cached.readAt
-		// The cached figures are still usable, but lack the units of the new results, or have expired.
+		// The cached figures are still usable, but may have the new results in the wrong month, or have expired.
 		if since.Settled > 0 || o.At.Sub(cached.readAt) > resultsTTL {
 			outdated = append(outdated, district)
 		}
@@ -134,7 +119,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]unitResult, 
 
 // countResults counts the own results of districts, and puts them in all. It also caches them, unless the overview is
 // of the past.
-func (o *overview) countResults(ctx context.Context, districts []string, all map[string][]unitResult) error {
+func (o *overview) countResults(ctx context.Context, districts []string, all map[string][]MonthCount) error {
 	var mu sync.Mutex // guards all
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(maxCounts)
@@ -165,24 +150,24 @@ func (o *overview) countResults(ctx context.Context, districts []string, all map
 
 // cachedResults returns the cached results of a district, and the sum of the results that were recorded since. It
 // returns nil if the district must be counted.
-func (o *overview) cachedResults(district string) (_ *districtResults, since unitResult) {
+func (o *overview) cachedResults(district string) (_ *districtResults, since MonthCount) {
 	cached, ok := o.cache().Get(district)
 	// The cache holds only the present. An overview of few districts can afford to count them at every call.
 	if !ok || o.isOfPast() || !o.isOfManyDistricts() {
-		return nil, unitResult{}
+		return nil, MonthCount{}
 	}
 
 	current := o.settled[district]
 	cal := o.described[district].Calendar()
-	since.month = view.MonthOf(cal.DateOf(o.At))
+	since.Month = view.MonthOf(cal.DateOf(o.At))
 	since.Settled = current.Settled - cached.sum.Settled
 	since.OnTime = current.OnTime - cached.sum.OnTime
 
 	// In either of these cases, the difference cannot be put down to the current month.
-	isOfAnotherMonth := view.MonthOf(cal.DateOf(cached.readAt)) != since.month
+	isOfAnotherMonth := view.MonthOf(cal.DateOf(cached.readAt)) != since.Month
 	resultWasUndone := since.OnTime < 0 || since.Late() < 0
 	if isOfAnotherMonth || resultWasUndone {
-		return nil, unitResult{}
+		return nil, MonthCount{}
 	}
 	return cached, since
 }
@@ -192,37 +177,27 @@ func (o *overview) cache() *cache.Cache[string, *districtResults] {
 	return cache.Shared[string, *districtResults](&o.Today.Node.Caches)
 }
 
-// unitResult counts the applications that a unit settled in a month. It holds only ids and numbers, so
-// it may be kept for any caller in any language.
-type unitResult struct {
-	month view.Period
-	unit  string
-	Punctuality
-}
-
 // resultsIn returns the results among counts that are grouped by month, and their sum.
-func resultsIn(counts []store.Count) (results []unitResult, sum Punctuality) {
-	byMonthAndUnit := map[string]unitResult{}
+func resultsIn(counts []store.Count) (results []MonthCount, sum Punctuality) {
+	byMonth := map[string]MonthCount{}
 	for i := range counts {
 		group := &counts[i]
 		if group.Settled <= 0 {
 			continue
 		}
 
-		month, unit := group.Settlement() // group.Month holds both
-		byMonthAndUnit[group.Month] = unitResult{
-			month:       view.Period(month),
-			unit:        unit,
-			Punctuality: byMonthAndUnit[group.Month].Plus(punctuality(group)),
+		byMonth[group.Month] = MonthCount{
+			Month:       view.Period(group.Month),
+			Punctuality: byMonth[group.Month].Plus(punctuality(group)),
 		}
 		sum = sum.Plus(punctuality(group))
 	}
-	return slices.Collect(maps.Values(byMonthAndUnit)), sum
+	return slices.Collect(maps.Values(byMonth)), sum
 }
 
 // resultOf returns a settlement as a result of its own.
-func resultOf(x finding.Settlement) unitResult {
-	r := unitResult{month: view.Period(x.Month), unit: x.Unit, Punctuality: Punctuality{Settled: 1}}
+func resultOf(x finding.Settlement) MonthCount {
+	r := MonthCount{Month: view.Period(x.Month), Punctuality: Punctuality{Settled: 1}}
 	if !x.IsLate {
 		r.OnTime = 1
 	}
@@ -233,34 +208,12 @@ func punctuality(n *store.Count) Punctuality {
 	return Punctuality{Settled: int(n.Settled), OnTime: int(n.Settled - n.SettledLate)}
 }
 
-// resultsByUnit adds up the results of the lineage from one month to another, both included. It returns them
-// by unit, those with the most late ones first, and in total, which includes results without a unit.
-func resultsByUnit(
-	d *presenter.District, results []unitResult, first, last view.Period,
-) (units []UnitCount, sum Punctuality) {
-	byUnit := map[string]Punctuality{}
+// sumResults adds up the results from one month to another, both included.
+func sumResults(results []MonthCount, first, last view.Period) (sum Punctuality) {
 	for _, result := range results {
-		if first <= result.month && result.month <= last {
-			byUnit[result.unit] = byUnit[result.unit].Plus(result.Punctuality)
+		if first <= result.Month && result.Month <= last {
 			sum = sum.Plus(result.Punctuality)
 		}
 	}
-	delete(byUnit, "") // results without a unit count only in the total
-
-	units = []UnitCount{}
-	_, lastDay, _ := last.Dates()
-	for unit, counted := range byUnit {
-		title := unitTitleOn(d, unit, lastDay)
-		units = append(units, UnitCount{
-			Unit:         unit,
-			Title:        title,
-			CurrentTitle: changedTitle(d, unit, title),
-			Punctuality:  counted,
-		})
-	}
-
-	slices.SortFunc(units, func(a, b UnitCount) int {
-		return cmp.Or(cmp.Compare(b.Late(), a.Late()), cmp.Compare(b.Settled, a.Settled), cmp.Compare(a.Unit, b.Unit))
-	})
-	return units, sum
+	return sum
 }

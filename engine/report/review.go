@@ -74,7 +74,7 @@ func (o *overview) bounds(district string) (from, to time.Time) {
 	return boundsOf(o.described[district], first, last)
 }
 
-// addFindings adds the families and the lost time, and says whom to follow up and whom to praise. Unless the query
+// addFindings adds the families, and says whom to follow up and whom to praise. Unless the query
 // asks for findings, it reads them only to confirm the praise of a unit.
 func (o *overview) addFindings(ctx context.Context) error {
 	singleOut(&o.doc, o.blamed)
@@ -105,11 +105,8 @@ func (o *overview) addFindings(ctx context.Context) error {
 	}
 
 	delay.Cases = distinct(delay.Cases) // an overdue case may have a finding of delay too
-	slices.SortFunc(o.doc.Lost, func(a, b TimeLost) int {
-		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.ID, b.ID))
-	})
 
-	// Choose again, because the findings and the lost time may have ruled out some who were praised.
+	// Choose again, because the findings may have ruled out some who were praised.
 	singleOut(&o.doc, o.blamed)
 	return nil
 }
@@ -124,7 +121,7 @@ func distinct(cases []CaseKey) []CaseKey {
 	})
 }
 
-// addReviews adds the cases of a district to the families and to the lost time, and marks the units that they blame.
+// addReviews adds the cases of a district to the families, and marks the units that they blame.
 func (o *overview) addReviews(ctx context.Context, district string) error {
 	reviews, err := readOrReuse(o, district, o.isOfManyDistricts(), func() ([]caseReview, int, error) {
 		return o.review(ctx, district)
@@ -146,12 +143,6 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 	for i := range o.doc.Families {
 		addToFamily(described, &o.doc.Families[i], reviews)
 	}
-
-	// Lost time is compared among the units of a single district, or else among the districts. Titles and the length of
-	// a working day are those of the period's last day, or of today if that has not come.
-	today := described.Calendar().DateOf(o.At)
-	byUnit := len(o.districts) == 1
-	o.doc.Lost = append(o.doc.Lost, sumTimeLost(described, reviews, min(last, today), byUnit)...)
 
 	for _, review := range reviews {
 		for _, unit := range review.blamed {
@@ -231,8 +222,7 @@ func (o *overview) casesToReview(
 		ids = append(ids, id.String())
 	}
 
-	// The open cases are not limited to the period, because one that is late now costs a unit its praise in any period.
-	open := store.SummaryQuery{District: log, Status: store.Open, Order: store.ByDue}
+	open := store.SummaryQuery{District: log, Status: store.Open, Order: store.ByDue, Opened: store.TimeRange{Until: to}}
 	ended := store.SummaryQuery{
 		District: log,
 		Status:   store.Ended,

@@ -58,6 +58,7 @@ func (c *call) survey(
 	base.Unit = query.Unit
 	base.Designed = query.Designed
 	base.Now = c.At
+	base.Link = func(page []*finding.History) error { return c.Read.Link(ctx, page...) }
 	if base.From, base.To, err = period(query, district.Calendar().Zone(), c.At); err != nil {
 		return nil, err
 	}
@@ -97,6 +98,7 @@ func (c *call) newSurvey(ctx context.Context, d *presenter.District, base *findi
 	}
 
 	base.Machine = func(rulesHash string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, rulesHash) }
+	base.ReadAhead = func(page []*finding.History) ([][]*casefile.Entry, error) { return c.entriesAhead(ctx, page) }
 	s := &survey{District: d, others: map[string]*presenter.District{}, Survey: base, common: common}
 	for _, state := range d.Continued {
 		s.others[state.District], err = c.District(ctx, state.District)
@@ -105,6 +107,31 @@ func (c *call) newSurvey(ctx context.Context, d *presenter.District, base *findi
 		}
 	}
 	return s, nil
+}
+
+// entriesAhead is [finding.Survey.ReadAhead]. It reads the store once.
+func (c *call) entriesAhead(ctx context.Context, page []*finding.History) ([][]*casefile.Entry, error) {
+	keyOf := func(h *finding.History) store.Key { return record.CaseKey(h.Case.District, h.Case.ID) }
+	stored, err := c.Store.Load(ctx, mapSlice(page, keyOf))
+	if err != nil {
+		return nil, err
+	}
+
+	ahead := make([][]*casefile.Entry, len(page))
+	for i, h := range page {
+		for _, rec := range stored[i].Journal {
+			if rec.Seq <= h.Case.Seq {
+				continue
+			}
+
+			entry, err := record.DecodeEntry(rec)
+			if err != nil {
+				return nil, err
+			}
+			ahead[i] = append(ahead[i], &entry)
+		}
+	}
+	return ahead, nil
 }
 
 // period parses the bounds of a query in a district's time zone. The period ends no later than now.

@@ -2,8 +2,6 @@ package report
 
 import (
 	"cmp"
-	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -11,15 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// report returns the district's part of a report, and its place in a ranking. It leaves to the
-// caller what needs further reads, such as the dependency cycles, the external cases and the praise.
-func (s *survey) report() (DistrictReport, DistrictRank) {
+// report returns the district's part of a report. It leaves to the caller what needs further reads: the dependency
+// cycles and the external cases.
+func (s *survey) report() DistrictReport {
 	cal := s.Calendar()
 	doc := DistrictReport{
 		District: s.District.Register.District,
@@ -69,7 +68,7 @@ func (s *survey) report() (DistrictReport, DistrictRank) {
 		doc.Owner = s.OfficerAt(s.Owner.Officer, s.To)
 	}
 	if s.Traffic != nil {
-		doc.Network = newNetwork(s.Traffic, s.query.MinCases)
+		doc.Network = newNetwork(s.Traffic)
 	}
 
 	// Without a framework of indicators there are no rates to compute and no kinds of conduct to count.
@@ -78,22 +77,7 @@ func (s *survey) report() (DistrictReport, DistrictRank) {
 		doc.Readings = s.describeReadings(framework.MainReadings(&s.Sum))
 		addManifestations(&doc, s.Lang, framework.Data())
 	}
-	return doc, s.rankingRow(&doc)
-}
-
-// rankingRow returns the district's row in a ranking, still without its rank.
-func (s *survey) rankingRow(doc *DistrictReport) DistrictRank {
-	row := DistrictRank{District: doc.District, Title: doc.Title, First: doc.Cases.First}
-	for unit, late := range s.Sum.Overdue {
-		if s.coversUnit(unit) {
-			row.Late += late
-			row.ResultOverdue += s.Sum.ResultOverdue[unit]
-		}
-	}
-
-	everyFinding := func(*finding.CaseFinding) bool { return true }
-	row.Score = s.score(doc.Cases.Received+doc.Children.Received, everyFinding)
-	return row
+	return doc
 }
 
 // coversUnit reports whether the query asks for a unit, or for all units.
@@ -116,55 +100,6 @@ func (s *survey) allReadings() []Reading {
 // describeReadings puts readings in the reader's language.
 func (s *survey) describeReadings(readings []finding.Reading) []Reading {
 	return mapSlice(readings, func(r finding.Reading) Reading { return newReading(&r, s.Lang) })
-}
-
-// addPraised names the best units of the period among those without a late result or blame, from own and external
-// cases together. A report on one unit has nothing to compare it with, and names none.
-func (s *survey) addPraised(doc *DistrictReport, external []presenter.ExternalCase) {
-	doc.Praised = []string{}
-	if s.query.Unit != "" {
-		return
-	}
-
-	results := mapSlice(s.Sum.Results, resultOf)
-	blamed := s.blamedUnits()
-	for i := range external {
-		// The time is zero for a case that has no countable result. A result from before the period is left out too.
-		if settlement := external[i].Settlement(); !settlement.At.IsZero() && !settlement.At.Before(s.From) {
-			results = append(results, resultOf(settlement))
-		}
-		if summary := external[i].Summary(); summary.Overdue && summary.Holder != nil {
-			blamed[summary.Holder.Unit] = true
-		}
-	}
-
-	// The results from before the period are left out already, so the range of months needs no start.
-	lastMonth := view.MonthOf(s.Calendar().DateOf(s.To))
-	units, sum := resultsByUnit(s.District, results, "", lastMonth)
-	doc.Praised = praised(faultlessUnits(units, blamed), sum)
-	doc.PraisedTitles = mapSlice(doc.Praised, s.unitTitleAtEnd)
-}
-
-// blamedUnits returns the units that hold or have delayed a case that is late now, and those that passed the buck or
-// showed a habit in the period.
-func (s *survey) blamedUnits() map[string]bool {
-	blamed := map[string]bool{}
-	maps.Copy(blamed, s.Sum.Delaying)
-	for unit := range s.Sum.Overdue {
-		blamed[unit] = true
-	}
-
-	for i := range s.Cases {
-		for _, unit := range buckPassers(&s.Cases[i].Finding) {
-			blamed[unit] = true
-		}
-	}
-	for _, f := range s.Offices {
-		if isHabit(f) {
-			blamed[f.Unit] = true
-		}
-	}
-	return blamed
 }
 
 // answerPeriod is how long respondents have to answer a finding before others see it unanswered.
@@ -270,7 +205,6 @@ func (s *survey) addBacklogs(doc *DistrictReport) {
 
 		awaited := mapSlice(queue.Awaited, func(title i18n.Text) string { return title.In(s.Lang) })
 		slices.Sort(awaited)
-		delayingUnits := slices.Compact(slices.Sorted(slices.Values(queue.LateFrom)))
 		doc.Backlogs = append(doc.Backlogs, Backlog{
 			Unit:           queue.Unit,
 			UnitTitle:      s.unitTitleAtEnd(queue.Unit),
@@ -282,8 +216,6 @@ func (s *survey) addBacklogs(doc *DistrictReport) {
 			Late:           queue.Late,
 			Since:          queue.Since,
 			ResultOverdue:  queue.Overdue,
-			Inherited:      len(queue.LateFrom),
-			InheritedFrom:  mapSlice(delayingUnits, s.unitTitleAtEnd),
 			Awaited:        slices.Compact(awaited),
 		})
 
@@ -387,63 +319,31 @@ func (s *survey) addUnjudged(doc *DistrictReport) {
 	}
 }
 
-// addUnits adds the workload and the score of each unit that the query covers, and ranks those with enough cases.
+// addUnits adds the figures of each unit that the query covers.
 func (s *survey) addUnits(doc *DistrictReport) {
-	for _, workload := range s.Sum.Units {
-		if !s.coversUnit(workload.Unit) {
+	for _, work := range s.Sum.Units {
+		if !s.coversUnit(work.Unit) {
 			continue
 		}
 
-		district := s.member(workload.District)
-		title := district.UnitTitleAt(workload.Unit, s.To)
+		district := s.member(work.District)
+		title := district.UnitTitleAt(work.Unit, s.To)
 		row := UnitReport{
-			District:     workload.District,
-			Unit:         workload.Unit,
+			District:     work.District,
+			Unit:         work.Unit,
 			Title:        title,
-			CurrentTitle: changedTitle(district, workload.Unit, title),
-			Early:        workload.Early,
-			InTime:       workload.InTime,
-			Late:         workload.Late,
-			Open:         workload.Open,
-			Worked:       workload.Worked.Seconds(),
-			Items:        workload.Items,
+			CurrentTitle: changedTitle(district, work.Unit, title),
+			Steps:        stepsOf(account.Amounts{Count: work.Steps, Over: work.Over, Excess: work.Excess}),
+			Items:        work.Items,
 		}
 		// The unit of a predecessor is shown with that district's title, since merged districts may use the same names.
-		if predecessor := s.others[workload.District]; predecessor != nil {
+		if predecessor := s.others[work.District]; predecessor != nil {
 			row.Title += ", " + predecessor.Title()
 		}
-
-		// Districts of a lineage may use the same unit id, so a finding must match the district too.
-		isThisUnit := func(party finding.Party) bool { return party.Unit == workload.Unit }
-		row.Score = s.score(workload.Cases, func(f *finding.CaseFinding) bool {
-			return f.UnitDistrict == workload.District && slices.ContainsFunc(f.Answerable(), isThisUnit)
-		})
 		doc.Units = append(doc.Units, row)
 	}
 
-	rank(doc.Units, s.query.MinCases, func(u *UnitReport) *Score { return &u.Score })
-}
-
-// score compares the cases that have a matching finding with a number of cases.
-func (s *survey) score(cases int, matches func(*finding.CaseFinding) bool) Score {
-	score := Score{Cases: cases}
-	withFindings := map[string]bool{}
-	for i := range s.Cases {
-		if f := &s.Cases[i]; matches(f) {
-			score.Findings++
-			withFindings[f.Case] = true
-		}
-	}
-
-	// A finding may concern a case that is not counted, such as a voided one. The share must not exceed the whole.
-	whole := max(cases, len(withFindings), 1)
-	score.Per100 = math.Round(1000*float64(len(withFindings))/float64(whole)) / 10
-	return score
-}
-
-// rankDistricts sorts and numbers districts as a report does its units.
-func rankDistricts(list []DistrictRank, minCases int) {
-	rank(list, minCases, func(d *DistrictRank) *Score { return &d.Score })
+	slices.SortStableFunc(doc.Units, func(a, b UnitReport) int { return compareSteps(a.Steps, b.Steps) })
 }
 
 func newCaseFlow(tally *finding.Tally) CaseFlow {
@@ -516,28 +416,4 @@ func addManifestations(doc *DistrictReport, lang i18n.Lang, framework indicator.
 		}
 		doc.Manifestations = append(doc.Manifestations, row)
 	}
-}
-
-// rank sorts by Per100, the highest first, and numbers the elements. Those with fewer
-// than minCases cases come last and get no rank.
-func rank[T any](list []T, minCases int, score func(*T) *Score) {
-	slices.SortStableFunc(list, func(a, b T) int {
-		x, y := score(&a), score(&b)
-		return cmp.Or(
-			compareEnoughCases(x.Cases, y.Cases, minCases),
-			cmp.Compare(y.Per100, x.Per100),
-			cmp.Compare(y.Cases, x.Cases),
-		)
-	})
-
-	for i := range list {
-		if s := score(&list[i]); s.Cases >= minCases {
-			s.Rank = new(i + 1)
-		}
-	}
-}
-
-// compareEnoughCases orders a number of cases that reaches minCases before one that does not.
-func compareEnoughCases(a, b, minCases int) int {
-	return cmp.Compare(min(b/minCases, 1), min(a/minCases, 1))
 }

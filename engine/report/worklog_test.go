@@ -1,13 +1,15 @@
 package report_test
 
 import (
-	"cmp"
 	"fmt"
-	"math"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 )
@@ -22,60 +24,273 @@ func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 	done, err := report.For(c.Client).WorkLog(t.Context(), "an", "2026-03")
-	if err != nil || len(done.Items) != 1 || done.Items[0].Entry != 1 {
+	if err != nil || len(done.Items) != 1 || done.Items[0].Step != nil {
 		t.Errorf("%+v, %v", done, err)
 	}
-	if parts := c.CaseOf("ward", id).Holders; len(parts) != 1 || parts[0].Unit != "desk" {
-		t.Errorf("%+v", parts)
+	if rows := c.CaseOf("ward", id).Account.Steps; len(rows) != 1 || Deref(rows[0].Step) != "check" {
+		t.Errorf("%+v", rows)
 	}
 	c.CheckAudit()
 }
 
-// The step is due on Tuesday. An cannot make its lateness somebody else's by releasing the case and taking it again.
-func TestAReleaseDoesNotMakeACaseLateOnArrival(t *testing.T) {
-	for between, wantLateBefore := range map[string]bool{"": false, "binh": true} {
-		c := VirtualCity(t)
-		id := c.Open("").Case
-		thursday := Monday.AddDate(0, 0, 3)
-		c.MustDo(id, engine.Claim, "an", Monday)
-		if between != "" {
-			c.MustDo(id, engine.Release, "an", Monday)
-			c.MustDo(id, engine.Claim, between, Monday)
+// stallProcedure allows 24 working hours for its examination, and a working day has 8.
+const stallProcedure = `
+language: 1
+procedure: stall
+version: 1
+title: Sạp chợ | Market stall
+legal: {basis: [Quy chế chợ]}
+roles: {desk: Một cửa | Desk, market: Quản lý chợ | Market officer}
+clocks:
+  legal: {title: Thời hạn | Time limit, basis: [Quy chế chợ], within: 5 working days}
+open: {title: Tiếp nhận | Receive, by: [desk], to: examine}
+states:
+  examine:
+    owner: market
+    duty: Xem xét | Examine
+    within: 24 working hours
+    moves:
+      grant: {title: Cấp | Grant, issues: result, to: granted}
+      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
+  granted: {title: Đã cấp | Granted, outcome: done}
+  refused: {title: Từ chối | Refused, outcome: refused}
+`
+
+// marketWard has four market officers, and a head who has no role.
+const marketWard = `
+language: 1
+district: town
+calendar: weekdays
+units:
+  desk: {title: Một cửa | Desk, head: dao, officers: {dao: [desk], em: [desk]}}
+  market: {title: Chợ | Market, head: khoa, officers: {khoa: [], gam: [market], hoa: [market], lan: [market], mai: [market]}}
+roles: {desk: [desk], market: [market]}
+procedures: {stall: {version: 1}}
+`
+
+// market is a district that runs the procedure stall.
+type market struct{ *City }
+
+func newMarket(t *testing.T, leave string) market {
+	m := market{VirtualCity(t)}
+	_, err := admin.For(m.Client).Publish(t.Context(), engine.File{Name: "stall.yaml", Text: []byte(stallProcedure)})
+	Must(t, err)
+	m.Load(marketWard + leave)
+	m.Client = m.Engine.Operator().Within("town")
+	return m
+}
+
+// on returns an hour of a day in 2026, in Viet Nam. 9 March is a Monday.
+func on(month time.Month, day, hour int) time.Time {
+	return time.Date(2026, month, day, hour-7, 0, 0, 0, time.UTC)
+}
+
+// receive has Em open a case, which may replace a voided one.
+func (m market) receive(at time.Time, follows string) engine.Result {
+	m.T.Helper()
+	opening := engine.Opening{Procedure: "stall", Follows: follows, Command: engine.Command{Actor: "em", At: at}}
+	opened, err := m.OpenCase(m.T.Context(), opening)
+	Must(m.T, err)
+	return opened
+}
+
+// withReason sends a command that needs a reason.
+func (m market) withReason(id, event, actor string, at time.Time) {
+	m.T.Helper()
+	cmd := engine.Command{Event: event, Actor: actor, At: at, Values: map[string]string{engine.Reason: "nhầm"}}
+	Must(m.T, ErrOf(m.Do(m.T.Context(), id, cmd)))
+}
+
+// wantLog compares an officer's log with some lines, and returns it.
+func (m market) wantLog(officer, month string, want ...string) report.WorkLog {
+	m.T.Helper()
+	log, err := report.For(m.Client).WorkLog(m.T.Context(), officer, month)
+	Must(m.T, err)
+
+	var got []string
+	for _, work := range log.Items {
+		line := "received"
+		if work.Step != nil {
+			line = fmt.Sprintf("held %g of %g, over %g, finished %t",
+				work.Held/3600, Deref(work.Allowed)/3600, work.Excess/3600, work.Finished)
 		}
-		c.MustDo(id, engine.Release, cmp.Or(between, "an"), thursday)
-		c.MustDo(id, engine.Claim, "an", thursday)
-		c.MustDo(id, "pass", "an", thursday)
-		done, err := report.For(c.Client).WorkLog(t.Context(), "an", "2026-03")
-		Must(t, err)
-		if passed := done.Items[len(done.Items)-1]; !passed.Late || passed.LateBefore != wantLateBefore {
-			t.Errorf("with %q in between: %+v", between, passed)
+		got = append(got, line)
+	}
+	if !slices.Equal(got, want) {
+		m.T.Errorf("the log of %s for %s is %q, want %q", officer, month, got, want)
+	}
+	return log
+}
+
+// wantCharges checks that the excess in the log of an officer is what the accounts of some cases charge to them.
+func (m market) wantCharges(log report.WorkLog, cases ...string) {
+	m.T.Helper()
+	var logged, charged float64
+	for _, work := range log.Items {
+		logged += work.Excess
+	}
+	for _, id := range cases {
+		for _, step := range m.CaseOf("town", id).Account.Steps {
+			for _, charge := range step.Charges {
+				if Deref(charge.Party.Officer) == log.Officer {
+					charged += float64(charge.Seconds)
+				}
+			}
 		}
+	}
+	if logged != charged {
+		m.T.Errorf("the log of %s has %g seconds of excess, and the accounts charge %g", log.Officer, logged, charged)
 	}
 }
 
-// An takes the case on Monday, 2 March, at 09:00, and the step is due on Tuesday at 17:00. An has one day of leave, and
-// completes the step at 09:00 on a later day.
-func TestLeaveExcusesOnlyTheTimeThatItTakes(t *testing.T) {
-	for name, x := range map[string]struct {
-		leave     string
-		daysLater int
-		hours     float64
-		isExcused bool
-	}{
-		"done on return":           {"2026-03-03", 2, 8, true},
-		"left for another day":     {"2026-03-03", 3, 16, false},
-		"leave after the due date": {"2026-03-04", 3, 16, false},
-	} {
-		c := VirtualCity(t)
-		c.Load(Ward + fmt.Sprintf("leave: [{officer: an, from: %q, to: %q}]\n", x.leave, x.leave))
-		id := c.Open("").Case
-		c.MustDo(id, engine.Claim, "an", time.Time{})
-		c.MustDo(id, "pass", "an", Monday.AddDate(0, 0, x.daysLater))
-		done, err := report.For(c.Client).WorkLog(t.Context(), "an", "2026-03")
-		Must(t, err)
-		passed := done.Items[len(done.Items)-1]
-		if math.Round(passed.Worked) != x.hours*3600 || !passed.Late || passed.LateBefore != x.isExcused {
-			t.Errorf("%s: %+v", name, passed)
+// One case lies unassigned for four days, and Hoa then needs two. Gấm keeps another for five days, and Hoa then needs one.
+func TestTheLogChargesWhoeverKeptACaseAndNotWhoeverFinishedIt(t *testing.T) {
+	m := newMarket(t, "")
+	unassigned := m.receive(on(3, 9, 9), "").Case
+	shelved := m.receive(on(3, 9, 9), "").Case
+	m.MustDo(shelved, engine.Claim, "gam", on(3, 9, 9))
+	m.MustDo(unassigned, engine.Claim, "hoa", on(3, 13, 9))
+	m.MustDo(shelved, engine.Release, "gam", on(3, 16, 9))
+	m.MustDo(shelved, engine.Claim, "hoa", on(3, 16, 9))
+	m.MustDo(unassigned, "grant", "hoa", on(3, 17, 9))
+	m.MustDo(shelved, "grant", "hoa", on(3, 17, 9))
+
+	hoa := m.wantLog("hoa", "2026-03", "held 16 of 24, over 0, finished true", "held 8 of 24, over 0, finished true")
+	gam := m.wantLog("gam", "2026-03", "held 40 of 24, over 16, finished false")
+	em := m.wantLog("em", "2026-03", "received", "received")
+	m.wantCharges(hoa, unassigned, shelved)
+	m.wantCharges(gam, unassigned, shelved)
+
+	// The market's officers did 2, 1, 0 and 0 steps. Khoa has no role, and a receipt is no step.
+	if hoa.Steps != 2 || gam.Steps != 1 || em.Steps != 0 || Deref(gam.UnitMedianSteps) != 0.5 {
+		t.Errorf("steps %d, %d and %d, median %v", hoa.Steps, gam.Steps, em.Steps, Deref(gam.UnitMedianSteps))
+	}
+	if want := (report.WorkTotals{Count: 1}); gam.WorkTotals != want || hoa.InTime != 2 || em.NoDue != 2 {
+		t.Errorf("totals %+v, %+v and %+v", gam.WorkTotals, hoa.WorkTotals, em.WorkTotals)
+	}
+	if khoa := m.wantLog("khoa", "2026-03"); khoa.UnitMedianSteps != nil {
+		t.Errorf("an officer without a role has the median %v", *khoa.UnitMedianSteps)
+	}
+}
+
+// The case is overdue on 16 March, and gets no entry after that.
+func TestAShelvedCaseIsInTheLogOfTheMonthOfItsLastSpan(t *testing.T) {
+	m := newMarket(t, "")
+	id := m.receive(on(3, 9, 9), "").Case
+	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))
+	Must(t, m.Engine.Advance(t.Context(), on(4, 6, 9)))
+
+	for range 2 { // without summaries, and with them
+		m.wantLog("gam", "2026-03")
+		m.wantCharges(m.wantLog("gam", "2026-04", "held 160 of 24, over 136, finished false"), id)
+		Must(t, m.Engine.RunOnce(t.Context()))
+	}
+}
+
+// The case lies in the unit for 40 hours, of which Gấm holds it for the first.
+func TestAStepThatWasOverIsInTheMonthOfItsMoveAndIsNotCalledOnTime(t *testing.T) {
+	m := newMarket(t, "")
+	id := m.receive(on(3, 30, 9), "").Case
+	m.MustDo(id, engine.Claim, "gam", on(3, 30, 9))
+	m.MustDo(id, engine.Release, "gam", on(3, 30, 10))
+	m.MustDo(id, "grant", "gam", on(4, 6, 9))
+
+	m.wantLog("gam", "2026-03")
+	text := render.Text(m.wantLog("gam", "2026-04", "held 1 of 24, over 0, finished true"), "en")
+	if !strings.Contains(text, "no excess of their own, but the step was 16 h over") || strings.Contains(text, "ON TIME") {
+		t.Error(text)
+	}
+}
+
+// Em at the desk asks to void a case that the market holds, and to reopen one that the market has refused by mistake.
+func TestAVoidAndAReopeningCountForTheUnitThatTheAccountCharges(t *testing.T) {
+	m := newMarket(t, "")
+	id := m.receive(on(3, 9, 9), "").Case
+	refused := m.receive(on(3, 9, 9), "").Case
+	m.withReason(refused, "refuse", "gam", on(3, 9, 10))
+	m.withReason(id, engine.Void, "em", on(3, 10, 9))
+	m.MustDo(id, engine.Confirm, "khoa", on(3, 10, 9))
+	m.withReason(refused, engine.Reopen, "em", on(3, 10, 9))
+	m.MustDo(refused, engine.Confirm, "khoa", on(3, 10, 9))
+
+	doc, err := report.For(m.Client).Report(t.Context(), report.ReportQuery{})
+	Must(t, err)
+	var got []string
+	for _, unit := range doc.Districts[0].Corrections {
+		got = append(got, fmt.Sprintf("%s: %d voided, %d reopened", unit.Unit, unit.Voided, unit.Reopened))
+	}
+	if want := []string{"desk: 1 voided, 0 reopened", "market: 0 voided, 1 reopened"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestReleasingAndClaimingAgainRenewsNoAllowance(t *testing.T) {
+	m := newMarket(t, "")
+	id := m.receive(on(3, 9, 9), "").Case
+	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))
+	m.MustDo(id, engine.Release, "gam", on(3, 11, 9))
+	m.MustDo(id, engine.Claim, "gam", on(3, 11, 9))
+	m.MustDo(id, "grant", "gam", on(3, 13, 9))
+	m.wantLog("gam", "2026-03", "held 32 of 24, over 8, finished true")
+}
+
+func TestAVisitThatTookNoTimeIsInTheLogOfWhoeverEndedIt(t *testing.T) {
+	m := newMarket(t, "")
+	id := m.receive(on(3, 9, 9), "").Case
+	m.MustDo(id, engine.Claim, "hoa", on(3, 9, 9))
+	m.MustDo(id, engine.Release, "hoa", on(3, 9, 9))
+	m.MustDo(id, "grant", "gam", on(3, 9, 9))
+	m.wantLog("gam", "2026-03", "held 0 of 24, over 0, finished true")
+	m.wantLog("hoa", "2026-03")
+}
+
+func TestLeaveIsNotHeldTime(t *testing.T) {
+	m := newMarket(t, `leave: [{officer: gam, from: "2026-03-10", to: "2026-03-10"}]`)
+	id := m.receive(on(3, 9, 9), "").Case
+	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))
+	m.MustDo(id, "grant", "gam", on(3, 16, 9))
+	m.wantCharges(m.wantLog("gam", "2026-03", "held 32 of 24, over 8, finished true"), id)
+}
+
+func TestAnEndingThatWasUndoneFinishesNothing(t *testing.T) {
+	m := newMarket(t, "")
+	id := m.receive(on(3, 9, 9), "").Case
+	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))
+	m.withReason(id, "refuse", "gam", on(3, 10, 9))
+	m.wantLog("gam", "2026-03", "held 8 of 24, over 0, finished true")
+
+	m.withReason(id, engine.Reopen, "gam", on(3, 11, 9))
+	m.MustDo(id, engine.Confirm, "khoa", on(3, 11, 9))
+	m.wantLog("gam", "2026-03", "held 8 of 24, over 0, finished false")
+}
+
+// Gấm has kept a case for four days when it is voided. It is replaced only in the next month.
+func TestAVoidedCaseAndItsReplacementListTheirTimeOnce(t *testing.T) {
+	m := newMarket(t, "")
+	voided := m.receive(on(3, 23, 9), "")
+	m.MustDo(voided.Case, engine.Claim, "gam", on(3, 23, 9))
+	m.withReason(voided.Case, engine.Void, "gam", on(3, 27, 9))
+	m.MustDo(voided.Case, engine.Confirm, "khoa", on(3, 27, 9))
+	const want = "held 32 of 24, over 8, finished false"
+	m.wantCharges(m.wantLog("gam", "2026-03", want), voided.Case)
+
+	replacement := m.receive(on(4, 1, 9), voided.Case)
+	m.MustDo(replacement.Case, "grant", "hoa", on(4, 1, 10))
+	for range 2 { // without summaries, and with them
+		log := m.wantLog("gam", "2026-03", want)
+		m.wantCharges(log, replacement.Case)
+		if log.Steps != 1 || log.Items[0].Number != replacement.Number {
+			t.Errorf("%+v", log)
 		}
+		m.wantLog("gam", "2026-04")
+		Must(t, m.Engine.RunOnce(t.Context()))
+	}
+
+	// The same holds for the officer's time in a report.
+	doc, err := report.For(m.Client).Report(t.Context(), report.ReportQuery{Owner: "gam"})
+	Must(t, err)
+	accounts := doc.Districts[0].Accounts
+	if len(accounts) != 1 || accounts[0].CaseNumber != replacement.Number || accounts[0].Worked != 32*3600 {
+		t.Errorf("%+v", accounts)
 	}
 }

@@ -213,7 +213,7 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 
 	for i := range rows {
 		row := &rows[i]
-		isComplete := row.Case != uuid.Nil && !row.Opened.IsZero() && !row.Changed.IsZero()
+		isComplete := row.Case != uuid.Nil && !row.Opened.IsZero() && !row.Changed.IsZero() && !row.Received.IsZero()
 		// PostgreSQL writes the rows with one upsert, which cannot change a row twice. Because the rows must be sorted,
 		// comparing neighbours is enough to rule out duplicates.
 		isInOrder := i == 0 || bytes.Compare(rows[i-1].Case[:], row.Case[:]) < 0
@@ -232,11 +232,33 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 		if err != nil {
 			return err
 		}
-		if err := checkTime(row.RefreshAt, row.Due, row.Late, row.Settled, row.Opened, row.Changed); err != nil {
+		err = checkTime(row.RefreshAt, row.Due, row.Late, row.Settled, row.Opened, row.Changed, row.Received)
+		if err != nil {
+			return err
+		}
+		if err := row.checkFigures(); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// checkFigures requires figures in the canonical form, on which a database relies when it takes them apart.
+func (s *Summary) checkFigures() error {
+	figures, err := s.Figures.List()
+	if err != nil {
+		return err
+	}
+	if FiguresOf(figures) != s.Figures || (s.Figures == "") != (s.CountsIn == "") {
+		return invalid("figures must be in the canonical form, and a summary must have a month for them or neither")
+	}
+
+	for _, figure := range figures {
+		if err := checkText(s.CountsIn, figure.Step, figure.Party); err != nil {
+			return err
+		}
+	}
+	return checkTime(s.CountedAt)
 }
 
 // checkText rejects strings that not every database can store as text.

@@ -200,6 +200,12 @@ type Summaries interface {
 	// field selected in by. The SQL stores maintain these counts in Summarise, so counting a city
 	// is cheap. Only late cases are looked up, because time alone changes them.
 	Count(ctx context.Context, districts []string, now time.Time, by Grouping) (map[string][]Count, error)
+	// Totals returns, for each district, the sums of its rows' figures in some months. The SQL stores
+	// maintain them in Summarise, so the cost depends neither on the cases nor on the other months.
+	Totals(ctx context.Context, districts []string, months MonthRange) (map[string]Totals, error)
+	// Revisions returns, in no order, the revision of each of these months in which one of the districts
+	// has or had totals. It lets a caller keep the totals that it has read, until they change.
+	Revisions(ctx context.Context, districts []string, months MonthRange) ([]Revision, error)
 }
 
 // Leases assigns a district's background work to one node at a time. A change that carries the
@@ -364,9 +370,12 @@ type Checker interface {
 	// Check returns a *CorruptError for the first damaged row, or nil.
 	Check(ctx context.Context) error
 	// CheckDistrict is like Check for what the store derives by itself in one district: the sweep bounds, the
-	// counts of the summaries, and the time of the last epoch. It also finds a summary without a case. Others may
-	// write meanwhile.
+	// counts and totals of the summaries, and the time of the last epoch. It also finds a summary without a case.
+	// Others may write meanwhile.
 	CheckDistrict(ctx context.Context, district string) error
+	// CheckStorage is like Check for the tables and indexes themselves, through which a query could miss rows that are
+	// there. Others may write meanwhile.
+	CheckStorage(ctx context.Context) error
 }
 
 // Attachments keeps uploaded files outside the database, in a folder or an object store. An attachment's name is its

@@ -26,11 +26,13 @@ type Summary struct {
 	Outcome   string // "" while open; see also [Uncounted]
 	Unit      string
 	Officer   string
-	// Month is the local month of Settled, a space, and the unit for which the result counts, such as
-	// "2026-03 land". It is "" if Settled is zero.
+	// Month is the local month of Settled, such as "2026-03". It is "" if Settled is zero.
 	Month string
 	// Opened and Changed are the times of the first and the last entry.
 	Opened, Changed time.Time
+	// Received is the receipt from which the case counts. It is before Opened if the case was entered late, or
+	// replaces a voided one.
+	Received time.Time
 	// Due is the earliest running due date. Late is the time after which an office is late. Each is
 	// zero if there is none.
 	Due, Late time.Time
@@ -44,6 +46,14 @@ type Summary struct {
 	// AwaitsAnswerFrom lists the officers and units that owe an answer to a finding, separated by
 	// spaces. A unit is followed by "/".
 	AwaitsAnswerFrom string
+
+	// Figures are what the case adds to the [Totals] of the local month CountsIn. Both are "" in a case that does not
+	// count yet, and in one that is confidential or [Uncounted].
+	Figures  Figures
+	CountsIn string
+	// CountedAt is the instant as of which the figures of an open case were counted. It is zero without figures, and
+	// once the case has ended, because time no longer changes them.
+	CountedAt time.Time
 }
 
 // SummaryQuery selects summaries of one district. An empty filter matches all.
@@ -57,8 +67,8 @@ type SummaryQuery struct {
 	Status    Status
 	// Late selects rows whose Late is set and before this time.
 	Late time.Time
-	// Due, Opened and Changed select rows whose field of that name is within the range.
-	Due, Opened, Changed TimeRange
+	// Due, Opened, Changed and Received select rows whose field of that name is within the range.
+	Due, Opened, Changed, Received TimeRange
 	// Search selects the cases that match the terms.
 	Search SearchTerms
 	// Order sorts the rows, and Descending reverses that order.
@@ -206,12 +216,6 @@ const Uncounted = "uncounted"
 
 // IsShared reports whether the group counts in shared totals: its cases are neither confidential nor [Uncounted].
 func (g Group) IsShared() bool { return !g.IsConfidential() && g.Outcome != Uncounted }
-
-// Settlement returns the two parts of Month.
-func (g Group) Settlement() (month, unit string) {
-	month, unit, _ = strings.Cut(g.Month, " ")
-	return month, unit
-}
 
 // Count counts a district's cases in one group. Late counts open cases in which an office is late.
 // Settled counts cases in which no office owes work any more, and SettledLate those among them that

@@ -18,6 +18,9 @@ type Answer struct {
 	Replayed bool    `json:"replayed"` // whether this was a retry of an accepted command, so that nothing was changed
 	Entry    Entry   `json:"entry"`    // the entry that the command wrote into the journal
 	Warning  *string `json:"warning"`  // a warning for the sender of the command, or null
+
+	// Effects say whose excess a ruling or a revocation has changed. They are empty for any other command.
+	Effects []Effect `json:"-"`
 }
 
 // ExpiryWarning returns the warning for a case that is opened on a date after the last one of

@@ -24,6 +24,9 @@ type Audit struct {
 	// Losses are the restores that have lost sealed history. Each fails the audit until it is accepted. It is omitted
 	// if there are none.
 	Losses []Loss `json:"losses,omitempty"`
+	// AsOf is the time as of which the cases were counted: that of the database or copy, or the receipt of the newest
+	// seal if that is later.
+	AsOf time.Time `json:"as_of"`
 	// Figures are the figures of each district, recomputed from its journals. There are none for the audit of one case.
 	Figures []AuditFigures `json:"figures"`
 	// InUse reports that the store was written to during the audit. The audit then covered the logs as of one point in
@@ -52,6 +55,12 @@ type Audit struct {
 	Fingerprint string `json:"fingerprint"`
 	// FirstDiscrepancy is where the audit stopped. It is null if the audit found nothing wrong.
 	FirstDiscrepancy *Discrepancy `json:"first_bad"`
+
+	// Dated is the time of the database or copy, and Sealed is when the newest seal was received, or zero without seals.
+	// The text shows both in the local time of Zone.
+	Dated  time.Time     `json:"-"`
+	Sealed time.Time     `json:"-"`
+	Zone   calendar.Zone `json:"-"`
 }
 
 // AuditFigures are the figures of one district's own cases, as an audit has recomputed them. Like every shared total,
@@ -72,6 +81,28 @@ type AuditFigures struct {
 	Settled int64 `json:"settled"`
 	// OnTime counts those of Settled that met the due date in force.
 	OnTime int64 `json:"on_time"`
+	// Months are those in which a unit has figures, the earliest first.
+	Months []AuditMonth `json:"months"`
+}
+
+// AuditMonth is the table of units of one month, from the accounts of the cases that count in it.
+type AuditMonth struct {
+	// Month is the month, such as "2026-03".
+	Month Period `json:"month"`
+	// Units are sorted by id.
+	Units []AuditUnit `json:"units"`
+}
+
+// AuditUnit has the figures that the overview must show for a unit in a month.
+type AuditUnit struct {
+	// Unit is the id of the unit.
+	Unit string `json:"unit"`
+	// Steps counts the steps in which the unit had a part.
+	Steps int64 `json:"steps"`
+	// StepsOver counts those that took longer than they were allowed, each by the unit's fraction of its excess.
+	StepsOver float64 `json:"steps_over"`
+	// ExcessSeconds is the working time beyond the limits that is charged to the unit and its officers.
+	ExcessSeconds int64 `json:"excess_seconds"`
 }
 
 // Loss is the sealed history that one restore has lost.
@@ -168,6 +199,7 @@ type Check string
 // The checks.
 const (
 	CheckRules    Check = "rules"    // hashes, rows and decisions follow from the journals
+	CheckStorage  Check = "storage"  // the tables and indexes are those that the program makes, and are intact
 	CheckClock    Check = "clock"    // the clock is of the kind that the register began with
 	CheckOrder    Check = "order"    // commands are in the order of time
 	CheckSummary  Check = "summary"  // lists and counts agree with the journals
@@ -181,7 +213,9 @@ const (
 	// CheckRefiling means that no case is on time, or rid of an objection, only because it was entered a second time.
 	CheckRefiling     Check = "refiling"
 	CheckRebinding    Check = "rebinding"     // no unit was given a role to agree in the place of one that had been asked
-	CheckVacancy      Check = "vacancy"       // no vacancy or leave has left a late case without a responsible unit
+	CheckRuling       Check = "ruling"        // no head has excused time, charged it to a unit, or revoked such a ruling
+	CheckLeave        Check = "leave"         // no officer acted on a case while they were on leave
+	CheckTitle        Check = "title"         // no unit took a title that another unit had
 	CheckErasure      Check = "erasure"       // no personal value was erased
 	CheckAdmission    Check = "admission"     // no auditor admitted a reader to a confidential case
 	CheckIndicators   Check = "indicators"    // the indicators in force are those that motcua ships

@@ -49,8 +49,6 @@ type Case struct {
 	TaskID string `json:"task_id,omitempty"`
 	// Overdue reports whether the case is open and an office has missed the due date of its step or of a clock.
 	Overdue bool `json:"overdue"`
-	// Inherited is where an overdue case became late, if not with its present holder; otherwise null.
-	Inherited *Inherited `json:"inherited"`
 	// Suspended reports whether the case is suspended, which pauses all its limits.
 	Suspended bool `json:"suspended"`
 
@@ -123,29 +121,6 @@ type Prompt struct {
 	// Officer is the id of the officer to whom it is addressed; omitted for the holding unit as a whole.
 	Officer string `json:"officer,omitempty"`
 	Message string `json:"message"` // who asks whom for what, in the reader's language
-}
-
-// Inherited is lateness that arose before a case came to its present holder, who is responsible only for their own
-// time.
-type Inherited struct {
-	Unit      string `json:"unit"`       // the id of the unit in which it arose
-	UnitTitle string `json:"unit_title"` // the name that the unit had then
-	// Officer is the id of the officer who overran their step; null if no single officer did.
-	Officer     *string   `json:"officer"`
-	OfficerName string    `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
-	Due         time.Time `json:"due"`                    // the due date that was missed
-	// Received is when the present holder got the case; it may be shortly before Due.
-	Received time.Time `json:"received"`
-	// HolderLate reports whether the present holder has overrun the limit of their own step too.
-	HolderLate bool `json:"holder_late"`
-	// Message is a summary for display: "handed over 09/12/2026 10:05, after it became overdue at Land office".
-	Message string `json:"message"`
-}
-
-// IsHolderLate reports whether the case is overdue, and not just because it was already late when
-// its current holder got it.
-func (c *Case) IsHolderLate() bool {
-	return c.Overdue && (c.Inherited == nil || c.Inherited.HolderLate)
 }
 
 // Holder is the unit, role and officer that hold a case. For an external case they are as its list names them.

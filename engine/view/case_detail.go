@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 // CaseDetail is a case with its clocks, documents, related cases, findings and journal.
@@ -67,10 +68,10 @@ type CaseDetail struct {
 	Lists []ListRow `json:"lists"`
 	// AsOf is the time and the log positions that the response reflects.
 	AsOf AsOf `json:"as_of"`
-	// Holders are the units and officers that have held the case, in the order in which they first held it. Their times
-	// add up to Time.
-	Holders []HolderTime `json:"holders"`
-	// Time is the working time that the case has taken so far, in microseconds.
+	// Account says whose time the case took. It is null for an external case, an applicant, and the desk of another
+	// district.
+	Account *Account `json:"account"`
+	// Time is the working time from receipt to result, or to now, in microseconds. The spans of Account add up to it.
 	Time int64 `json:"working_microseconds"`
 
 	// IsReadable reports that the caller may read personal values, reasons and attachments.
@@ -94,7 +95,7 @@ type CaseDetail struct {
 	// IsParentVisible reports that the caller may see the parent case.
 	IsParentVisible bool `json:"parent_visible,omitempty"`
 	// Timeline is the picture of the case: who had it, and where the time was lost.
-	Timeline Timeline `json:"-"`
+	Timeline swimlane.Timeline `json:"-"`
 	// Stages are the states that the case has entered, in order.
 	Stages []Stage `json:"stages,omitempty"`
 	// Calendar is the one in force in the case's district. It is shared.
@@ -124,23 +125,27 @@ func (v *CaseDetail) PersonalValues() PersonalValues {
 }
 
 // ForApplicant returns the case without the office's internal data, such as findings, reminders, requests for
-// corrections, and the time that each holder took. The present holder and the stages remain. The journal keeps the
+// corrections, and the account of its time. The present holder and the stages remain. The journal keeps the
 // opening, what the applicant did, and the entries that issued a slip or said what is lacking. next are the applicant's
 // options.
 func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
 	doc.Next = next
 
-	// Findings and Holders become empty instead of nil, so that their JSON is still an array.
+	// Findings become empty instead of nil, so that their JSON is still an array.
 	doc.Prompts = nil
-	doc.Inherited = nil
 	doc.Pending = nil
 	doc.Item = nil
 	doc.Doubt = ""
 	doc.Findings = []Finding{}
-	doc.Holders = []HolderTime{}
-	doc.Timeline = Timeline{}
+	doc.Timeline = swimlane.Timeline{}
 	doc.Readers = nil
+
+	doc.Account = nil
+	doc.Children = slices.Clone(v.Children)
+	for i := range doc.Children {
+		doc.Children[i].Account = nil
+	}
 
 	doc.Journal = slices.DeleteFunc(slices.Clone(v.Journal), func(e Entry) bool {
 		isTheirs := e.Kind == casefile.Opened || e.Actor == casefile.Applicant
@@ -148,17 +153,6 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 		return !isTheirs && !isAddressedToThem
 	})
 	return doc
-}
-
-// HolderTime is the working time for which a unit, or one of its officers, held a case.
-type HolderTime struct {
-	Unit      string `json:"unit"`       // the id of the unit
-	UnitTitle string `json:"unit_title"` // the name that the unit had when it got the case
-	// Officer is the id of the officer; null for the time in which nobody had claimed it.
-	Officer     *string `json:"officer"`
-	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
-	Worked      int64   `json:"worked_microseconds"`    // working microseconds in which the holder owed work
-	Waited      int64   `json:"waiting_microseconds"`   // working microseconds in which the case waited or was suspended
 }
 
 // Clock is a time limit of a case that is running or has run.
@@ -211,6 +205,10 @@ type Child struct {
 	IsVisible bool `json:"visible,omitempty"`
 	// StateTitle is the title of State. It is omitted if that is null.
 	StateTitle string `json:"state_title,omitempty"`
+	// Account is the child's own, until the end of the last wait during which it was open. The officers of another
+	// district or of a confidential case are merged into their units. It is omitted if the child cannot be read or is
+	// confidential while its parent is not, if the parent is shown without its account, and in an entry.
+	Account *Account `json:"account,omitempty"`
 }
 
 // CaseDocument is a document that was submitted: one or more attachments, or an original on paper.

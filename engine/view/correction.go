@@ -55,7 +55,7 @@ type PendingCorrection struct {
 	Message    string    `json:"message"`          // the request in a sentence, in the reader's language
 }
 
-// Preview says what a correction would do if it took effect now.
+// Preview says what a correction or a ruling would do if it took effect now.
 type Preview struct {
 	// Dues are the time limits whose due date it would move. It is empty if all stay, or the case ends.
 	Dues []MovedDue `json:"dues"`

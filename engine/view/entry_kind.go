@@ -34,6 +34,7 @@ const (
 	EntryExplained           = casefile.Explained
 	EntryAnswerAccepted      = casefile.AnswerAccepted
 	EntryAnswerReturned      = casefile.AnswerReturned
+	EntryRuled               = casefile.Ruled
 	EntryAdmitted            = casefile.Admitted
 	EntryExcluded            = casefile.Excluded
 	EntryTakenBack           = casefile.TakenBack

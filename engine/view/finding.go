@@ -31,7 +31,7 @@ type Finding struct {
 	Clock *string `json:"clock"`
 	// Entries are the sequence numbers of the entries (or an external case's lists) that prove it.
 	Entries []int64 `json:"entries"`
-	// Parties are who is involved; the responsible party, if there is one, comes first.
+	// Parties are who is involved; those who answer for the finding come first.
 	Parties []finding.Party `json:"parties"`
 	// Parameters are the thresholds of the indicator, by name.
 	Parameters map[string]string `json:"parameters"`

@@ -35,7 +35,8 @@ type Option struct {
 	// Refusal says why it is not possible. It is null if it is.
 	Refusal *RefusalDetail `json:"refusal"`
 	// Preview says what a correction would do. It is given once nothing but the reason is missing,
-	// for the confirmation of one that is pending, and for declining an earlier receipt.
+	// for the confirmation of one that is pending, and for declining an earlier receipt. For a ruling, it is given once
+	// the form is complete.
 	Preview *Preview `json:"preview,omitempty"`
 
 	// Onward reports that it leads towards the result: it does not send the case back, ask for missing documents, or set

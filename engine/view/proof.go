@@ -66,8 +66,8 @@ type ProofCheck struct {
 	Case map[i18n.Lang]ProvedCase `json:"-"`
 }
 
-// ProvedCase is what a proof shows of its case. Its CaseDetail has only the title, the state, the holder with
-// the duty and the due date of the step, the holders' times and the journal. Officers are known by their ids.
+// ProvedCase is what a proof shows of its case. Its CaseDetail has only the title, the state, the journal, and
+// the holder with the duty and the due date of the step. Officers are known by their ids.
 type ProvedCase struct {
 	CaseDetail
 	// Basis lists the legal provisions of the procedure.

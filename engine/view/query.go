@@ -47,12 +47,16 @@ type Query struct {
 	// Overdue selects the cases that are overdue or late in a step, and Suspended the suspended ones.
 	Overdue, Suspended bool
 	// Settled selects the own and external applications that were settled under a time limit in a period, as the
-	// overview of package report counts them. A malformed period is an ErrInvalid. SettledBy narrows them to those
-	// that count for a unit, by its id; OnTime and Late to those that met or missed their due date. These three are an
-	// ErrInvalid without Settled.
+	// overview of package report counts them. A malformed period is an ErrInvalid. OnTime and Late narrow them to those
+	// that met or missed their due date, and are an ErrInvalid without Settled.
 	Settled      Period
-	SettledBy    string
 	OnTime, Late bool
+	// ExcessIn selects the own cases that add excess time to the figures of a period in the overview of package report,
+	// and so no confidential case. A malformed period is an ErrInvalid. Charged narrows them to those with excess that
+	// is charged to a unit or to its officers, and Step to those with excess in a step; with both, it must be the same
+	// excess. These two are an ErrInvalid without ExcessIn.
+	ExcessIn      Period
+	Charged, Step string
 	// Circulating selects the open cases that are in a loop. Between narrows them to those of one
 	// [Loop], by the ids of its units. These filters and Settled each cost one more read for
 	// each case of the page.

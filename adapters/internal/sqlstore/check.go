@@ -16,7 +16,7 @@ func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 	}{
 		{sqlWrongSweep, i18n.T("its timers would not fire on time, so it could stay off the overdue list («cases.sweep_at»)")},
 		{sqlWrongSummary, i18n.T("case lists have the case, but it has no journal")},
-		{sqlWrongTally, i18n.T("the totals for overviews do not add up to the cases in the lists")},
+		{sqlWrongTally, wrongTotals()},
 		{sqlWrongEpoch, InvalidColumn("district.epoch_at")},
 	}
 
@@ -34,5 +34,16 @@ func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 			return &store.CorruptError{District: district, Case: first.CaseID.UUID, Seq: first.Seq, Why: check.why}
 		}
 	}
-	return nil
+	return r.checkTotals(ctx, district)
+}
+
+// wrongTotals describes counts or totals that are not the sums of the summaries.
+func wrongTotals() i18n.Text {
+	return i18n.T("the totals for overviews do not add up to the cases in the lists")
+}
+
+// AlteredSchema returns the error for a table, an index or a trigger that the program's migrations do not explain.
+func AlteredSchema(name string) error {
+	why := i18n.T("the schema of the database differs in «%s» from the one that this program creates", name)
+	return &store.CorruptError{Why: why}
 }

@@ -154,6 +154,12 @@ func (r *loadedRow) addTo(loaded *store.Loaded, district string) {
 		return
 	}
 
+	// One statement has read both tables, so a case that has entries without a row has lost it.
+	if loaded.Case == uuid.Nil && loaded.Damage == nil {
+		why := i18n.T("the case has a journal, but its row is lost")
+		loaded.Damage = &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}
+	}
+
 	entry := JournalRow{
 		CaseID: r.CaseID, Seq: r.Seq, Position: r.Position, CommandID: r.CommandID, Hash: r.Hash, Bytes: r.Bytes,
 	}

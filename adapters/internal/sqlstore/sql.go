@@ -5,14 +5,18 @@ const (
 	CaseColumns    = `case_id, seq, at, outcome, follows, wake_at, series, number`
 	JournalColumns = `case_id, seq, position, command_id, hash, bytes`
 	SummaryColumns = `case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
-		opened_at, changed_at, due_at, late_at, settled_at, late, found, asked`
+		opened_at, changed_at, due_at, late_at, settled_at, late, found, asked,
+		received_at, figures, counts_in, counted_at`
 )
 
 // AmongCases is the condition that a row belongs to one of the cases in the second parameter.
 const AmongCases = `case_id = any ($2::uuid[])`
 
+// AmongDistricts is the condition that a row belongs to one of the districts in the first parameter.
+const AmongDistricts = `district_id = any ($1::bigint[])`
+
 // The statements that both stores send. They are written for PostgreSQL; the SQLite store drops
-// the schema name, writes ?1 for $1, and has its own form of [AmongCases].
+// the schema name, writes ?1 for $1, and has its own forms of [AmongCases] and [AmongDistricts].
 // The first parameter is the district wherever there is one.
 // The tests of each store check that every statement uses an index.
 const (
@@ -72,9 +76,14 @@ const (
 		and ($5 = '' or officer = $5) and ($6 = 0 or (outcome <> '') = ($6 = 2)) and ($7 = '' or unit = $7) and ($8 = '' or procedure = $8)
 		and ($9 = '' or state = $9) and ($10 = '' or outcome = $10) and (late_at < $11 or $11 is null)
 		and due_at >= $12 and due_at < $13 and opened_at >= $14 and opened_at < $15 and changed_at >= $16 and changed_at < $17
+		and received_at >= $18 and received_at < $19
 		order by opened_at, case_id limit $4`
 	sqlOutdated = `select case_id from motcua.summary
 		where district_id = $1 and (edition, again_at) <= ($2, $3) order by edition, again_at limit $4`
+
+	sqlTotals = `select district_id, month, procedure, step, party, count, over, excused, refused, excess
+		from motcua.total where ` + AmongDistricts + ` and month >= $2 and month <= $3`
+	sqlRevisions = `select district_id, month, number from motcua.revision where ` + AmongDistricts + ` and month >= $2 and month <= $3`
 
 	// The statements of [Reader.CheckDistrict] read all rows of a district.
 	sqlWrongSweep = `select case_id, seq from motcua.cases where district_id = $1
@@ -93,6 +102,11 @@ const (
 			from motcua.summary cross join (select 0 as g union all select 1 union all select 2) groupings where district_id = $1) counts
 		group by grouping_id, procedure, month, unit, outcome, found
 		having sum(cases) <> 0 or sum(settled) <> 0 or sum(late) <> 0 limit 1`
+	sqlTotalsAndFigures = `select month, procedure, step, party, count, over, excused, refused, excess, '' as figures,
+			month in (select month from motcua.revision where district_id = $1 and number > 0) as has_revision
+		from motcua.total where district_id = $1
+		union all
+		select counts_in, procedure, '', '', 0, 0, 0, 0, 0, figures, true from motcua.summary where district_id = $1 and figures <> ''`
 )
 
 // Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.

@@ -3,8 +3,6 @@ package sqlstore
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -52,6 +50,11 @@ type summaryRow struct {
 	Late      bool    `db:"late"`
 	Found     string  `db:"found"`
 	Asked     string  `db:"asked"`
+
+	ReceivedAt Instant `db:"received_at"`
+	Figures    string  `db:"figures"`
+	CountsIn   string  `db:"counts_in"`
+	CountedAt  Instant `db:"counted_at"`
 }
 
 // Summaries implements [store.Summaries].
@@ -109,6 +112,8 @@ func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 	for _, column := range []store.Order{store.ByDue, store.ByOpening, store.ByChange} {
 		args = append(args, r.db.Instant(ranges[column].From), r.db.Instant(ranges[column].Until))
 	}
+	received := withUpperBound(query.Received)
+	args = append(args, r.db.Instant(received.From), r.db.Instant(received.Until))
 
 	if query.Search == (store.SearchTerms{}) {
 		return args
@@ -134,13 +139,14 @@ func withUpperBound(r store.TimeRange) store.TimeRange {
 	return r
 }
 
-// summary returns the row as a store.Summary. It returns a *store.CorruptError if due_at, late_at or settled_at is
-// invalid, and does not check the other columns.
+// summary returns the row as a store.Summary. It returns a *store.CorruptError if due_at, late_at, settled_at or
+// counted_at is invalid, and does not check the other columns.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
-	// A case may lack these three times, so an invalid one would pass for "none", even in an audit, while the database
+	// A case may lack these four times, so an invalid one would pass for "none", even in an audit, while the database
 	// still sorts and filters by it. So would a due date beyond the value never, which hides the case from lists.
 	// An invalid time in another column becomes the zero time without an error.
-	if r.DueAt.Invalid || r.DueAt.After(never) || r.LateAt.Invalid || r.SettledAt.Invalid {
+	hasInvalidDue := r.DueAt.Invalid || r.DueAt.After(never)
+	if hasInvalidDue || r.LateAt.Invalid || r.SettledAt.Invalid || r.CountedAt.Invalid {
 		why := InvalidColumn("summary")
 		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}
 	}
@@ -158,12 +164,16 @@ func (r *summaryRow) summary(district string) (store.Summary, error) {
 		Month:            r.Month,
 		Opened:           r.OpenedAt.Time,
 		Changed:          r.ChangedAt.Time,
+		Received:         r.ReceivedAt.Time,
 		Due:              r.DueAt.orZero(),
 		Late:             r.LateAt.Time,
 		Settled:          r.SettledAt.Time,
 		SettledLate:      r.Late,
 		Found:            r.Found,
 		AwaitsAnswerFrom: r.Asked,
+		Figures:          store.Figures(r.Figures),
+		CountsIn:         r.CountsIn,
+		CountedAt:        r.CountedAt.Time,
 	}, nil
 }
 
@@ -247,12 +257,7 @@ func (r *Reader) Outdated(
 func (r *Reader) Count(
 	ctx context.Context, districts []string, now time.Time, by store.Grouping,
 ) (map[string][]store.Count, error) {
-	nameByID := map[int64]string{}
-	for _, name := range districts {
-		nameByID[DistrictID(name)] = name
-	}
-	districtIDs := r.db.IDs(slices.Collect(maps.Keys(nameByID)))
-
+	districtIDs, nameByID := r.districtIDs(districts)
 	var rows []struct {
 		store.Count
 		District int64   `db:"district_id"`

@@ -140,7 +140,7 @@ create index private_handle on motcua.private (district_id, value, case_id) wher
 create index private_found on motcua.private (district_id, value, case_id) where name >= '@find' and name < '@finf';
 
 -- One row per case for lists and reports, maintained by a reader. The table can be emptied at any
--- time, together with that reader's cursor. See store.Summary for the columns.
+-- time, together with tally, total and that reader's cursor. See store.Summary for the columns.
 create table motcua.summary (
     district_id bigint      not null,
     case_id     uuid        not null,
@@ -161,12 +161,17 @@ create table motcua.summary (
     late        boolean     not null, -- whether it was settled late
     found       text        not null,
     asked       text        not null, -- who owes an answer to a finding
+    received_at timestamptz not null,
+    figures     text        not null, -- see store.Figures
+    counts_in   text        not null, -- the month of the figures
+    counted_at  timestamptz,
     primary key (district_id, case_id)
 ) with (fillfactor = 80);
 
 create index summary_again on motcua.summary (district_id, edition, again_at);
 create index summary_opened on motcua.summary (district_id, opened_at, case_id);
-create index summary_changed on motcua.summary (district_id, changed_at, case_id);
+-- The receipt lets a report on an old period pass over the later cases without reading their rows.
+create index summary_changed on motcua.summary (district_id, changed_at, case_id, received_at);
 create index summary_procedure on motcua.summary (district_id, procedure, opened_at, case_id);
 create index summary_late on motcua.summary (district_id, late_at) where outcome = '';
 create index summary_due on motcua.summary (district_id, due_at, case_id) where outcome = '';
@@ -186,6 +191,30 @@ create table motcua.tally (
     settled     bigint  not null, -- cases that are settled
     late        bigint  not null, -- cases that were settled late
     primary key (district_id, grouping_id, procedure, month, unit, outcome, found)
+) with (fillfactor = 50);
+
+-- Sums of the figures of summaries. They change with the summaries. See store.Totals.
+create table motcua.total (
+    district_id bigint not null,
+    month       text   not null,
+    procedure   text   not null,
+    step        text   not null,
+    party       text   not null,
+    count       bigint not null,
+    over        bigint not null,
+    excused     bigint not null,
+    refused     bigint not null,
+    excess      bigint not null,
+    primary key (district_id, month, procedure, step, party)
+) with (fillfactor = 80);
+
+-- How often the totals of a month have changed, so that a node can tell whether those that it has
+-- read are still current.
+create table motcua.revision (
+    district_id bigint not null,
+    month       text   not null,
+    number      bigint not null,
+    primary key (district_id, month)
 ) with (fillfactor = 50);
 
 -- District data that is not hashed and can be replaced or erased. The district need not exist yet,
@@ -252,6 +281,8 @@ alter table motcua.private enable row level security;
 alter table motcua.summary enable row level security;
 alter table motcua.item enable row level security;
 alter table motcua.tally enable row level security;
+alter table motcua.total enable row level security;
+alter table motcua.revision enable row level security;
 alter table motcua.numbers enable row level security;
 
 create policy application on motcua.district for select to motcua_app using (true);
@@ -263,6 +294,8 @@ create policy application on motcua.private for select to motcua_app using (true
 create policy application on motcua.summary for select to motcua_app using (true);
 create policy application on motcua.item for select to motcua_app using (true);
 create policy application on motcua.tally for select to motcua_app using (true);
+create policy application on motcua.total for select to motcua_app using (true);
+create policy application on motcua.revision for select to motcua_app using (true);
 create policy application on motcua.numbers for select to motcua_app using (true);
 
 -- The application role writes only through these functions.
@@ -613,17 +646,24 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Writes summaries, updates their tally, and moves a cursor unless a_from equals a_to. It returns
--- what cursor_v1 does, and writes nothing unless that is 1.
+-- Writes summaries, updates their tally and totals, and moves a cursor unless a_from equals a_to. It
+-- returns what cursor_v1 does, and writes nothing unless that is 1.
 create function motcua.summarise_v1(a_district bigint, a_reader text, a_from bigint, a_to bigint,
     s_case uuid[], s_seq bigint[], s_edition bigint[], s_again timestamptz[], s_procedure text[], s_state text[], s_outcome text[],
     s_unit text[], s_officer text[], s_month text[], s_due timestamptz[], s_late timestamptz[],
     s_settled timestamptz[], s_settled_late boolean[], s_found text[],
-    s_opened timestamptz[], s_changed timestamptz[], s_asked text[]) returns integer
+    s_opened timestamptz[], s_changed timestamptz[], s_asked text[],
+    s_received timestamptz[], s_figures text[], s_counts_in text[], s_counted timestamptz[]) returns integer
 language plpgsql volatile security definer
 set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 declare
     moved integer := 1;
+    -- The figures that enter the totals, with the sign 1, and those that leave them, with -1.
+    f_sign integer[];
+    f_month text[];
+    f_procedure text[];
+    f_figures text[];
+    revised text[];
 begin
     if a_from <> a_to then
         moved := cursor_v1(a_district, a_reader, a_from, a_to);
@@ -632,22 +672,63 @@ begin
         moved := case when found then 1 else 4 end;
     end if;
     if moved = 1 then
+        with old as materialized (
+            select s.case_id, s.seq, s.counts_in, s.procedure, s.figures
+            from summary s where s.district_id = a_district and s.case_id = any (s_case)),
+        written as (
+            select n.case_id, n.counts_in, n.procedure, n.figures
+            from (select unnest(s_case) as case_id, unnest(s_seq) as seq, unnest(s_counts_in) as counts_in,
+                unnest(s_procedure) as procedure, unnest(s_figures) as figures) n
+            left join old o using (case_id) where o.seq is null or o.seq <= n.seq)
+        select array_agg(f.sign), array_agg(f.counts_in), array_agg(f.procedure), array_agg(f.figures)
+        into f_sign, f_month, f_procedure, f_figures
+        from (select 1 as sign, w.counts_in, w.procedure, w.figures from written w
+            union all
+            select -1, o.counts_in, o.procedure, o.figures from old o where o.case_id in (select w.case_id from written w)) f
+        where f.figures <> '';
+
+        if f_sign is not null then
+            with added as (
+                insert into total as t (district_id, month, procedure, step, party, count, over, excused, refused, excess)
+                select a_district, c.month, c.procedure, c.step, c.party, c.count, c.over, c.excused, c.refused, c.excess
+                from (
+                    select f.month, f.procedure, line ->> 0 as step, line ->> 1 as party,
+                        sum(f.sign * (line ->> 2)::bigint) as count, sum(f.sign * (line ->> 3)::bigint) as over,
+                        sum(f.sign * (line ->> 4)::bigint) as excused, sum(f.sign * (line ->> 5)::bigint) as refused,
+                        sum(f.sign * (line ->> 6)::bigint) as excess
+                    from (select u.sign, u.month, u.procedure, jsonb_array_elements(u.figures::jsonb) as line
+                        from (select unnest(f_sign) as sign, unnest(f_month) as month, unnest(f_procedure) as procedure,
+                            unnest(f_figures) as figures) u) f
+                    group by 1, 2, 3, 4) c
+                where (c.count, c.over, c.excused, c.refused, c.excess) <> (0, 0, 0, 0, 0)
+                on conflict on constraint total_pkey do update set
+                    count = t.count + excluded.count, over = t.over + excluded.over, excused = t.excused + excluded.excused,
+                    refused = t.refused + excluded.refused, excess = t.excess + excluded.excess
+                returning t.month)
+            select array_agg(distinct a.month) into revised from added a;
+
+            insert into revision as r (district_id, month, number) select a_district, unnest(revised), 1
+            on conflict on constraint revision_pkey do update set number = r.number + 1;
+        end if;
+
         with old as materialized ( -- as it was before this statement, also where Citus runs the parts one by one
             select s.case_id, s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late
             from summary s where s.district_id = a_district and s.case_id = any (s_case)),
         kept as (
             insert into summary as s (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
-                due_at, late_at, settled_at, late, found, opened_at, changed_at, asked)
+                due_at, late_at, settled_at, late, found, opened_at, changed_at, asked, received_at, figures, counts_in, counted_at)
             select a_district, unnest(s_case), unnest(s_seq), unnest(s_edition), unnest(s_again),
                 unnest(s_procedure), unnest(s_state), unnest(s_outcome), unnest(s_unit), unnest(s_officer), unnest(s_month),
                 unnest(s_due), unnest(s_late), unnest(s_settled), unnest(s_settled_late), unnest(s_found),
-                unnest(s_opened), unnest(s_changed), unnest(s_asked)
+                unnest(s_opened), unnest(s_changed), unnest(s_asked),
+                unnest(s_received), unnest(s_figures), unnest(s_counts_in), unnest(s_counted)
             on conflict (district_id, case_id) do update set seq = excluded.seq, edition = excluded.edition, again_at = excluded.again_at,
                 procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome,
                 unit = excluded.unit, officer = excluded.officer, month = excluded.month,
                 due_at = excluded.due_at, late_at = excluded.late_at,
                 settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
-                opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked
+                opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked,
+                received_at = excluded.received_at, figures = excluded.figures, counts_in = excluded.counts_in, counted_at = excluded.counted_at
             where s.seq <= excluded.seq
             returning s.case_id, s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late),
         change as (

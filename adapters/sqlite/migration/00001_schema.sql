@@ -104,7 +104,7 @@ CREATE INDEX private_handle ON private (district_id, value, case_id) WHERE name 
 CREATE INDEX private_found ON private (district_id, value, case_id) WHERE name >= '@find' AND name < '@finf';
 
 -- One row per case for lists and reports, maintained by a reader. The table can be emptied at any
--- time, together with that reader's cursor. See store.Summary for the columns.
+-- time, together with tally, total and that reader's cursor. See store.Summary for the columns.
 CREATE TABLE summary (
     district_id INTEGER NOT NULL,
     case_id     BLOB    NOT NULL,
@@ -125,12 +125,17 @@ CREATE TABLE summary (
     late        INTEGER NOT NULL, -- whether it was settled late
     found       TEXT    NOT NULL,
     asked       TEXT    NOT NULL, -- who owes an answer to a finding
+    received_at INTEGER NOT NULL,
+    figures     TEXT    NOT NULL, -- see store.Figures
+    counts_in   TEXT    NOT NULL, -- the month of the figures
+    counted_at  INTEGER,
     PRIMARY KEY (district_id, case_id)
-) STRICT, WITHOUT ROWID;
+) STRICT; -- with a rowid, because SQLite then reads a row only if it passes the conditions on its index
 
 CREATE INDEX summary_again ON summary (district_id, edition, again_at);
 CREATE INDEX summary_opened ON summary (district_id, opened_at, case_id);
-CREATE INDEX summary_changed ON summary (district_id, changed_at, case_id);
+-- The receipt lets a report on an old period pass over the later cases without reading their rows.
+CREATE INDEX summary_changed ON summary (district_id, changed_at, case_id, received_at);
 CREATE INDEX summary_procedure ON summary (district_id, procedure, opened_at, case_id);
 CREATE INDEX summary_late ON summary (district_id, late_at) WHERE outcome = '';
 CREATE INDEX summary_due ON summary (district_id, due_at, case_id) WHERE outcome = '';
@@ -150,6 +155,30 @@ CREATE TABLE tally (
     settled     INTEGER NOT NULL, -- cases that are settled
     late        INTEGER NOT NULL, -- cases that were settled late
     PRIMARY KEY (district_id, grouping_id, procedure, month, unit, outcome, found)
+) STRICT, WITHOUT ROWID;
+
+-- Sums of the figures of summaries. They change with the summaries. See store.Totals.
+CREATE TABLE total (
+    district_id INTEGER NOT NULL,
+    month       TEXT    NOT NULL,
+    procedure   TEXT    NOT NULL,
+    step        TEXT    NOT NULL,
+    party       TEXT    NOT NULL,
+    count       INTEGER NOT NULL,
+    over        INTEGER NOT NULL,
+    excused     INTEGER NOT NULL,
+    refused     INTEGER NOT NULL,
+    excess      INTEGER NOT NULL,
+    PRIMARY KEY (district_id, month, procedure, step, party)
+) STRICT, WITHOUT ROWID;
+
+-- How often the totals of a month have changed, so that a node can tell whether those that it has
+-- read are still current.
+CREATE TABLE revision (
+    district_id INTEGER NOT NULL,
+    month       TEXT    NOT NULL,
+    number      INTEGER NOT NULL,
+    PRIMARY KEY (district_id, month)
 ) STRICT, WITHOUT ROWID;
 
 -- District data that is not hashed and can be replaced or erased. The district need not exist yet.

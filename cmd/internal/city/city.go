@@ -245,7 +245,7 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 func (c *City) scheduleInitialEvents() {
 	shared := c.rng
 	for i, d := range c.districts {
-		if d.setUp != nil { // the district has a habit or a disruption, and schedules its own cases
+		if d.setUp != nil { // the district schedules its own cases
 			c.rng = newRand(c.Seed, uint64(i)) // a stream of its own, so that it draws nothing from the shared one
 			d.setUp(d)
 			continue
@@ -257,6 +257,7 @@ func (c *City) scheduleInitialEvents() {
 		}
 	}
 
+	c.rng = shared
 	if c.Live {
 		c.scheduleQuarrel()
 		c.scheduleLists()
@@ -309,6 +310,9 @@ func (c *City) finish() error {
 
 	for _, p := range c.processes {
 		p.next()
+	}
+	if c.err == nil {
+		c.err = c.labelLateCases()
 	}
 	if c.err == nil {
 		c.err = c.Engine.RunOnce(c.ctx) // brings the summaries up to date for reports

@@ -1,11 +1,13 @@
 package city_test
 
 import (
+	"reflect"
 	"slices"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
@@ -41,7 +43,8 @@ func must(t *testing.T, err error) {
 }
 
 // checkMonth compares a district's report, overview and workbook rows for one month or quarter.
-func checkMonth(t *testing.T, client report.Client, month view.Period) (balance, report.DistrictReport) {
+func checkMonth(t *testing.T, operator *engine.Client, month view.Period) (balance, report.DistrictReport) {
+	client := report.For(operator)
 	first, last, _ := month.Dates()
 	doc, err := client.Report(t.Context(), report.ReportQuery{From: first.String(), To: last.String()})
 	must(t, err)
@@ -50,20 +53,18 @@ func checkMonth(t *testing.T, client report.Client, month view.Period) (balance,
 
 	d := doc.Districts[0]
 	x := d.Cases.Due
-	b := balance{d.Cases.Carried, d.Cases.New, x.Early + x.InTime, x.Late, x.Unlimited + x.Stopped, x.Open(), doc.Ranking[0].Late}
+	b := balance{d.Cases.Carried, d.Cases.New, x.Early + x.InTime, x.Late, x.Unlimited + x.Stopped, x.Open(), overview.Total().Overdue}
 	if b.carried+b.received != b.onTime+b.late+b.dropped+b.remaining {
 		t.Errorf("%s, %s does not balance: %+v", d.District, month, b)
 	}
 	if rows := balanceOf(overview.Rows); rows != b {
 		t.Errorf("%s, %s: the workbook has %+v, the report %+v", d.District, month, rows, b)
 	}
-	if n := overview.Total(); n.OnTime != b.onTime || n.Late() != b.late || n.Overdue != b.overdue || n.ResultOverdue+n.StepLate != b.overdue {
+	if n := overview.Total(); n.OnTime != b.onTime || n.Late() != b.late || n.ResultOverdue+n.StepLate != b.overdue {
 		t.Errorf("%s, %s: the overview has %+v, the report %+v", d.District, month, n, b)
 	}
-	if !slices.Equal(overview.Praised, d.Praised) {
-		t.Errorf("%s, %s: the overview praises %q, the report %q", d.District, month, overview.Praised, d.Praised)
-	}
 	checkFamilies(t, &overview, &d)
+	checkHours(t, operator, &overview, &d)
 	for _, id := range []string{"on-time", "on-time-received", "progress-766", "one-door-9"} {
 		is := func(r report.Reading) bool { return r.Indicator == id }
 		if slices.ContainsFunc(d.Readings, is) || !slices.ContainsFunc(overview.Readings, is) {
@@ -119,7 +120,7 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 	_, err = town.Run(ctx)
 	must(t, err)
 	must(t, town.Engine.RunOnce(ctx))
-	overview, err := report.For(town.Engine.Operator()).Overview(ctx, report.OverviewQuery{})
+	overview, err := report.For(town.Engine.Operator()).Overview(ctx, report.OverviewQuery{Period: "2026"})
 	must(t, err)
 
 	var want view.AuditFigures
@@ -127,7 +128,7 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 	for _, district := range overview.Districts {
 		var remaining, received, children int
 		for _, month := range []view.Period{"2026-10", "2026-11", "2026-12", "2027-01"} {
-			b, d := checkMonth(t, report.For(town.Engine.Operator().Within(district.District)), month)
+			b, d := checkMonth(t, town.Engine.Operator().Within(district.District), month)
 			if b.carried != remaining {
 				t.Errorf("%s, %s: %d cases are carried over, but %d remained", d.District, month, b.carried, remaining)
 			}
@@ -157,8 +158,11 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 		got.Settled += f.Settled
 		got.OnTime += f.OnTime
 	}
-	if !verdict.OK || got != want {
+	if !verdict.OK || !reflect.DeepEqual(got, want) {
 		t.Errorf("%s\nthe audit has %+v, the reports %+v", verdict.Verdict.EN, got, want)
+	}
+	if len(overview.Lost) == 0 {
+		t.Error("the city proves too little: it lost no time")
 	}
 	merged := len(verdict.Figures) - len(overview.Districts)
 	if children := overview.Total().Children; min(voided, reopened, children, merged) == 0 {
@@ -186,7 +190,7 @@ func TestTheOverviewFindsTheHabitsOfTheReport(t *testing.T) {
 	for _, period := range []view.Period{"2026-Q4", "2027-Q1"} {
 		habits := 0
 		for _, district := range overview.Districts {
-			_, d := checkMonth(t, report.For(town.Engine.Operator().Within(district.District)), period)
+			_, d := checkMonth(t, town.Engine.Operator().Within(district.District), period)
 			habits += len(d.Offices)
 		}
 		if habits == 0 {

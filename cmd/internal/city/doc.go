@@ -9,10 +9,11 @@
 // thresholds of the indicators only to cross them by a margin, and a label near a threshold is marked ambiguous.
 // People also make mistakes and correct them, and some abuse each kind of correction.
 // Patterns across many cases have districts of their own: [HabitDistricts] and [DisruptedDistricts].
+// The demos add small communes for the overview to compare; see [DemoDistricts].
 //
 // Scripts select moves by effect, so they work with any procedure. Only habits and disruptions name procedures, those
-// in world/, and so does the scripted case of the demos. The same Config and files give the same journals, byte
-// for byte.
+// in world/, and so do the scripted case and the communes of the demos. The same Config and files give the
+// same journals, byte for byte.
 //
 //	files, err := city.SampleDistricts(3)
 //	town, err := city.New(ctx, city.Config{Store: st, Seed: 1, Weeks: 6, Rate: 20}, files)

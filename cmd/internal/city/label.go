@@ -88,12 +88,10 @@ func (p *process) label(label Label) {
 
 // labelIdlePeriod labels the limits and thresholds that passed while a case was idle.
 func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
-	p.noteOwed(idle, until)
 	for i := range idle.Clocks {
 		clock := &idle.Clocks[i]
 		// A clock that had already expired did not run out in this period, and one that is stopped cannot run out.
 		if clock.Active && !clock.Expired && passes(clock.Due, idle.from, until) {
-			p.labelOverdue(idle, clock, until)
 			p.labelMissingApology(idle, clock.Due)
 		}
 	}
@@ -101,17 +99,10 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 		return // no unit owed any work, so none was idle
 	}
 
-	// In a child case without clocks, the limit of the step is the limit for the answer. A unit that was vacant when
-	// it ran out could not have answered.
-	unit := idle.Holder.Unit
-	isLimitOfRequest := p.file.Parent.Case != "" && len(idle.Clocks) == 0
-	if isLimitOfRequest && passes(idle.Due, idle.from, until) && !p.isVacant(unit, idle.Due) {
-		p.labelSince("overdue", idle.from, unit)
-	}
-
 	// The indicator idle has two thresholds. "urgent" applies to supplied papers that nobody has looked at, to a
 	// reminder, and to an unclaimed case that several officers could take. "after" applies to supplied papers that
 	// somebody has looked at, and to a step that is overdue.
+	unit := idle.Holder.Unit
 	hasSupplement := p.hasSupplement(&idle.observation)
 	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // no command since the papers ended the wait
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)

@@ -44,6 +44,7 @@ func (p *process) catchUp() error {
 		if err := casefile.Apply(&p.file, &entry); err != nil {
 			return err
 		}
+		p.noteStay(&entry)
 
 		// The fold keeps the state of the case, but the labels also need to know when these two things happened.
 		switch entry.Kind {

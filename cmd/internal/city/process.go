@@ -20,6 +20,7 @@ type process struct {
 	online    bool              // the applicant does everything online
 
 	file          casefile.Case // the fold of the entries that were read
+	stays         []stay        // through which they took the case
 	reminders     []time.Time   // the instants of the leaders' reminders among them
 	reorganisedAt time.Time     // when a change of the district last gave the case another holder
 
@@ -45,7 +46,6 @@ type process struct {
 	apologised        bool
 	correction        string               // the event of the last correction
 	returns           int                  // returns for rework
-	owed              []owedPeriod         // in order of time
 	runs              map[string]*clockRun // by clock
 	actorUnit         string               // of the officer who made the last move, or asked for the last correction
 
@@ -229,7 +229,6 @@ type idlePeriod struct {
 	from                   time.Time
 	activeSince, touchedAt time.Time // see process
 	officers               int       // officers in the holding role at the start
-	visit                  casefile.Timer
 }
 
 // updateDues takes over due instants that a corrected calendar moved during the period.
@@ -263,7 +262,6 @@ func (p *process) waitUntil(at time.Time) bool {
 		activeSince: p.activeSince,
 		touchedAt:   p.touchedAt,
 		officers:    len(p.officers(p.latest.Holder.Unit, p.latest.Holder.Role)),
-		visit:       p.file.Visit,
 	}
 	p.sleep(at)
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"os"
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -39,6 +40,7 @@ func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, result b
 		Missing:   result.Missing,
 		Documents: result.Attachments,
 		IsRepeat:  result.IsRepeat,
+		Damaged:   result.Damaged,
 		Zone:      zone,
 	}
 }
@@ -79,7 +81,10 @@ func (a *App) backup(
 	forAudit := options.ForAudit || health.Backup.ForAudit // a copy of an audit copy is one too
 	fill := func(draft *sqlite.Store) (err error) {
 		result, err = backup.Write(ctx, from, draft, options)
-		return err
+		if err != nil {
+			return err
+		}
+		return checkKeepsSoundBackup(to, result)
 	}
 	check := func(draft *sqlite.Store) error { return backup.Verify(ctx, draft, result) }
 	if err := sqlite.WriteAtomically(ctx, config, forAudit, fill, check); err != nil {
@@ -88,8 +93,22 @@ func (a *App) backup(
 	return result, nil
 }
 
+// errDamageWouldReplace stops a copy with a damaged case from taking the name of an earlier one.
+var errDamageWouldReplace = errors.New("a damaged copy would replace a backup")
+
+// checkKeepsSoundBackup refuses to replace a file by a copy with damage, because only an earlier backup can repair it.
+func checkKeepsSoundBackup(file string, result backup.Result) error {
+	if _, err := os.Stat(file); err == nil && len(result.Damaged) > 0 {
+		return errDamageWouldReplace
+	}
+	return nil
+}
+
 // backupWriteError explains why a backup could not be written to a file.
 func backupWriteError(file string, forAudit bool, err error) error {
+	if errors.Is(err, errDamageWouldReplace) {
+		return BadInput("the data of a case is damaged, so the earlier backup %q was not overwritten; choose another name", file)
+	}
 	if errors.Is(err, fs.ErrExist) {
 		if forAudit {
 			return BadInput("%q already exists and is not an audit copy, so it was not overwritten; choose another name", file)

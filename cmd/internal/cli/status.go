@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/engine"
@@ -116,9 +117,9 @@ func classify(err error) (status int, message i18n.Text) {
 	}
 
 	// A failure is shown with its cause. But the cause of a wrong clock is advice for a program,
-	// and that of a full disk only repeats the message.
+	// that of a full disk only repeats the message, and that of a damaged case names it by its id.
 	message = engineErr.Message
-	if engineErr.Noun != errs.NounTime && !errors.Is(err, store.ErrNoSpace) {
+	if engineErr.Noun != errs.NounTime && !errors.Is(err, store.ErrNoSpace) && !errs.IsDamagedCase(err) {
 		message = withCause(message, engineErr.Err)
 	}
 	return status, withHint(message, "\n  ", hintFor(err))
@@ -257,6 +258,12 @@ const (
 func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 	if translated, ok := errors.AsType[i18n.Error](err); ok {
 		return translated.Text(), true
+	}
+
+	// For damage to a district as a whole, the original text would name a case and an entry that do not exist.
+	damage, isDamage := errors.AsType[*store.CorruptError](err)
+	if isDamage && damage.District != "" && damage.Case == uuid.Nil && damage.Seq == 0 {
+		return i18n.T("%v: %v", damage.District, damage.Why), true
 	}
 
 	code := sqliteCode(err)

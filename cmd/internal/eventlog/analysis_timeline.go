@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
 // timedEvent is an event with its parsed instant, activity and transition.
@@ -222,8 +222,8 @@ func isOutside(cal *calendar.Calendar, m *timedEvent) bool {
 // Thread returns the path of the case through the units of a perspective, for drawing. Events without a time are left
 // out, and the case ends with its last event that has one. If a visit begins with an event that has no time, neither
 // that visit nor any later one is drawn.
-func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18n.Lang) view.Timeline {
-	var path view.Timeline
+func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18n.Lang) swimlane.Timeline {
+	var path swimlane.Timeline
 	var end time.Time
 	lanes := map[string]int{} // by unit
 	visits := c.Visits[perspective]
@@ -243,9 +243,9 @@ func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18
 			if !known {
 				lane = len(path.Lanes)
 				lanes[visit.Unit] = lane
-				path.Lanes = append(path.Lanes, view.TimelineLane{Title: visit.Unit})
+				path.Lanes = append(path.Lanes, swimlane.Lane{Title: visit.Unit})
 			}
-			path.Segments = append(path.Segments, view.TimelineSegment{Lane: lane, From: at, Returned: visit.Distance > 0})
+			path.Segments = append(path.Segments, swimlane.Segment{Lane: lane, From: at, Returned: visit.Distance > 0})
 		}
 	}
 

@@ -362,6 +362,7 @@ var lifecycleTransitions = map[casefile.Kind]string{
 	casefile.Explained:           "complete",
 	casefile.AnswerAccepted:      "complete",
 	casefile.AnswerReturned:      "complete",
+	casefile.Ruled:               "complete",
 	casefile.Admitted:            "complete",
 	casefile.Excluded:            "complete",
 }

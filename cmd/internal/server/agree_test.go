@@ -259,7 +259,8 @@ func (w *town) try(t *rapid.T) {
 	command, form := w.fill(t, &option)
 	form.Set("base", c.Base)
 	// What a correction replaces decides whether it must wait for another. The next unit decides which officers can be named.
-	dependsOnInput := casefile.IsCorrection(option.Event) || command.Unit != "" && command.Officer != ""
+	// The period of a ruling decides who may make it.
+	dependsOnInput := casefile.IsCorrection(option.Event) || option.Event == engine.Rule || command.Unit != "" && command.Officer != ""
 	if option.Possible && dependsOnInput {
 		option = decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", command)).Options[0]
 	}
@@ -293,6 +294,9 @@ func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
 		}
 		choice := rapid.SampledFrom(f.Choices).Draw(t, f.Name).Value
 		switch form.Set(string(f.Kind), choice); f.Kind {
+		case casefile.ValueField:
+			command.Values[f.Name] = choice
+			form.Set("value."+f.Name, choice)
 		case casefile.UnitField:
 			command.Unit = choice
 		case casefile.OfficerField:
@@ -307,8 +311,12 @@ func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
 // valueFor returns a value that a field accepts, and that no case has had.
 func (w *town) valueFor(f *view.FormField) string {
 	switch {
-	case f.Name == engine.Stated:
+	case f.Name == engine.Stated, f.Name == casefile.RulingFrom:
 		return "2026-11-13T15:00" // the Friday before the first case
+	case f.Name == casefile.RulingTo:
+		return *f.Max
+	case f.Name == casefile.RulingHeldBy: // it has no choices, so nobody has held the case
+		return ""
 	case f.Name == "floors":
 		w.secrets++
 		return strconv.Itoa(3 + w.secrets)

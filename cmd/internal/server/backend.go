@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Backend is an engine, with what needs its store.
@@ -22,8 +23,8 @@ type Backend struct {
 	Engine *engine.Engine
 	// Database is the value of --db, for messages.
 	Database string
-	// Backup writes and verifies a copy of the database, atomically.
-	Backup func(ctx context.Context, file string, options backup.Options) error
+	// Backup writes and verifies a copy of the database, atomically. It returns the cases that are damaged in both.
+	Backup func(ctx context.Context, file string, options backup.Options) (view.Damaged, error)
 	// NewExport returns an export of the journals of a district.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
 	// Docs is the documentation, or nil.
@@ -62,7 +63,7 @@ func (b Backend) exportDatabase(ctx context.Context, to io.Writer, district stri
 	defer os.RemoveAll(folder)
 
 	name := filepath.Join(folder, "audit.db")
-	if err := b.Backup(ctx, name, backup.Options{ForAudit: true, District: district}); err != nil {
+	if _, err := b.Backup(ctx, name, backup.Options{ForAudit: true, District: district}); err != nil {
 		return err
 	}
 

@@ -31,8 +31,8 @@ type Backups struct {
 	Folder string
 	// Engine has the database.
 	Engine *engine.Engine
-	// Write writes and verifies a backup, atomically.
-	Write func(ctx context.Context, file string) error
+	// Write writes and verifies a backup, atomically. It returns the cases that are damaged in it.
+	Write func(ctx context.Context, file string) (view.Damaged, error)
 	// Log, if set, is told of the files that are left alone.
 	Log *slog.Logger
 
@@ -216,7 +216,8 @@ func (b *Backups) beforeConfirm(ctx context.Context) error {
 	if err := os.MkdirAll(b.Folder, 0o700); err != nil {
 		return err
 	}
-	return b.Write(ctx, filepath.Join(b.Folder, time.Now().Format(BeforeConfirmLayout)))
+	_, err := b.Write(ctx, filepath.Join(b.Folder, time.Now().Format(BeforeConfirmLayout)))
+	return err
 }
 
 // run makes backups until ctx ends, if there is a folder for them. A backup that is named after a jump of the clock
@@ -249,7 +250,7 @@ func (b *Backups) run(ctx context.Context) {
 }
 
 // Ensure makes the backup that is due at now, unless it exists. After making one, it removes the database's oldest
-// backups beyond 14. An empty database gets no backup. One that awaits approval removes none.
+// backups beyond 14. An empty database gets no backup. One that awaits approval, or has a damaged case, removes none.
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	stem := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupStem))
 	isOfToday := func(file string) bool { return strings.HasPrefix(file, stem) && exists(file) }
@@ -287,12 +288,16 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 		return err
 	}
 	file := unusedBackupName(stem, mayBeCopy)
-	if err := b.Write(ctx, file); err != nil {
+	damaged, err := b.Write(ctx, file)
+	if err != nil {
 		return err
 	}
 	b.newest.Store(&file)
 
 	if mayBeCopy { // own may then have the original's backups, which the copy must not delete
+		return nil
+	}
+	if len(damaged) > 0 { // only an earlier backup can repair the damage
 		return nil
 	}
 	surplus := max(0, len(own)+1-backupsKept) // own lacks the new backup

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -39,9 +40,9 @@ func newNightly(t *testing.T, folder string, s store.Store) nightly {
 		Store: s, Calendars: procedures.Calendar, Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 	})
 	must(t, err)
-	return nightly{t: t, Backups: &server.Backups{Folder: folder, Engine: eng, Write: func(ctx context.Context, file string) error {
-		_, err := (&cli.App{Out: io.Discard, Err: io.Discard}).Backup(ctx, eng, file, backup.Options{})
-		return err
+	return nightly{t: t, Backups: &server.Backups{Folder: folder, Engine: eng, Write: func(ctx context.Context, file string) (view.Damaged, error) {
+		doc, err := (&cli.App{Out: io.Discard, Err: io.Discard}).Backup(ctx, eng, file, backup.Options{})
+		return doc.Damaged, err
 	}}}
 }
 
@@ -63,13 +64,34 @@ func (n nightly) ensure(day int) (names []string) {
 	return names
 }
 
+func TestABackupWithADamagedCaseDisplacesNone(t *testing.T) {
+	b := newNightly(t, t.TempDir(), nil).setUp()
+	for day := 1; day <= 14; day++ {
+		b.ensure(day)
+	}
+
+	write := b.Write
+	b.Write = func(ctx context.Context, file string) (view.Damaged, error) {
+		_, err := write(ctx, file)
+		return view.Damaged{{District: "ward"}}, err
+	}
+	if kept := b.ensure(15); len(kept) != 15 {
+		t.Errorf("with damage, the folder has %q", kept)
+	}
+
+	b.Write = write
+	if kept := b.ensure(16); len(kept) != 14 {
+		t.Errorf("after the repair, the folder has %q", kept)
+	}
+}
+
 // A backup is made once a night, or later if the machine was off. A failed one is retried.
 func TestACopyEachNight(t *testing.T) {
 	b := newNightly(t, t.TempDir(), nil).setUp()
 	made, broken, write := 0, false, b.Write
-	b.Write = func(ctx context.Context, file string) error {
+	b.Write = func(ctx context.Context, file string) (view.Damaged, error) {
 		if broken {
-			return errors.New("the disk is full")
+			return nil, errors.New("the disk is full")
 		}
 		made++
 		return write(ctx, file)
@@ -145,7 +167,7 @@ func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
 	}
 	want(other.ensure(15), "02", "15.2", "15")
 	must(t, server.CheckNotSetUpAnew(ctx, folder, "ward.db", anew)) // it has a backup of its own now
-	if err := other.Write(ctx, filepath.Join(folder, "motcua-2027-01-15.db")); err == nil {
+	if _, err := other.Write(ctx, filepath.Join(folder, "motcua-2027-01-15.db")); err == nil {
 		t.Error("another database replaces a backup")
 	}
 
@@ -154,7 +176,7 @@ func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
 	must(t, err)
 	restored := newNightly(t, folder, copied)
 	want(restored.ensure(16), "02", "15", "16.2")
-	if err := restored.Write(ctx, filepath.Join(folder, "motcua-2027-01-15.db")); err == nil {
+	if _, err := restored.Write(ctx, filepath.Join(folder, "motcua-2027-01-15.db")); err == nil {
 		t.Error("a database that awaits approval replaces a backup")
 	}
 	want(original.ensure(16), "03", "16.2", "16")
@@ -165,7 +187,8 @@ func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
 
 	// The newest backup is the one with the latest content, whatever its name.
 	latest := filepath.Join(folder, "motcua-2027-01-16.3.db")
-	must(t, original.Write(ctx, latest))
+	_, err = original.Write(ctx, latest)
+	must(t, err)
 	if err := server.CheckNoBackups(ctx, folder, "ward.db"); err == nil || !strings.Contains(err.Error(), latest+`" --db "ward.db"`) {
 		t.Errorf("the refusal is %v", err)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -41,8 +42,8 @@ func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
 	check(err)
 	folder := t.TempDir()
 	s, err := server.New(t.Context(), server.Settings{Backups: folder}, server.Backend{
-		Engine: eng, Backup: func(_ context.Context, file string, _ backup.Options) error {
-			return os.WriteFile(file, nil, 0o600)
+		Engine: eng, Backup: func(_ context.Context, file string, _ backup.Options) (view.Damaged, error) {
+			return nil, os.WriteFile(file, nil, 0o600)
 		},
 	}, slog.New(slog.DiscardHandler))
 	check(err)

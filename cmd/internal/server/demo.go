@@ -16,7 +16,7 @@ import (
 const DemoWarmUpDays = 11
 
 const (
-	demoDaily   = 24 // arrivals per district and day
+	demoDaily   = 24 // arrivals per ward and day
 	demoWeeks   = 40
 	demoSession = demoWeeks * 7 * 24 * time.Hour
 )
@@ -31,7 +31,7 @@ func StartDemo(
 	ctx context.Context, st store.Store, attachments store.Attachments,
 	clock *DemoClock, log *slog.Logger, progress func(day int),
 ) (eng *engine.Engine, stop func(), err error) {
-	files, err := city.SampleDistricts(3)
+	files, err := city.DemoDistricts(city.DemoSize())
 	if err != nil {
 		return nil, nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -33,11 +34,11 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
 		check(err)
 	}
-	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o backup.Options) error {
+	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o backup.Options) (view.Damaged, error) {
 		if !o.ForAudit {
 			t.Error("the copy has personal values")
 		}
-		return os.WriteFile(file, []byte(o.District), 0o600)
+		return nil, os.WriteFile(file, []byte(o.District), 0o600)
 	}}, slog.New(slog.DiscardHandler))
 	check(err)
 	auth, err := signin.New(eng, signin.Config{})

@@ -29,6 +29,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Server serves an engine.
@@ -173,10 +174,10 @@ func (s *Server) apiConfig(
 }
 
 // writeBackup writes a backup, unless the database file is damaged. A failed backup displaces no older one.
-func (s *Server) writeBackup(ctx context.Context, file string) error {
+func (s *Server) writeBackup(ctx context.Context, file string) (view.Damaged, error) {
 	if s.backend.SQLite != nil {
 		if _, err := s.backend.SQLite.Rescue(ctx); errors.Is(err, sqlite.ErrDamaged) {
-			return err
+			return nil, err
 		}
 	}
 	return s.backend.Backup(ctx, file, backup.Options{})

@@ -12,7 +12,7 @@ import (
 )
 
 // namedActs: an act that improves a figure is named. If a case is on time, but late in a paired run in which the same work is
-// done without closures, adoptions and migrations, the audit lists it. So it does every case with an erasure.
+// done without closures, adoptions and migrations, the audit lists it. So it does every case with an erasure or a ruling.
 type namedActs struct{}
 
 func (*namedActs) afterStep(*world) {}
@@ -31,10 +31,11 @@ func (*namedActs) atEnd(w *world) {
 	erased := w.labelsOf(func(c *view.CaseDetail) bool {
 		return !isConfidential(c) && slices.ContainsFunc(c.Journal, func(e view.Entry) bool { return e.Kind == casefile.Erased })
 	})
+	ruled := w.labelsOf(func(c *view.CaseDetail) bool { return !isConfidential(c) && slices.ContainsFunc(c.Journal, isRuled) })
 	if slices.Equal(steps, w.steps) {
 		punctual = nil
 	}
-	if len(punctual)+len(erased) == 0 {
+	if len(punctual)+len(erased)+len(ruled) == 0 {
 		return
 	}
 	verdict, err := audit.Sealed(w.ctx, w.store, nil, nil, procedures.Calendar)
@@ -49,6 +50,11 @@ func (*namedActs) atEnd(w *world) {
 	for _, label := range erased {
 		if !isListed(label, view.CheckErasure) {
 			w.fail("the audit does not list the erasure in case %s", label)
+		}
+	}
+	for _, label := range ruled {
+		if !isListed(label, view.CheckRuling) {
+			w.fail("the audit does not list the ruling in case %s", label)
 		}
 	}
 	punctual = slices.DeleteFunc(punctual, func(label string) bool {

@@ -29,7 +29,7 @@ const maxCases = 3
 // The built-in events, by the action that sends them. Every other event belongs to the action "move".
 var (
 	routingEvents = []string{engine.Claim, engine.Release, engine.Assign, engine.Forward, engine.Note, engine.Exclude, engine.Admit}
-	leadingEvents = []string{engine.Remind, engine.AskExplanation, engine.Explain, engine.AnswerFinding, engine.AcceptAnswer, engine.ReturnAnswer}
+	leadingEvents = []string{engine.Remind, engine.AskExplanation, engine.Explain, engine.AnswerFinding, engine.AcceptAnswer, engine.ReturnAnswer, engine.Rule}
 )
 
 // replies are events that are offered only after certain others. They are preferred then, or few runs would reach them.
@@ -40,6 +40,8 @@ func among(events []string) func(string) bool {
 }
 
 func isCorrection(event string) bool { return strings.HasPrefix(event, "correction.") }
+
+func isRuled(e view.Entry) bool { return e.Kind == casefile.Ruled }
 
 func isMove(event string) bool {
 	return !isCorrection(event) && event != engine.Erase && !slices.Contains(routingEvents, event) && !slices.Contains(leadingEvents, event)
@@ -129,6 +131,10 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 	form := formBody{For: deref(option.For), Values: map[string]string{}, Documents: map[string]string{}}
 	for _, f := range option.Fields {
 		given := wr.step.get(argumentFor(&f))
+		if option.Event == engine.Rule && wr.step.has(casefile.RulingRevoke) && f.Kind == casefile.ValueField {
+			form.Values[casefile.RulingRevoke] = wr.step.get(casefile.RulingRevoke) // in place of the terms
+			continue
+		}
 		if given == "" && f.Need != casefile.Required {
 			continue
 		}
@@ -170,6 +176,12 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		latest, err := time.Parse(time.RFC3339Nano, cmp.Or(deref(f.Max), w.now.Format(time.RFC3339Nano)))
 		w.check(err)
 		return latest.Add(-cmp.Or(wr.step.duration(f.Name), time.Hour)).Format(time.RFC3339)
+	case f.Name == casefile.RulingFrom: // both ends of a ruling's period are given as the time before now
+		return w.now.Add(-cmp.Or(wr.step.duration(f.Name), 72*time.Hour)).Format(time.RFC3339)
+	case f.Name == casefile.RulingTo:
+		return w.now.Add(-wr.step.duration(f.Name)).Format(time.RFC3339)
+	case f.Name == casefile.RulingHeldBy, f.Name == casefile.RulingCharge: // they are not personal
+		return given
 	case deref(f.Type) == "integer":
 		return cmp.Or(given, "1")
 	case f.Name == "extract": // it is not personal
@@ -258,7 +270,11 @@ func (w *world) drawOption(d dice, s step, label string, keep func(*view.Option)
 			if rare := filter(offered, func(o view.Option) bool { return slices.Contains(replies, o.Event) }); len(rare) > 0 && !d.oneIn(3) {
 				option = pick(d, rare...)
 			}
-			return drawArguments(d, s.with("case", label).with("by", name).with("event", option.Event), &option), true
+			s = s.with("case", label).with("by", name).with("event", option.Event)
+			if ruled := filter(c.Journal, isRuled); option.Event == engine.Rule && len(ruled) > 0 && d.oneIn(3) {
+				return s.with(casefile.RulingRevoke, pick(d, ruled...).Seq), true
+			}
+			return drawArguments(d, s, &option), true
 		}
 	}
 	return s, false
@@ -275,6 +291,10 @@ func drawArguments(d dice, s step, option *view.Option) step {
 			s = s.with(key, pick(d, f.Choices...).Value)
 		case f.Name == engine.Stated:
 			s = s.with(key, pick(d, "1h", "26h", "72h"))
+		case f.Name == casefile.RulingFrom:
+			s = s.with(key, pick(d, "26h", "72h", "720h"))
+		case f.Name == casefile.RulingTo:
+			s = s.with(key, d.maybe(2, "1h"))
 		case deref(f.Type) == "integer":
 			s = s.with(key, 1+d.IntN(4))
 		case f.Need != casefile.Required:

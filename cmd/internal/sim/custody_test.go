@@ -64,28 +64,20 @@ func checkReturn(w *world, label string, c *view.CaseDetail, i int) {
 func (*custody) atEnd(w *world) {
 	for _, label := range sortedKeys(w.cases) {
 		c := w.readCase(w.cases[label].ID)
-		cal, err := w.engine.Operator().Within(c.District).Calendar(w.ctx, "")
-		w.check(err)
-		var ledger casefile.Ledger
-		file := w.fold(c.ID, func(e *casefile.Entry, _ *casefile.Case) { ledger.Step(e) })
-		until := w.now
-		if file.Ended() {
-			until = file.Visit.Stopped
+
+		// Every second from the receipt to the result is in exactly one span.
+		var covered time.Duration
+		for _, span := range c.Account.Spans {
+			covered += span.To.Sub(span.From)
 		}
-		var work, elapsed time.Duration
-		for _, share := range ledger.Shares(cal, w.now) {
-			if work, elapsed = work+share.Work, elapsed+share.Elapsed; share.Unit == "" || share.Elapsed < 0 {
-				w.fail("case %s has the share %+v", label, share)
-			}
+
+		end := w.now
+		if c.Settled != nil {
+			end = *c.Settled
 		}
-		if want := cal.Between(file.Arrived, until); work != want || elapsed != until.Sub(file.Arrived) {
-			w.fail("in case %s, %v of work are charged in %v, but there were %v in %v", label, work, elapsed, want, until.Sub(file.Arrived))
-		}
-		for _, h := range c.Holders {
-			c.Time -= h.Worked + h.Waited
-		}
-		if c.Time != 0 {
-			w.fail("in case %s, the times of the holders miss the whole by %d µs", label, c.Time)
+		start := w.fold(c.ID, func(*casefile.Entry, *casefile.Case) {}).CountsFrom()
+		if want := end.Truncate(time.Second).Sub(start.Truncate(time.Second)); covered != want {
+			w.fail("in case %s, the spans cover %v of %v", label, covered, want)
 		}
 	}
 }

@@ -77,16 +77,16 @@ func (w *world) install(database string) (*installation, error) {
 		w.fail("the settings are wrong: %v", faults)
 	}
 	eng, st := w.openEngine(database, cli.Create, audit.New(), notification.New(notifications), webhook.New(webhook.Config{Sender: settings.WebhookSender()}))
-	backend := server.Backend{Engine: eng, Backup: func(ctx context.Context, file string, options backup.Options) error {
-		_, err := newApp(database).Backup(ctx, eng, file, options)
-		return err
+	backend := server.Backend{Engine: eng, Backup: func(ctx context.Context, file string, options backup.Options) (view.Damaged, error) {
+		doc, err := newApp(database).Backup(ctx, eng, file, options)
+		return doc.Damaged, err
 	}}
 	s, err := server.New(w.ctx, settings, backend, w.logger())
 	if err != nil {
 		return nil, errors.Join(err, st.Close())
 	}
 	in := &installation{store: st, engine: eng, handler: s.Handler, alerts: s.Alerts}
-	in.nightly = &server.Backups{Folder: settings.Backups, Engine: eng, Write: func(ctx context.Context, file string) error {
+	in.nightly = &server.Backups{Folder: settings.Backups, Engine: eng, Write: func(ctx context.Context, file string) (view.Damaged, error) {
 		return backend.Backup(ctx, file, backup.Options{})
 	}}
 	in.access, err = signin.New(eng, signin.Config{})

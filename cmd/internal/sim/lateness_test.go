@@ -5,7 +5,6 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -13,11 +12,17 @@ import (
 // confirmed it and a finding reports it. A migration moves no case. A closure never makes an ended case late, and leaves
 // its first due dates.
 type lateness struct {
-	lateSteps int // in the reports after the previous step
+	lateSteps int // in the accounts after the previous step
 }
 
 // isDelay reports whether a finding says that a case was late. Its period ends at the missed due date.
 func isDelay(f view.Finding) bool { return f.Indicator == "overdue" }
+
+// isLastingDelay reports whether a finding names one share of at least eight hours. A smaller share is named only for as
+// long as it is a fifth of all.
+func isLastingDelay(f view.Finding) bool {
+	return isDelay(f) && len(f.Parties) == 1 && f.WorkingSeconds >= 8*3600
+}
 
 func (l *lateness) afterStep(w *world) {
 	var isCorrected, isAnyExcused bool
@@ -33,7 +38,10 @@ func (l *lateness) afterStep(w *world) {
 		isExcused := has(casefile.Voided) || has(casefile.Lifted) || after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
 		isAnyExcused = isAnyExcused || isExcused
 		isCorrected = isCorrected || slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Correction != nil || e.Migration != nil })
-		for _, f := range filter(before.Findings, isDelay) {
+		if !isExcused && len(before.Account.Shares) > 0 && len(after.Account.Shares) == 0 {
+			w.fail("case %s is no longer late by its account", label)
+		}
+		for _, f := range filter(before.Findings, isLastingDelay) {
 			// A parent that returns to its wait counts its clocks again, and records in new entries those that have run out.
 			isRecounted := has(casefile.Reopened)
 			isSame := func(g view.Finding) bool {
@@ -55,13 +63,13 @@ func (l *lateness) afterStep(w *world) {
 	l.lateSteps = lateSteps
 }
 
-// countLateSteps returns the number of late steps that the reports charge to units.
+// countLateSteps returns the number of steps in which the accounts of all cases have an excess.
 func countLateSteps(w *world) (n int) {
-	doc, err := report.For(w.engine.Operator()).Report(w.ctx, report.ReportQuery{})
-	w.check(err)
-	for _, d := range doc.Districts {
-		for _, u := range d.Units {
-			n += u.Late
+	for _, c := range w.cases {
+		for _, row := range c.Account.Steps {
+			if row.Step != nil && row.Allowed != nil && row.Excess > 0 {
+				n++
+			}
 		}
 	}
 	return n

@@ -125,7 +125,7 @@ func checkOverview(w *world, own []view.CaseDetail) {
 	}
 }
 
-// checkOverviewPage opens each figure of a ward's page. The figures of units, loops and families are compared only with their lists.
+// checkOverviewPage opens each figure of a ward's page. The figures of excess, loops and families are compared only with their lists.
 func checkOverviewPage(w *world, ward string, behind func(query string) []string) {
 	pages := w.get(cityAuditor, "/city?district="+ward).Body.String() + w.get(cityAuditor, "/city?details&district="+ward).Body.String()
 	for _, link := range figureLink.FindAllStringSubmatch(pages, -1) {
@@ -142,7 +142,7 @@ func checkOverviewPage(w *world, ward string, behind func(query string) []string
 			return len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Number == number && isConfidential(c) })) == 0
 		})
 		slices.Sort(listed)
-		isCounted := !regexp.MustCompile(`\b(by|circling|between|family)=`).MatchString(query)
+		isCounted := !regexp.MustCompile(`\b(excess-in|circling|between|family)=`).MatchString(query)
 		if link[2] != strconv.Itoa(len(listed)) || isCounted && !slices.Equal(listed, behind(query)) {
 			w.fail("a figure of the overview's page is not a count of its cases: %s is %s and opens %q, for %q", query, link[2], listed, behind(query))
 		}

@@ -99,7 +99,7 @@ func TestACaseInGerman(t *testing.T) {
 	}
 	want := `Antragsteller: Apply. Nächster Schritt: Look the site up in the Land Registry.
 Die Frist ist abgelaufen: 15.06.2026 17:00.
-Bei validation ist von 08.06.2026 10:00 bis 15.06.2026 17:00 nichts geschehen.
+Bei alice@ambridge.gov.uk ist von 08.06.2026 10:00 bis 15.06.2026 17:00 nichts geschehen.
 Es fehlt: reason
 Hier nicht vorgesehen: name
 Diese Funktion ist abgeschaltet.`

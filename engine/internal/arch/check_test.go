@@ -169,7 +169,8 @@ func (b ban) check(info *types.Info, tree *ast.File, report reporter) {
 	})
 }
 
-// qualifiedName returns package.Name or package.Type.Method, or "" for any other object.
+// qualifiedName returns package.Name or package.Type.Method. For a field it returns the name of the field's type, and
+// for any other object "".
 func qualifiedName(o types.Object) string {
 	if o == nil || o.Pkg() == nil {
 		return ""
@@ -177,6 +178,9 @@ func qualifiedName(o types.Object) string {
 	if f, ok := o.(*types.Func); ok && f.Signature().Recv() != nil {
 		receiver := types.TypeString(f.Signature().Recv().Type(), (*types.Package).Name)
 		return strings.TrimPrefix(receiver, "*") + "." + o.Name()
+	}
+	if field, ok := o.(*types.Var); ok && field.IsField() {
+		return strings.TrimPrefix(types.TypeString(field.Type(), (*types.Package).Name), "*")
 	}
 	if o.Parent() != o.Pkg().Scope() {
 		return ""

@@ -110,6 +110,16 @@ const Size = 1 // names something internal: txn.Result
 
 var OnCommit = func() {} // a function variable
 `,
+	"engine/finding/planted.go": `package planted
+
+import "github.com/motcua/motcua/engine/internal/history"
+
+func unitOf(e *history.Entry) string { return e.Gap.Holder.Unit } // only the account says
+
+func isAway(h *history.History) bool {
+	return len(h.Register.Organisation().Absences("an", h.Case.Opened, h.Until)) > 0 // only the account says
+}
+`,
 	"engine/signin/planted.go": `package planted
 
 import _ "github.com/motcua/motcua/engine/report" // may not import

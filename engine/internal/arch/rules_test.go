@@ -20,6 +20,7 @@ var layers = [][]string{
 	{"engine/procedure"},
 	{"engine/casefile"},
 	{"engine/internal/history"},
+	{"engine/internal/account"},
 	{"engine/finding"},
 	{"engine/procedure/source"},
 	{"engine/internal/indicator/shipped"},
@@ -91,7 +92,7 @@ var onlyImports = map[string][]string{
 	"adapters/render":    slices.Concat(viewAndPure, responseUsers["adapters/render"]),
 }
 
-var viewAndPure = slices.Concat([]string{"engine/view"}, pure)
+var viewAndPure = slices.Concat([]string{"engine/view", "engine/view/swimlane"}, pure)
 
 // frontEnds parse a request, call a client and render the response. They are the only adapters that may
 // import package engine or, apart from responseUsers, a feature.
@@ -124,6 +125,11 @@ var bans = []ban{
 	{
 		rule: "responses are built from what the engine has read",
 		in:   []string{"engine/internal/presenter"}, imports: []string{"context", "os", module + "engine/internal/node"},
+	},
+	{
+		rule: "only the account says whose time a period was; filter its spans",
+		in:   []string{"engine/finding", "engine/report", "engine/internal/presenter", "engine/view"},
+		uses: []string{"casefile.Gap", "organisation.Timeline.Absences", "organisation.Timeline.Vacancies"},
 	},
 	{
 		rule: "a node knows no caller, and presents nothing",
@@ -181,7 +187,7 @@ var bans = []ban{
 }
 
 // ban forbids imports and names in some folders or files. A name is written as package.Name or
-// package.Type.Method.
+// package.Type.Method. A ban on a type also forbids the fields of that type.
 type ban struct {
 	rule          string
 	in, except    []string
@@ -199,9 +205,10 @@ var itemStores = []string{
 // pure lists the packages and files whose results depend only on their arguments.
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator/indicator.go", "engine/organisation", "engine/procedure",
-	"engine/casefile", "engine/internal/history", "engine/internal/register", "engine/finding", "engine/internal/replay", "engine/externallist",
+	"engine/casefile", "engine/internal/history", "engine/internal/account",
+	"engine/internal/register", "engine/finding", "engine/internal/replay", "engine/externallist",
 	"engine/internal/merkle", "engine/seal",
-	"engine/view/daily_report.go", "engine/view/time.go", "engine/view/timeline.go",
+	"engine/view/daily_report.go", "engine/view/time.go", "engine/view/workday.go",
 	"adapters/render/daily_report.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/message.go",
 	"cmd/internal/eventlog/checker.go", "cmd/internal/eventlog/checker_judge.go", "cmd/internal/eventlog/checker_report.go",
 }

@@ -155,6 +155,13 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 			return err
 		}
 
+		// The findings of a punctual case do not depend on its requests, so most deliveries read no other case.
+		if h.Case.HasMissedLimit() || !h.Case.Predecessor.Receipt.IsZero() {
+			if err := e.Node.Cases.Link(ctx, h); err != nil {
+				return err
+			}
+		}
+
 		event = deliveredEvent(described, entry, &delivery)
 		event.ParentKey, err = call.ParentKey(ctx, h.Case)
 		return err

@@ -12,6 +12,15 @@ func NoCase(ref string) *errs.Error {
 	return errs.New(errs.ErrNotFound, "no case «%s»", ref).About(errs.NounCase)
 }
 
+// DamagedCase returns the ErrCorrupt for damage to one case. number is "" if the message must not name the case.
+func DamagedCase(number string, cause error) *errs.Error {
+	err := errs.New(errs.ErrCorrupt, "the data of a case is damaged")
+	if number != "" {
+		err = errs.New(errs.ErrCorrupt, "the data of case %s is damaged", number)
+	}
+	return err.WithHint("audit the journals to find the damage").About(errs.NounCase).WithCause(cause)
+}
+
 // NoDistrict returns the ErrNotFound for a district that was never loaded.
 func NoDistrict(name string) *errs.Error {
 	return errs.New(errs.ErrNotFound, "no district «%s»", name).About(errs.NounDistrict)

@@ -9,6 +9,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -30,6 +32,7 @@ func Wrap(err error) error {
 	_, isRefusal := errors.AsType[*errs.RefusedError](err)
 	skew, isSkew := errors.AsType[*clock.SkewError](err)
 	untrusted, isUntrusted := errors.AsType[*clock.UntrustedClockError](err)
+	damage, isDamage := errors.AsType[*store.CorruptError](err)
 	_, isBroken := errors.AsType[*casefile.FoldError](err)
 
 	// Each case gives the caller the kind on which to act, which an error of package errs has already. The clock's
@@ -53,6 +56,8 @@ func Wrap(err error) error {
 	case errors.Is(err, store.ErrNotFound):
 		return errs.New(errs.ErrNotFound, "not found in this database").
 			WithCause(err)
+	case isDamage && damage.Case != uuid.Nil:
+		return DamagedCase("", err)
 	case errors.Is(err, store.ErrCorrupt), isBroken:
 		return errs.New(errs.ErrCorrupt, "the stored data cannot be read").
 			WithHint("audit the journals to find the damage").WithCause(err)

@@ -57,9 +57,14 @@ type History struct {
 	// Settled is the instant since which no office owes work on the case, because its result
 	// is ready for collection or it has ended. It is zero while work is owed.
 	Settled time.Time
+	// Rulings are the entries of the rulings that have not been revoked, in the order of the journal.
+	Rulings []*casefile.Entry
+	// Relatives are the requests of the case and the voided case that it replaces, by id. Only [Link] sets them.
+	Relatives map[string]Relative
 
 	progressSeq int64    // the last entry with progress
 	pool        handover // how the case reached its unit, until an officer takes it
+	ancestors   []string // the ids of the cases through which Link has reached this one
 }
 
 // Of builds the history of a case from its journal, ignoring entries after until. It
@@ -137,6 +142,7 @@ func (h *History) Append(entry *casefile.Entry) error {
 		h.Entries[entry.Deadline.Lifts-1].Refuted = true
 	}
 	h.noteRecounts(entry)
+	h.noteRuling(entry)
 
 	if entry.Migration != nil {
 		if err := h.migrate(entry); err != nil {

@@ -123,13 +123,39 @@ func isRunning(c *casefile.Case, d *casefile.DeadlineEvent) bool {
 	return t != nil && t.Active && t.Run == d.Run
 }
 
-// CorrectInHindsight applies the calendar corrections that reached the case after Until, without adding their entries.
-// later are the Recomputed and Lifted entries of that time, in order. First due dates stay as they were. Nothing can
-// be appended afterwards.
+// AppliesInHindsight reports whether an entry corrects the past in a way that counts in the periods before it: it is a
+// ruling, or of a kind that a corrected calendar causes.
+func AppliesInHindsight(e *casefile.Entry) bool {
+	return e.Kind == casefile.Ruled || e.Kind == casefile.Recomputed || e.Kind == casefile.Lifted
+}
+
+// HindsightAfter returns those entries of a journal after an instant that apply in hindsight.
+func HindsightAfter(entries []casefile.Entry, until time.Time) (later []*casefile.Entry) {
+	for i := range entries {
+		if e := &entries[i]; e.At.After(until) && AppliesInHindsight(e) {
+			later = append(later, e)
+		}
+	}
+	return later
+}
+
+// CorrectInHindsight applies the calendar corrections and the rulings that reached the case or its relatives after
+// Until, without adding their entries. later are those of the case, in order; see [AppliesInHindsight]. First due dates
+// stay as they were. Nothing can be appended afterwards.
 func (h *History) CorrectInHindsight(later []*casefile.Entry) {
+	for _, ref := range h.Case.Sources() {
+		if relative := h.Relatives[ref.Case]; relative.History != nil {
+			relative.CorrectInHindsight(HindsightAfter(relative.journal.Entries, h.Until))
+		}
+	}
+	if len(later) == 0 {
+		return
+	}
+
 	for _, e := range later {
 		h.noteRecounts(e)
 		h.noteRecomputed(e)
+		h.noteRuling(e)
 
 		// If the run had stopped by Until, a Lifted entry that comes with a recount refutes its overdue record. A run
 		// that was still going on is judged by its new due date below. A Lifted entry without a recount may have another

@@ -191,6 +191,7 @@ func (n *Node) build(below *txn.Cases) {
 		Attachments:     n.Attachments,
 		Machines:        n.Machines,
 		Registers:       n.Registers,
+		Districts:       n.Districts,
 		Health:          n.Health,
 		Clock:           n.Clock,
 		Epochs:          n.Epochs,

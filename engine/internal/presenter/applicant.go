@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -15,7 +16,6 @@ import (
 // WithoutOfficers returns a summary that names no person.
 func WithoutOfficers(doc view.Case) view.Case {
 	doc.Prompts = nil
-	doc.Inherited = nil
 	doc.Doubt = ""
 	doc.Holder = withoutOfficer(doc.Holder)
 	doc.TaskID = "" // it would confirm a guess at the values that officers entered
@@ -71,11 +71,10 @@ func (c *Case) ApplicantEntry(e *casefile.Entry) view.Entry {
 func EntryWithoutOfficers(e casefile.Entry) casefile.Entry {
 	e.Holder.Officer = ""
 	e.Holder.Returned = false
-	e.Gap.Holder.Officer = ""
 	e.HeldBy = ""
 	e.TakenFrom = ""
 	e.Readers = nil
-	return e
+	return history.WithoutOfficerAtFault(e)
 }
 
 // isFromApplicant reports whether what an entry brought came from the applicant, if only over a desk.

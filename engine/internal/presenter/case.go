@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/organisation"
@@ -49,6 +49,8 @@ type Case struct {
 	History *history.History
 	// Replacement says whether the case was voided and another counts from its receipt.
 	Replacement finding.Replacement
+	// Others are the other districts whose units or desks appear in the account, by id, as far as they answer.
+	Others map[string]*District
 
 	// Parts are the descendants that need something from the applicant.
 	Parts []Part
@@ -65,12 +67,13 @@ type Case struct {
 	// found caches the result of Found, once hasFound is set.
 	found    []finding.Finding
 	hasFound bool
+	// account caches the result of Account.
+	account *account.Account
 }
 
 var unknownDue = i18n.T("no due date yet: it falls beyond the calendar")
 
-// Summary describes the state of the case and, while it is open, who holds it, what they owe and by when. Given
-// History, it adds [District.Inherited] for an overdue case.
+// Summary describes the state of the case and, while it is open, who holds it, what they owe and by when.
 func (c *Case) Summary() view.Case {
 	file := c.File
 	cal := c.Calendar()
@@ -181,9 +184,6 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 	}
 
 	doc.Overdue = file.IsOverdue(c.Machine)
-	if doc.Overdue && c.History != nil {
-		doc.Inherited = c.Inherited(c.History)
-	}
 }
 
 // Base returns the base of a command that is prepared from the case as it was read.
@@ -204,44 +204,6 @@ func taskID(f *casefile.Case, task string) string {
 	}
 
 	return fmt.Sprintf("%s_%d_%x", f.ID, f.Visits, h.Sum(nil)[:8])
-}
-
-// Inherited describes where the case of a history became late. It returns nil if the case is not late, or if the
-// delay is not charged to an earlier holder.
-func (d *District) Inherited(h *history.History) *view.Inherited {
-	late := finding.InheritedLateness(h)
-	if late == nil {
-		return nil
-	}
-
-	doc := &view.Inherited{
-		Unit:        late.From.Unit,
-		UnitTitle:   d.UnitTitleAt(late.From.Unit, late.Due),
-		Officer:     orNull(late.From.Officer),
-		OfficerName: d.NameAt(late.From.Officer, late.Due),
-		Due:         late.Due,
-		Received:    late.Received,
-		HolderLate:  late.IsHolderLate,
-	}
-	where := doc.UnitTitle
-	if doc.Officer != nil {
-		where += " (" + d.OfficerAt(*doc.Officer, late.Due) + ")"
-	}
-
-	// "Overdue at" would be false if the time ran out after the handover or at another unit, or for a step alone.
-	how := d.say(", after it became overdue at ")
-	ranOutElsewhere := slices.ContainsFunc(h.Entries, func(e history.Entry) bool {
-		return e.IsOverdue() && e.Deadline.Due.Equal(late.Due) && e.Before.Holder.Unit != late.From.Unit
-	})
-	if late.Received.Before(late.Due) || ranOutElsewhere || !h.Case.IsResultOverdue() {
-		how = d.say(", after a delay at ")
-	}
-
-	doc.Message = d.say("handed over ") + view.FormatTime(late.Received, d.Calendar().Zone()) + how + where
-	if late.IsHolderLate {
-		doc.Message += d.say("; this step is late too")
-	}
-	return doc
 }
 
 // prompt describes a reminder, or a request for an explanation.
@@ -365,7 +327,6 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 		Cycles:    []view.DependencyCycle{},
 		Journal:   []view.Entry{},
 		Lists:     []view.ListRow{},
-		Holders:   []view.HolderTime{},
 	}
 }
 
@@ -390,7 +351,11 @@ func (c *Case) Detail() (view.CaseDetail, error) {
 	doc.Findings = c.Findings(doc.Journal)
 	doc.Item = view.ItemOf(doc.Findings)
 
-	doc.Holders, doc.Time = c.holderTimes()
+	doc.Account = c.ownAccount()
+	for _, span := range c.Account().Spans {
+		doc.Time += span.Time.Microseconds()
+	}
+
 	doc.Settled = timeOrNull(c.History.Settled)
 	doc.Decided = timeOrNull(c.History.Decided())
 	doc.HandedOver = timeOrNull(c.History.HandedOver())
@@ -435,62 +400,6 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 // an earlier receipt that moves the due date of a stopped timer records no expiry.
 func stoppedAfterDue(t *casefile.Timer) bool {
 	return !t.Active && !t.Due.IsZero() && t.Stopped.After(t.Due)
-}
-
-// holderTimes splits the working time of the case among its holders, in the order in which they
-// first held it. The parts add up exactly to total. All are in microseconds.
-func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
-	var ledger casefile.Ledger
-	for i := range c.Entries {
-		ledger.Step(&c.Entries[i])
-	}
-
-	cal := c.Register.Calendar(c.File.Calendar)
-	// The count must reach the last entry even if Now is earlier, as it is for the case of a proof, which has no Now.
-	now := calendar.Later(c.Now, c.File.At)
-	shares := ledger.Shares(cal, now)
-
-	parts = []view.HolderTime{}
-	add := func(holder casefile.Holder, since time.Time) {
-		// A holder may get the case several times. Their first part already has all of their shares.
-		isListed := slices.ContainsFunc(parts, func(p view.HolderTime) bool {
-			return p.Unit == holder.Unit && deref(p.Officer) == holder.Officer
-		})
-		if isListed {
-			return
-		}
-
-		part := view.HolderTime{Unit: holder.Unit, Officer: orNull(holder.Officer)}
-		hasShare := false
-		for _, share := range shares {
-			if share.Unit != holder.Unit || share.Officer != holder.Officer {
-				continue
-			}
-
-			hasShare = true
-			if share.Wait != "" {
-				part.Waited += share.Work.Microseconds()
-			} else {
-				part.Worked += share.Work.Microseconds()
-			}
-		}
-		if !hasShare { // as for somebody who held the case only by a move that was taken back
-			return
-		}
-
-		// Both look-ups see the records strictly before an instant. The tick includes one made at since itself.
-		part.OfficerName = c.NameAt(holder.Officer, since.Add(calendar.Tick))
-		part.UnitTitle = c.UnitTitleAt(holder.Unit, since.Add(calendar.Tick))
-		parts = append(parts, part)
-	}
-
-	for i := range c.Entries {
-		e := &c.Entries[i]
-		// The holder of a gap is charged with time before the entry, such as the time since a receipt on paper.
-		add(e.Gap.Holder, e.Gap.From)
-		add(e.Holder, e.At)
-	}
-	return parts, ledger.Total(cal, now).Microseconds()
 }
 
 // Lacking keeps those dependency cycles of the procedure whose document the journal shows as

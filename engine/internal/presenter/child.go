@@ -43,14 +43,11 @@ func (c *Case) Child(i int) view.Child {
 
 // childNumber returns the number of a child, which has a mark if it was requested after a restore.
 func (c *Case) childNumber(i int) string {
-	isRequest := func(r casefile.ChildRequest) bool { return r.ID == c.File.Children[i].ID }
-	requestedAt := slices.IndexFunc(c.Entries, func(e casefile.Entry) bool {
-		return slices.ContainsFunc(e.ChildRequests, isRequest)
-	})
+	requestedAt := c.requestingEntry(c.File.Children[i].ID)
 
 	mark := ""
 	for _, epoch := range c.Register.Epochs() {
-		if requestedAt >= 0 && epoch.Cause.IsLoss() && epoch.Record <= c.Entries[requestedAt].Register {
+		if requestedAt > 0 && epoch.Cause.IsLoss() && epoch.Record <= c.Entries[requestedAt-1].Register {
 			mark = epoch.ChildMark(c.File.Opened)
 		}
 	}

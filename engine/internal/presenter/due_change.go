@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -181,8 +182,7 @@ func (c *Case) moveCause(e *casefile.Entry, change *casefile.TimerChange) string
 	case casefile.TimerRecount:
 		return c.say("the calendar was corrected after the work had ended")
 	case casefile.TimerBackdate:
-		// The earlier time is charged to nobody if the case is part of a backlog.
-		if e.Gap.Holder.IsZero() {
+		if history.IsBacklogReceipt(e) {
 			return c.say("the case was received earlier, before the district began to use this procedure here")
 		}
 		return c.say("the case was received earlier")

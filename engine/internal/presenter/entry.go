@@ -322,9 +322,12 @@ func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to str
 		}
 	}
 
-	// The event's title would not say what was corrected.
+	// The event's title would not say what was corrected or ruled.
 	if entry.Correction != nil {
 		return c.correctionAction(entry), ""
+	}
+	if entry.Ruling != nil {
+		return c.rulingAction(entry), ""
 	}
 	// The full message names the calendar's version and each moved due date, which is too long for a brief line.
 	if entry.Kind == casefile.Recomputed {

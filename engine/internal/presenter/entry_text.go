@@ -233,6 +233,8 @@ func (c *Case) action(entry *casefile.Entry) string {
 		return event + " → " + cmp.Or(c.OfficerAt(entry.Officer, entry.At), c.holderTitle(entry))
 	case casefile.AnswerAccepted, casefile.AnswerReturned:
 		return event + " (" + view.Citations([]int64{entry.Answer}).In(c.Lang) + ")"
+	case casefile.Ruled:
+		return c.rulingAction(entry)
 	case casefile.Forwarded:
 		return event + " → " + c.holderTitle(entry)
 	case casefile.Suspended:

@@ -159,7 +159,6 @@ func (d *ExternalCase) Settlement() finding.Settlement {
 		At:     result.At.Time(d.Calendar()),
 		IsLate: result.IsLate,
 		Month:  string(view.MonthOf(result.At.Date)),
-		Unit:   d.unitID(result.Unit),
 	}
 }
 

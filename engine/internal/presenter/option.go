@@ -100,6 +100,9 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 	if o.Move != nil {
 		c.classify(&doc, o.Move)
 	}
+	if casefile.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {
+		c.addRulingChoices(&doc)
+	}
 
 	position := func(f *view.FormField) int {
 		return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == f.Name })

@@ -19,7 +19,6 @@ func Proved(proof *view.CaseProof, state *register.State, entries []casefile.Ent
 	doc := view.ProvedCase{Basis: proved.Machine.Legal.Basis, HasTexts: len(proof.Texts) > 0}
 	doc.Case = proved.provedSummary()
 	doc.Journal = proved.Journal()
-	doc.Holders, doc.Time = proved.holderTimes()
 
 	doc.Titles = map[string]string{}
 	for _, value := range proof.Values {

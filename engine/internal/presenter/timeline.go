@@ -10,41 +10,86 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
-// timeline returns the picture of the case, which follows the corrected history.
-func (c *Case) timeline(summary *view.Case) view.Timeline {
-	b := timelineBuilder{c: c, use: finding.TimeUseOf(c.History)}
-
-	b.addVoidedPath()
-	b.addPath()
-	b.addTimeUsed()
-	b.addRequests()
-	b.addLoops()
-	b.addDue(summary)
-	b.addHeading()
-
-	if !c.History.Case.Ended() {
-		b.Now = c.History.Until
-	}
+// timeline draws the account of the case.
+func (c *Case) timeline(summary *view.Case) swimlane.Timeline {
+	b := timelineBuilder{c: c, shown: c.Account(), sharedUnits: sharedUnits(c.Account())}
+	b.addCourse(summary)
+	b.addExcess()
+	b.Heading = c.timelineHeading()
 	return b.Timeline
 }
 
-// timelineBuilder accumulates a timeline.
-type timelineBuilder struct {
-	view.Timeline
-	c    *Case
-	use  finding.TimeUse
-	keys []laneKey // in the order of Lanes
+// TimelineWithoutStaff draws only which units have had the case. It shows no officer, leave or vacancy, and no charges,
+// from which those could be inferred.
+func (c *Case) TimelineWithoutStaff(summary *view.Case) swimlane.Timeline {
+	b := timelineBuilder{c: c, shown: c.Account(), hidesStaff: true}
+	b.addCourse(summary)
+	b.Heading = c.say("Where the case has been")
+	return b.Timeline
 }
 
-// laneKey identifies a lane. An office of another district has no unit, and goes by its title.
+// timelineBuilder accumulates the picture of an account.
+type timelineBuilder struct {
+	swimlane.Timeline
+	c     *Case
+	shown *account.Account
+	keys  []laneKey // in the order of Lanes
+
+	// sharedUnits are those whose officers have lanes of their own.
+	sharedUnits map[account.Party]bool
+	hidesStaff  bool
+}
+
+// laneKey identifies a lane. A request that cannot be read has no party, and goes by its title.
 type laneKey struct {
-	unit, title string
-	isAsked     bool
+	party   account.Party
+	title   string
+	isAsked bool
+}
+
+// sharedUnits returns the units in which one lane would hide something: several officers have held the case, and it
+// either came back to one of them from a colleague, or the unit has an excess.
+func sharedUnits(a *account.Account) map[account.Party]bool {
+	holders := map[account.Party][]string{} // for each unit, its officers in turn
+	for _, span := range a.Spans {
+		if span.Reason == account.Held {
+			unit := span.Party.WithoutOfficer()
+			holders[unit] = slices.Compact(append(holders[unit], span.Party.Officer))
+		}
+	}
+
+	hasExcess := map[account.Party]bool{}
+	for _, row := range a.Rows {
+		for _, charge := range row.Charges {
+			hasExcess[charge.Party.WithoutOfficer()] = true
+		}
+	}
+
+	shared := map[account.Party]bool{}
+	for unit, turns := range holders {
+		officers := slices.Compact(slices.Sorted(slices.Values(turns)))
+		cameBack := len(turns) > len(officers)
+		needsDetail := cameBack || hasExcess[unit]
+		shared[unit] = len(officers) > 1 && needsDetail
+	}
+	return shared
+}
+
+// keyOf returns the lane that has the time and the charges of a party.
+func (b *timelineBuilder) keyOf(party account.Party) laneKey {
+	isAsked := party.Request != ""
+	party.Request = ""
+	if isAsked || !b.sharedUnits[party.WithoutOfficer()] {
+		party = party.WithoutOfficer()
+	}
+	return laneKey{party: party, isAsked: isAsked}
 }
 
 // laneOf returns the index of a lane, which it adds at first use under the title of that time.
@@ -53,9 +98,14 @@ func (b *timelineBuilder) laneOf(key laneKey, at time.Time) int {
 		return lane
 	}
 
-	title := cmp.Or(key.title, b.c.UnitTitleAt(key.unit, at))
+	title := cmp.Or(key.title, b.c.party(key.party, at).Title)
+	lane := swimlane.Lane{Title: title, Short: shortUnitTitle(title), IsAsked: key.isAsked}
+	if key.party.Officer != "" {
+		lane.Short = b.c.OfficerAt(key.party.Officer, at)
+	}
+
 	b.keys = append(b.keys, key)
-	b.Lanes = append(b.Lanes, view.TimelineLane{Title: title, Short: shortUnitTitle(title), IsAsked: key.isAsked})
+	b.Lanes = append(b.Lanes, lane)
 	return len(b.Lanes) - 1
 }
 
@@ -70,263 +120,235 @@ func shortUnitTitle(title string) string {
 	return title
 }
 
-// addVoidedPath adds the segments of the voided cases that this one replaces.
-func (b *timelineBuilder) addVoidedPath() {
-	for _, span := range b.c.History.Case.InheritedStints() {
-		if span.Gap == casefile.Voided {
-			b.addTimeVoided(span.From, span.To)
-			continue
-		}
+// addCourse adds everything but the charges and the heading.
+func (b *timelineBuilder) addCourse(summary *view.Case) {
+	b.addPath()
+	for _, request := range b.shown.Requests {
+		b.addRequest(request)
+	}
+	b.addLoops()
+	b.addDue(summary)
 
-		segment := view.TimelineSegment{From: span.From, To: span.To, Entry: 1, Title: b.c.say("In the voided case")}
-		segment.Lane = b.laneOf(laneKey{unit: span.Holder.Unit}, span.From)
-		if span.IsAsked || span.IsOutside {
-			segment.Kind = view.SegmentWaiting
-		}
-		b.Segments = append(b.Segments, segment)
+	if b.c.History.Settled.IsZero() && len(b.Segments) > 0 {
+		b.Now = b.Segments[len(b.Segments)-1].To
 	}
 }
 
-// addTimeVoided adds the time between a void and the replacement, in the lane of the unit that is charged with it.
-func (b *timelineBuilder) addTimeVoided(from, to time.Time) {
-	for _, step := range b.use.Steps {
-		if !slices.ContainsFunc(step.Starts, from.Equal) {
-			continue
-		}
-		segment := view.TimelineSegment{From: from, To: to, Entry: 1, Title: b.c.say("Voided, and not yet entered again")}
-		segment.Lane = b.laneOf(laneKey{unit: step.Unit}, from)
-		b.Segments = append(b.Segments, segment)
-		return
-	}
-}
-
-// addPath adds the segments: for each entry that leaves the case open, where the case was until the next one.
+// addPath adds a segment for each span. Spans that would look alike, as before and after a claim, share one.
 func (b *timelineBuilder) addPath() {
-	hist := b.c.History
-	var start time.Time
-	for i := range hist.Entries {
-		entry := &hist.Entries[i]
-		after := b.c.caseAfter(i)
-		machine := hist.Machine
-		end := hist.Until
-		if i+1 < len(hist.Entries) {
-			next := &hist.Entries[i+1]
-			machine = next.Machine // the version before next, which is the one after entry
-			end = next.EffectiveAt()
-		}
-
-		// A segment does not begin before the one that precedes it, even if its entry takes effect earlier.
-		start = calendar.Later(start, entry.EffectiveAt())
-		if entry.Kind.ChangesState() || entry.Kind == casefile.Supplied {
-			// These entries change where the case is or what it waits for. If one takes effect before earlier entries,
-			// what was drawn after that instant no longer holds.
-			start = entry.EffectiveAt()
-			b.cutPath(start)
-		}
-		b.addGap(entry)
-		if after.Ended() {
+	var before *account.Span
+	for i := range b.shown.Spans {
+		span := &b.shown.Spans[i]
+		key := b.keyOfSpan(span)
+		if key == (laneKey{}) { // nobody knows where the case was, as in a replaced case that cannot be read
 			continue
 		}
 
-		segment := view.TimelineSegment{From: start, To: calendar.Later(start, end), Entry: entry.Seq}
-		segment.Lane = b.laneOf(laneKey{unit: after.Holder.Unit}, entry.At)
-		segment.Kind, segment.Title = b.status(machine, after)
-		b.addSegment(segment, entry.Route, after.Visits == entry.Before.Visits)
+		segment := b.newSegment(span, key)
+		if segment.Kind == swimlane.SegmentHeld {
+			b.Lanes[segment.Lane].Used += span.Time
+		}
+
+		isSameVisit := before != nil && before.Visit == span.Visit
+		segment.Returned = before != nil && b.isReturn(before, span, segment.Lane)
+		b.Segments = appendSegment(b.Segments, segment, isSameVisit)
+		before = span
 	}
 }
 
-// addSegment appends a segment. Instead, it prolongs the last one if the segment continues it, or replaces the last one
-// if that is a wait in the same lane with the same start.
-func (b *timelineBuilder) addSegment(segment view.TimelineSegment, route history.Route, isSameVisit bool) {
-	if len(b.Segments) == 0 {
-		b.Segments = append(b.Segments, segment)
-		return
+// keyOfSpan returns the lane of a span's party or, if the span is nobody's, that of the holder who waited.
+func (b *timelineBuilder) keyOfSpan(span *account.Span) laneKey {
+	party := span.Party
+	if b.hidesStaff {
+		party = span.Unruled.Party
 	}
 
-	last := &b.Segments[len(b.Segments)-1]
-	isSameLane := last.Lane == segment.Lane
-	switch {
-	case isSameVisit && isSameLane && last.Title == segment.Title && last.To.Equal(segment.From):
-		// An entry such as a note or a claim does not split the segment. A new visit does, even to the same step.
-		last.To = segment.To
-	case last.Kind == view.SegmentWaiting && isSameLane && last.From.Equal(segment.From):
-		// The wait took no time, as when the answers had already come.
-		segment.Returned = last.Returned
-		*last = segment
-	default:
-		// A forward is no return by its route. But lanes are in the order of first use, so one to an earlier lane gives
-		// the case back to a unit that had it before, and is drawn as a return.
-		isForwardedBack := route == history.Forwarded && segment.Lane < last.Lane
-		segment.Returned = route.IsReturn() || isForwardedBack
-		b.Segments = append(b.Segments, segment)
+	// A vacancy is the time of the unit above, so its lane would give it away.
+	isHiddenVacancy := b.hidesStaff && span.IsVacant
+	if party != (account.Party{}) && !isHiddenVacancy {
+		return b.keyOf(party)
 	}
-}
+	if span.Holder.Unit == "" {
+		return laneKey{}
+	}
 
-// cutPath removes the time after an instant.
-func (b *timelineBuilder) cutPath(at time.Time) {
-	b.Segments = slices.DeleteFunc(b.Segments, func(s view.TimelineSegment) bool { return s.From.After(at) })
+	// A wait stays in the lane of the officer who began it.
+	unit := account.Party{Kind: account.UnitParty, District: b.c.History.DistrictAt(span.To), Unit: span.Holder.Unit}
 	if n := len(b.Segments); n > 0 {
-		b.Segments[n-1].To = calendar.Sooner(b.Segments[n-1].To, at)
+		if last := b.keys[b.Segments[n-1].Lane]; last.party.WithoutOfficer() == unit {
+			return last
+		}
 	}
+	return laneKey{party: unit}
 }
 
-// addGap adds the time that an entry accounts for in hindsight, if a unit or another district's desk had the case then.
-func (b *timelineBuilder) addGap(entry *history.Entry) {
-	if entry.HasGapAtOtherDesk() {
-		b.addGapAtOtherDesk(entry)
-		return
+// newSegment describes a span in a lane.
+func (b *timelineBuilder) newSegment(span *account.Span, key laneKey) swimlane.Segment {
+	segment := swimlane.Segment{
+		Lane:  b.laneOf(key, span.To),
+		From:  span.From,
+		To:    span.To,
+		Kind:  segmentKind(span),
+		Title: b.c.stepTitle(span),
+		Entry: span.Entry,
 	}
-	// Either the entry has no gap, or its gap is charged to nobody, as for a backlog, and so has no lane.
-	if entry.Gap.Holder.IsZero() {
-		return
+	if span.Reason == account.Waiting {
+		segment.Title = b.c.waitTitle(span)
 	}
-
-	segment := view.TimelineSegment{From: entry.Gap.From, To: entry.Gap.To, Entry: entry.Seq}
-	segment.Lane = b.laneOf(laneKey{unit: entry.Gap.Holder.Unit}, entry.At)
-
-	// The gap of an earlier receipt goes before the path, and is cut off where that begins.
-	if entry.Kind == casefile.ReceivedEarlier {
-		segment.Title = b.c.say("Received, but not yet entered")
-		if len(b.Segments) > 0 { // a voided case may account for some of that time
-			segment.To = calendar.Sooner(segment.To, b.Segments[0].From)
-		}
-		if segment.To.After(segment.From) {
-			b.Segments = slices.Insert(b.Segments, 0, segment)
-		}
-		return
+	if b.hidesStaff {
+		return segment
 	}
 
-	// Any other gap replaces the end of the path.
-	segment.Title = b.c.say("Until a mistake was put right")
-	if !entry.StatedSupply().IsZero() {
-		segment.Title = b.c.say("Received, but not yet entered")
+	switch span.Reason {
+	case account.Ruled, account.Vacant, account.Leave:
+		segment.Title += " (" + b.c.reasonText(span) + ")"
 	}
-	// A wait has the kind that status gives it outside a gap.
-	switch procedure.WaitsFor(entry.Gap.Wait) {
-	case "":
-		segment.Kind = view.SegmentHeld
+
+	// A step may be over its time without the party of this lane being charged for that.
+	row := rowOf(b.shown, span)
+	isOfLane := func(charge account.Charge) bool { return b.keyOf(charge.Party) == key }
+	if row != nil && row.OverAt.Before(span.To) && slices.ContainsFunc(row.Charges, isOfLane) {
+		segment.OverAt = row.OverAt
+	}
+	return segment
+}
+
+func segmentKind(span *account.Span) swimlane.SegmentKind {
+	if span.Party != (account.Party{}) {
+		return swimlane.SegmentHeld
+	}
+
+	switch procedure.WaitsFor(span.Wait) {
 	case casefile.WaitSuspended, procedure.WaitsForApplicant, procedure.WaitsForDate:
-		segment.Kind = view.SegmentPaused
-	default:
-		segment.Kind = view.SegmentWaiting
+		return swimlane.SegmentPaused
 	}
-	b.cutPath(segment.From)
-	b.Segments = append(b.Segments, segment)
+	return swimlane.SegmentWaiting
 }
 
-// addGapAtOtherDesk adds the time for which documents lay at the desk of another district, in a lane of that desk.
-func (b *timelineBuilder) addGapAtOtherDesk(e *history.Entry) {
-	// The desk has no known title if its district no longer receives for this one.
-	desk := b.c.say("The desk that received the case")
-	if b.c.unitOfReceiver() != "" {
-		desk = b.c.desk().Title
-	}
-	segment := view.TimelineSegment{
-		Lane:  b.laneOf(laneKey{title: desk}, e.At),
-		From:  e.Gap.From,
-		To:    e.Gap.To,
-		Entry: e.Seq,
-		Title: b.c.say("Received, but not yet entered"),
-	}
-
-	// addTimeUsed finds a lane by its unit, and this lane has none, so its time is counted here.
-	lane := &b.Lanes[segment.Lane]
-	used := b.c.History.Calendar.Between(segment.From, segment.To)
-	lane.Used += used
-	// That desk has no allowance of its own, so in a late case all its time counts as excess.
-	if b.use.IsLate {
-		lane.Excess += used
-		segment.OverAt = segment.From
-	}
-
-	b.cutPath(segment.From)
-	b.Segments = append(b.Segments, segment)
-}
-
-// status says what a case was doing.
-func (b *timelineBuilder) status(m *procedure.Machine, f *casefile.Case) (view.SegmentKind, string) {
-	step := m.State(f.State).Title.In(b.c.Lang)
-	step = cmp.Or(step, f.State)
-
-	switch {
-	case f.Suspended():
-		return view.SegmentPaused, b.c.say("of_case::Suspended")
-	case f.Wait == procedure.WaitsForApplicant:
-		return view.SegmentPaused, b.c.say("timeline::Waiting for the applicant")
-	case f.Wait == procedure.WaitsForDate:
-		return view.SegmentPaused, step
-	case f.Wait != "", !history.AgencyOf(m, f).IsZero():
-		return view.SegmentWaiting, step
-	}
-	return view.SegmentHeld, step
-}
-
-// addTimeUsed gives each holder's lane its time, and marks the segments that went over a limit.
-func (b *timelineBuilder) addTimeUsed() {
-	for _, step := range b.use.Steps {
-		lane := b.laneOf(laneKey{unit: step.Unit, isAsked: step.IsAsked}, step.Starts[0])
-		addUse(&b.Lanes[lane], step)
-
-		for i := range b.Segments {
-			segment := &b.Segments[i]
-			isOfStep := slices.ContainsFunc(step.Starts, func(at time.Time) bool {
-				return !at.Before(segment.From) && at.Before(segment.To)
-			})
-			if isOfStep && segment.Lane == lane && step.OverAt.Before(segment.To) {
-				segment.OverAt = step.OverAt
-			}
+// rowOf returns the row of a span, or nil if it is in none.
+func rowOf(a *account.Account, span *account.Span) *account.Row {
+	for _, row := range a.Rows {
+		if slices.Contains(row.Spans, span) {
+			return row
 		}
 	}
+	return nil
 }
 
-// addUse adds a step to a lane. Once time was used without a limit, the lane has no allowance.
-func addUse(lane *view.TimelineLane, step finding.StepUse) {
-	wasUnlimited := lane.Used > lane.Excess && lane.Allowed == 0
-	isStepUnlimited := step.Used > 0 && !step.HasLimit
-
-	lane.Used += step.Used
-	lane.Excess += step.Excess()
-	lane.Allowed += step.Allowed
-	if wasUnlimited || isStepUnlimited {
-		lane.Allowed = 0
+// isReturn reports whether a span began by the case being sent back. before is the span before it, and lane its own.
+func (b *timelineBuilder) isReturn(before, span *account.Span, lane int) bool {
+	if span.Visit == nil || span.Entry <= before.Entry {
+		return false
 	}
+
+	// A forward is no return by its route. But lanes are in the order of first use, so one to an earlier lane gives the
+	// case back to somebody who had it before.
+	isEarlierLane := lane < b.Segments[len(b.Segments)-1].Lane
+	return slices.ContainsFunc(b.c.History.Entries[before.Entry:span.Entry], func(e history.Entry) bool {
+		return e.Route.IsReturn() || (e.Route == history.Forwarded && isEarlierLane)
+	})
 }
 
-// addRequests adds a segment for each child case, in the lane of the office that was asked.
-func (b *timelineBuilder) addRequests() {
-	for _, e := range b.c.History.Entries {
-		for _, request := range e.ChildRequests {
-			key := laneKey{unit: request.Unit, isAsked: true}
-			// The units of other districts are not known here, so a lane without a known unit goes by the child's title.
-			if request.InOtherDistrict || request.Unit == "" {
-				title := cmp.Or(b.c.childTitle(request.Name, request.Procedure), request.Name)
-				key = laneKey{title: title, isAsked: true}
-			}
+// appendSegment appends a segment. If mayContinue is set and the segment continues the last one, it prolongs that.
+func appendSegment(all []swimlane.Segment, segment swimlane.Segment, mayContinue bool) []swimlane.Segment {
+	if len(all) == 0 || !mayContinue {
+		return append(all, segment)
+	}
 
-			use := b.use.Requests[request.ID]
-			segment := view.TimelineSegment{Lane: b.laneOf(key, e.At), From: e.At, Entry: e.Seq, OverAt: use.OverAt}
-			segment.To, segment.Title = b.requestStatus(request.ID)
-			addUse(&b.Lanes[segment.Lane], use)
-			b.Requests = append(b.Requests, segment)
+	last := &all[len(all)-1]
+	if last.Lane != segment.Lane || last.Title != segment.Title || !last.To.Equal(segment.From) {
+		return append(all, segment)
+	}
+
+	last.To = segment.To
+	last.OverAt = calendar.Sooner(last.OverAt, segment.OverAt)
+	return all
+}
+
+// addRequest draws the spans of a request in the lanes of the offices that had it, or else one bar for all its time.
+func (b *timelineBuilder) addRequest(request *account.Request) {
+	var segments []swimlane.Segment
+	if b.c.showsStepsOf(request) && !b.hidesStaff {
+		segments = b.requestSegments(request)
+	}
+
+	if len(segments) == 0 {
+		lane := b.laneOf(laneKey{title: b.c.askedOffice(request), isAsked: true}, request.From)
+		end := calendar.Sooner(calendar.Sooner(request.To, b.c.History.Settled), b.c.History.Until)
+		end = calendar.Later(request.From, end)
+		segments = append(segments, swimlane.Segment{Lane: lane, From: request.From, To: end})
+		b.Lanes[lane].Used += b.c.History.Calendar.Between(request.From, end)
+	}
+
+	status := b.requestStatus(request)
+	entry := b.c.requestingEntry(request.ID)
+	for _, segment := range segments {
+		segment.Title = status
+		segment.Entry = entry
+		b.Requests = append(b.Requests, segment)
+	}
+	slices.SortStableFunc(b.Requests, func(x, y swimlane.Segment) int { return x.From.Compare(y.From) })
+}
+
+// requestSegments returns the periods in which a request was somebody's time.
+func (b *timelineBuilder) requestSegments(request *account.Request) (segments []swimlane.Segment) {
+	for i := range request.Account.Spans {
+		span := &request.Account.Spans[i]
+		if span.Reason == account.Waiting {
+			continue
 		}
+
+		party := span.Party.WithoutOfficer()
+		if request.InOtherDistrict || span.Reason == account.Asked {
+			party = request.AskedUnit()
+		}
+
+		lane := b.laneOf(laneKey{party: party, isAsked: true}, span.To)
+		b.Lanes[lane].Used += span.Time
+		segment := swimlane.Segment{Lane: lane, From: span.From, To: span.To}
+		if overAt := rowOf(request.Account, span).OverAt; overAt.Before(span.To) {
+			segment.OverAt = overAt
+		}
+		segments = appendSegment(segments, segment, true)
 	}
+	return segments
 }
 
-// requestStatus returns until when a request was open, and what became of it.
-func (b *timelineBuilder) requestStatus(id string) (time.Time, string) {
-	h := b.c.History
-	child := h.Case.Child(id)
-	isOpen := child == nil || child.Open()
+// requestStatus says what became of a request.
+func (b *timelineBuilder) requestStatus(request *account.Request) string {
+	file := b.c.History.Case
+	child := file.Child(request.ID)
 
 	switch {
-	case isOpen && h.Case.Ended():
-		return h.FinalEntry().At, b.c.say("timeline::No answer")
-	case isOpen:
-		return h.Until, b.c.say("timeline::No answer yet")
-	case child.IsSilent:
-		return child.EndedAt, b.c.say("timeline::No answer")
+	case child == nil:
+		return b.c.say("In the voided case")
+	case child.Open() && !file.Ended():
+		return b.c.say("timeline::No answer yet")
+	case child.Open() || child.IsSilent:
+		return b.c.say("timeline::No answer")
 	}
-	return child.EndedAt, b.c.say("timeline::Finished")
+	return b.c.say("timeline::Finished")
+}
+
+// requestingEntry returns the sequence number of the entry that made a request, or 0 if a replaced case made it.
+func (c *Case) requestingEntry(id string) int64 {
+	isRequest := func(r casefile.ChildRequest) bool { return r.ID == id }
+	for i := range c.Entries {
+		if slices.ContainsFunc(c.Entries[i].ChildRequests, isRequest) {
+			return c.Entries[i].Seq
+		}
+	}
+	return 0
+}
+
+// addExcess gives each lane its charges. A party may get a lane only here, as a unit does whose officers had the case.
+func (b *timelineBuilder) addExcess() {
+	for _, row := range b.shown.Rows {
+		for _, charge := range row.Charges {
+			lane := b.laneOf(b.keyOf(charge.Party), b.c.History.Until)
+			b.Lanes[lane].Excess += charge.Time
+		}
+	}
 }
 
 // addLoops adds the findings of loops, and joins those that overlap.
@@ -335,14 +357,14 @@ func (b *timelineBuilder) addLoops() {
 		return
 	}
 
-	var loops []view.TimelineLoop
+	var loops []swimlane.Loop
 	for _, f := range b.c.Found() {
 		if finding.IsLoop(f.Indicator) {
-			loop := view.TimelineLoop{First: b.segmentOf(f.Cites[0]), Last: b.segmentOf(f.Seq), Returns: f.Count}
+			loop := swimlane.Loop{First: b.segmentOf(f.Cites[0]), Last: b.segmentOf(f.Seq), Returns: f.Count}
 			loops = append(loops, loop)
 		}
 	}
-	slices.SortStableFunc(loops, func(x, y view.TimelineLoop) int { return cmp.Compare(x.First, y.First) })
+	slices.SortStableFunc(loops, func(x, y swimlane.Loop) int { return cmp.Compare(x.First, y.First) })
 
 	for _, loop := range loops {
 		if last := len(b.Loops) - 1; last >= 0 && loop.First <= b.Loops[last].Last {
@@ -412,71 +434,41 @@ func endedWithoutResult(h *history.History) bool {
 	return h.FinalEntry().IsSilence
 }
 
-// slowestElsewhere returns the title of the lane of another district that went furthest over its time, or "".
-func (b *timelineBuilder) slowestElsewhere() string {
-	var slowest view.TimelineLane
-	for i, lane := range b.Lanes {
-		if b.keys[i].unit == "" && lane.Excess > slowest.Excess {
-			slowest = lane
-		}
-	}
-	return slowest.Title
-}
+// maxHeadingShares is how many parties the heading of a picture names.
+const maxHeadingShares = 3
 
-func (b *timelineBuilder) addHeading() {
-	elsewhere := b.slowestElsewhere()
-	switch {
-	case b.use.Cause != nil:
-		b.addCause(b.use.Cause)
-	case b.use.IsLate && elsewhere != "":
-		b.Heading = b.c.say("Time was lost elsewhere: %s", elsewhere)
-	case b.use.IsLate, b.IsOverdue:
-		b.Heading = b.c.say("The delay is not charged to any unit here")
-	case slices.ContainsFunc(b.Lanes, func(l view.TimelineLane) bool { return l.Excess > 0 }):
-		b.Heading = b.c.say("An office elsewhere took longer than it was allowed")
-	default:
-		b.Heading = b.c.say("No unit has gone over its time")
-	}
-}
-
-// addCause marks the lane of the responsible unit, says how much time it used, and names it in the heading.
-func (b *timelineBuilder) addCause(cause *finding.StepUse) {
-	c := b.c
-	lane := b.laneOf(laneKey{unit: cause.Unit, isAsked: cause.IsAsked}, c.History.Until)
-	b.Lanes[lane].IsResponsible = true
-	unit := b.Lanes[lane].Title
-
-	day := b.Workday(c.History.Calendar)
-	used := view.WorkingSpan(cause.Used, day)
-	allowed := view.WorkingSpan(cause.Allowed, day)
-	b.Cause = &view.TimelineCause{Unit: unit, Detail: c.say("Used %s, allowed %s", used, allowed)}
-	switch {
-	case cause.OverAt.IsZero(): // the unit went over no limit of a step
-		b.Cause.Summary = c.say("%s: held for %s", unit, used)
-		b.Cause.Detail = c.say("It had the case longest before the due date")
-	case cause.Excess() == 0: // the unit has used no working time since its limit ran out
-		b.Cause.Summary = c.say("%s: its time has run out", unit)
-	default:
-		b.Cause.Summary = c.say("%s: %s over", unit, view.WorkingSpan(cause.Excess(), day))
+// timelineHeading names the largest shares of a late case, or else the largest charges.
+func (c *Case) timelineHeading() string {
+	own := accountWriter{Case: c, shown: c.Account()}
+	if shares := own.shares(); len(shares) > 0 {
+		largest := shares[:min(len(shares), maxHeadingShares)]
+		return c.say("The time was lost at: %s", joinMapped(largest, "; ", func(share view.Share) string {
+			return share.Party.Title + " " + share.PercentText()
+		}))
 	}
 
-	// A step can overrun while the case as a whole is in time, and then no time is said to be lost.
-	b.Heading = c.say("A step took too long at %s", b.Cause.Summary)
-	if b.use.IsLate {
-		b.Heading = c.say("The time was lost at %s", b.Cause.Summary)
+	charges := chargesOf(own.shown)
+	if len(charges) == 0 {
+		return c.say("No unit has gone over its time")
 	}
+
+	slices.SortStableFunc(charges, func(x, y account.Charge) int { return cmp.Compare(y.Time, x.Time) })
+	largest := charges[:min(len(charges), maxHeadingShares)]
+	return c.say("A step took too long: %s", joinMapped(largest, "; ", func(charge account.Charge) string {
+		return own.charge(charge).Party.Title + " +" + c.hours(charge.Time)
+	}))
 }
 
 // timeline returns the picture of an external case. Daily lists show who had it on each day, but neither the limits of
 // its steps nor what happened between two lists, so no unit is blamed.
-func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
+func (d *ExternalCase) timeline(due, now time.Time) swimlane.Timeline {
 	cal := d.Calendar()
-	var builder timelineBuilder
-	builder.Heading = d.say("Who had the case, according to the daily lists")
-	builder.Due = due
+	picture := swimlane.Timeline{IsInDays: true}
+	picture.Heading = d.say("Who had the case, according to the daily lists")
+	picture.Due = due
 	if d.Last().Condition.IsOpen() {
-		builder.Now = now
-		builder.IsOverdue = !due.IsZero() && due.Before(now)
+		picture.Now = now
+		picture.IsOverdue = !due.IsZero() && due.Before(now)
 	}
 
 	for _, seen := range d.Seen {
@@ -484,26 +476,26 @@ func (d *ExternalCase) timeline(due, now time.Time) view.Timeline {
 			continue
 		}
 
-		lane := indexOrLen(builder.Lanes, func(l view.TimelineLane) bool { return l.Title == seen.Unit })
-		if lane == len(builder.Lanes) {
-			builder.Lanes = append(builder.Lanes, view.TimelineLane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
+		lane := indexOrLen(picture.Lanes, func(l swimlane.Lane) bool { return l.Title == seen.Unit })
+		if lane == len(picture.Lanes) {
+			picture.Lanes = append(picture.Lanes, swimlane.Lane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
 		}
 
 		// A list stands for its whole day, but today's segment stops at now, and none may end before it begins.
 		from := cal.Midnight(seen.Day)
 		to := calendar.Later(from, calendar.Sooner(cal.Midnight(seen.Day+1), now))
-		if last := len(builder.Segments) - 1; last >= 0 && cal.Between(builder.Segments[last].To, from) == 0 {
-			builder.Segments[last].To = from // no working time lies between the two lists, as over a weekend
+		if last := len(picture.Segments) - 1; last >= 0 && cal.Between(picture.Segments[last].To, from) == 0 {
+			picture.Segments[last].To = from // no working time lies between the two lists, as over a weekend
 		}
 
-		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Kind: view.SegmentListed, Title: seen.Status}
+		segment := swimlane.Segment{Lane: lane, From: from, To: to, Kind: swimlane.SegmentListed, Title: seen.Status}
 		// The time of a wait or a suspension is not the unit's, so it is drawn but not counted as used.
 		if seen.Condition.IsWaiting() || seen.Condition == externallist.Suspended {
-			segment.Kind = view.SegmentPaused
+			segment.Kind = swimlane.SegmentPaused
 		} else {
-			builder.Lanes[lane].Used += cal.Between(from, to)
+			picture.Lanes[lane].Used += cal.Between(from, to)
 		}
-		builder.addSegment(segment, history.Designed, true)
+		picture.Segments = appendSegment(picture.Segments, segment, true)
 	}
-	return builder.Timeline
+	return picture
 }

@@ -4,24 +4,20 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/swimlane"
 )
 
-func TestAGapIsDrawnAsTheWaitThatItWas(t *testing.T) {
-	for wait, want := range map[procedure.WaitsFor]view.SegmentKind{
-		"":                          view.SegmentHeld,
-		casefile.WaitSuspended:      view.SegmentPaused,
-		procedure.WaitsForApplicant: view.SegmentPaused,
-		procedure.WaitsForDate:      view.SegmentPaused,
-		procedure.WaitsForChild:     view.SegmentWaiting,
-		casefile.WaitParent:         view.SegmentWaiting,
+func TestAWaitIsDrawnByWhatTheCaseWaitedFor(t *testing.T) {
+	for wait, want := range map[procedure.WaitsFor]swimlane.SegmentKind{
+		casefile.WaitSuspended:      swimlane.SegmentPaused,
+		procedure.WaitsForApplicant: swimlane.SegmentPaused,
+		procedure.WaitsForDate:      swimlane.SegmentPaused,
+		procedure.WaitsForChild:     swimlane.SegmentWaiting,
+		casefile.WaitParent:         swimlane.SegmentWaiting,
 	} {
-		gap := casefile.Gap{Holder: casefile.Holder{Unit: "desk"}, Wait: string(wait)}
-		b := &timelineBuilder{c: &Case{District: &District{}}, keys: []laneKey{{unit: "desk"}}}
-		b.addGap(&history.Entry{Entry: &casefile.Entry{Kind: casefile.Reopened, Gap: gap}})
-		if got := b.Segments[0].Kind; got != want {
+		if got := segmentKind(&account.Span{Wait: string(wait)}); got != want {
 			t.Errorf("a wait for %q has the kind %d, want %d", wait, got, want)
 		}
 	}

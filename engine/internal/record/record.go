@@ -61,6 +61,7 @@ func Summary(machine *procedure.Machine, file *casefile.Case) (store.Summary, er
 		Officer:   file.Holder.Officer,
 		Opened:    file.Opened,
 		Changed:   file.At,
+		Received:  file.CountsFrom(),
 		Due:       casefile.StatusOf(machine, file).Due,
 	}
 	if !file.Ended() { // Late finds the cases in which work is overdue, and none is owed in an ended one

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -16,7 +17,7 @@ import (
 // LowestSummaryEdition is the lowest edition that this program writes; no query trusts a summary below it. Its high
 // bits are the version of [FullSummary] and of the detectors. A program with a newer one rebuilds all summaries, while
 // work goes on.
-const LowestSummaryEdition = 9 << 40
+const LowestSummaryEdition = 10 << 40
 
 // ProvisionalEdition is the edition of the summary of a case whose journal is damaged. It is below
 // [LowestSummaryEdition], so every list reads the case and reports it, and every renewal tries its journal again. It is
@@ -59,9 +60,36 @@ func FullSummary(
 	if result := counted.Result; !result.At.IsZero() {
 		summary.Settled = result.At
 		summary.SettledLate = result.IsLate
-		summary.Month = result.Month + " " + result.Unit // [store.Group.Settlement] splits them again
+		summary.Month = result.Month
 	}
+
+	SetFigures(&summary, h)
 	return summary, err
+}
+
+// SetFigures sets Figures, CountsIn and CountedAt in an otherwise complete summary, as of the end of a history.
+func SetFigures(summary *store.Summary, h *history.History) {
+	summary.Figures = ""
+	summary.CountsIn = ""
+	summary.CountedAt = time.Time{}
+	if !summary.Group().IsShared() {
+		return
+	}
+
+	a := account.Of(h)
+	day := a.CountsOn()
+	if day == 0 {
+		return
+	}
+
+	summary.Figures = figuresOf(a)
+	if summary.Figures == "" { // such as a request whose whole time was a wait
+		return
+	}
+	summary.CountsIn = day.String()[:len("2006-01")]
+	if isOpen := summary.Outcome == ""; isOpen {
+		summary.CountedAt = h.Until
+	}
 }
 
 // indicatorIDs returns the distinct indicators of findings, sorted and separated by spaces.

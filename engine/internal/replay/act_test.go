@@ -474,6 +474,30 @@ var acts = []attack{
 		o.do(march(20, 9), "voided again", "an", "grant")
 		o.lists("correction by binh: corrected", "refiling by binh: voided again", "correction by binh: double again")
 	}},
+	{"a correction gives time, and the case is then migrated", func(s *scene) {
+		o := newOffice(s)
+		migrate := func(at time.Time, to int, limits string) {
+			o.adopt(at, "licence", to, "10 working days}, 5 working days]", limits)
+			o.now = at.Add(time.Hour)
+			_, err := o.engine.Operator().Migrate(o.Context(), engine.Migration{Procedure: "licence", From: to - 1, To: to, Reason: "amended", Apply: true})
+			must(o, err)
+		}
+		for _, name := range []string{"prompt", "corrected", "both", "saved", "saved twice"} {
+			o.open(march(9, 9), name) // due on the 16th, and on the 23rd once it is large
+			o.correct(march(9, 9), name, engine.Correct, "large", "true")
+		}
+		migrate(march(10, 8), 2, "12 working days}, 5 working days]") // a large case is due on the 25th
+		o.do(march(16, 9), "prompt", "an", "grant")
+		o.do(march(20, 9), "corrected", "an", "grant")
+		o.do(march(24, 9), "both", "an", "grant")
+
+		// These limits would have come too late for a small case, which was overdue by then.
+		migrate(march(24, 10), 3, "20 working days}, 20 working days]")
+		o.do(march(25, 9), "saved", "an", "grant")
+		o.do(march(27, 9), "saved twice", "an", "grant")
+		o.lists("correction by binh: both, corrected, saved, saved twice",
+			"migration by command line: both, saved", "migration by command line: saved twice")
+	}},
 	{"a false receipt chooses the version", func(s *scene) {
 		o := newOffice(s)
 		o.adopt(march(6, 10), "slow", 1, fifteenDays...)

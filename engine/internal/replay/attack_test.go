@@ -71,7 +71,7 @@ func (d *database) exec(t testing.TB, statement string, args ...any) int64 {
 }
 
 // historyTables are the tables in which a cheat must leave nothing that disagrees.
-var historyTables = []string{"district", "register", "cases", "numbers", "journal", "private", "summary", "tally", "reader", "item"}
+var historyTables = []string{"district", "register", "cases", "numbers", "journal", "private", "summary", "tally", "total", "revision", "reader", "item"}
 
 func (d *database) empty(t testing.TB) {
 	for _, table := range slices.Backward(historyTables) {
@@ -167,7 +167,9 @@ func (s *scene) auditEveryWay(seals seal.Archive) (v view.Audit) {
 	s.Helper()
 	replay.WithWorkers(1, 64, func() { v = auditOf(s, s.store, seals) })
 	replay.WithWorkers(8, 1, func() {
-		if parallel := auditOf(s, s.store, seals); !reflect.DeepEqual(parallel, v) {
+		parallel := auditOf(s, s.store, seals)
+		parallel.AsOf, parallel.Dated = v.AsOf, v.Dated // the store's clock has run on
+		if !reflect.DeepEqual(parallel, v) {
 			s.Errorf("one worker gives %+v, and eight give %+v", v, parallel)
 		}
 		if v.OK {
@@ -327,7 +329,7 @@ var attacks = []attack{
 	}},
 	{"the overdue list is emptied", func(s *scene) {
 		s.wantOverdue(1)
-		for _, table := range []string{"summary", "tally", "reader"} { // summaries may be thrown away and made again
+		for _, table := range []string{"summary", "tally", "total", "reader"} { // summaries may be thrown away and made again
 			s.db.exec(s, "delete from @"+table)
 		}
 		s.hasNoFindings()
@@ -363,7 +365,7 @@ func TestEachAttackIsCaughtAndItsHonestCounterpartPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)
-			played := slices.Concat(attacks, frauds, acts, staffActs)
+			played := slices.Concat(attacks, frauds, acts, rulingActs, staffActs)
 			if name == "PostgreSQL" && os.Getenv("MOTCUA_REWRITES") == "" {
 				played = slices.Concat(attacks[:1], frauds[:1], acts[:1])
 			}

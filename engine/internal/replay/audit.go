@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -46,6 +47,8 @@ type Source interface {
 	CountSummaries(district string) (int64, error)
 	// ReplacementOf reports whether another case counts from the receipt of a voided one.
 	ReplacementOf(state *register.State, c *casefile.Case) (finding.Replacement, error)
+	// Link gives a history those of its requests and of the case that it replaces, as far as the store has them.
+	Link(h *history.History) error
 	// Names returns the items with the names of a district's officers.
 	Names(district string) ([]store.Item, error)
 	// Plans returns the items with a district's scheduled changes.
@@ -79,6 +82,8 @@ type Source interface {
 	AttachmentDigest(to casefile.Commitment) (digest []byte, err error)
 	// HasAttachments reports whether the auditor has the place where attachments are kept.
 	HasAttachments() bool
+	// CheckStorage is [store.Checker.CheckStorage].
+	CheckStorage() error
 	// CheckDistrict is [store.Checker.CheckDistrict].
 	CheckDistrict(district string) error
 	// Check returns a *store.CorruptError for damage that no other method would encounter.
@@ -108,12 +113,14 @@ type StoredCase struct {
 // Audit verifies a store by recomputing it from the bytes of its journals and registers. It
 // checks:
 //
+//   - the store's own tables and indexes;
 //   - the hash chains, and every column that repeats part of the hashed bytes;
 //   - the definitions of procedures, including that every version in force has one, and every case its texts;
 //   - every decision: the same command or sweep at the same instant, under the same register,
 //     must give the same bytes;
 //   - each case row against the fold of its entries, including its next wake-up;
-//   - each summary against the one that a node would write, the counts of the summaries, and the sweep bounds;
+//   - each summary against the one that a node would write, its figures as of their instant, the counts and totals
+//     of the summaries, and the sweep bounds;
 //   - officers' names against the commitments in the register, and lists and scheduled changes against their digests;
 //   - the private values and attachments against their commitments;
 //   - that nothing is dated in the future, that commands are in the order of time, and that the
@@ -123,10 +130,11 @@ type StoredCase struct {
 //
 // That cannot detect a history that was rewritten with fresh hashes. If seals is not nil, Audit
 // also checks that each log and register begins with what each seal covers, and that no later
-// command or record is dated before the seal was received.
+// command or record is dated before the seal was received. It counts the cases as of the store's time or the receipt of
+// the newest seal, whichever is later.
 //
-// The verdict also lists the acts without which a case would be late, those that bypass a consulted office or leave
-// nobody responsible for a delay, and those that remove evidence.
+// The verdict also lists the acts without which a case would be late, those that bypass a consulted office or move
+// the blame for a delay, and those that remove evidence.
 //
 // Cases are audited in parallel, but the verdict is the same as if they were taken in the order of their ids.
 // Its memory grows with the registers, the seals, the erasures, the listed cases and the external cases, but not with
@@ -182,8 +190,11 @@ type audit struct {
 	textsHashes map[[2]string]bool            // that are stored, by rules hash and texts hash
 	versions    map[version]string            // their rules hashes
 
+	// now is the time as of which the cases are counted; see catchUpWithSeals.
+	now time.Time
+
 	// What the store says of itself.
-	now                 time.Time
+	dated               time.Time
 	isVirtual           bool // the clock on which the store's entries were made
 	isCopy, isAuditCopy bool
 
@@ -222,6 +233,9 @@ func newAudit(source Source, district store.District) *audit {
 // finish completes the verdict. A discrepancy in err becomes part of it; other errors are returned.
 func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 	a.verdict.OK = err == nil
+	a.verdict.AsOf = a.now.UTC()
+	a.verdict.Dated = a.dated
+	a.verdict.Zone = a.zone
 	a.verdict.Fingerprint = hex.EncodeToString(fingerprint)
 	if a.verdict.OK && a.cover.Count > 0 {
 		a.verdict.Seals = &a.cover
@@ -241,12 +255,15 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 
 // run audits the whole store, up to the first discrepancy.
 func (a *audit) run() error {
-	if err := inOrder(a.readClock, a.auditDefinitions); err != nil {
+	if err := inOrder(a.readClock, a.auditStorage, a.auditDefinitions); err != nil {
 		return err
 	}
 	districts, err := a.Districts()
 	if err != nil {
 		return a.attribute(err, "", 0)
+	}
+	if err := a.catchUpWithSeals(districts); err != nil {
+		return err
 	}
 
 	for _, district := range districts {
@@ -293,6 +310,7 @@ func (a *audit) auditDistrict(district store.District) error {
 	a.noteLosses()
 	a.reportMissing()
 	a.reportRegister()
+	a.reportTitles()
 	a.reportCases()
 	return nil
 }
@@ -305,6 +323,16 @@ const caseSteps, logSteps = 4, 1
 func (a *audit) advance(steps int64) {
 	a.done += steps
 	a.Progress(min(a.done, a.total), a.total)
+}
+
+// auditStorage has the store check its tables and indexes. Lists and reports are read through indexes that the audit
+// itself does not use. It comes before the districts, in which a forged index could pass for some other discrepancy.
+func (a *audit) auditStorage() error {
+	err := a.attribute(a.CheckStorage(), "", 0)
+	if damage, ok := errors.AsType[*view.Discrepancy](err); ok {
+		return failed(view.CheckStorage, damage)
+	}
+	return err
 }
 
 // auditStore runs the store's own check, which finds rows that belong nowhere.
@@ -342,6 +370,7 @@ func (a *audit) readClock() error {
 	if err != nil {
 		return a.attribute(err, "", 0)
 	}
+	a.dated = now
 	a.now = now
 	a.isVirtual = isVirtual
 

@@ -69,7 +69,9 @@ func (ca *caseAudit) findActs() error {
 	if err != nil {
 		return err
 	}
-	ca.acts = slices.Concat(ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), bypassing, ca.vacancyActs())
+	ca.acts = slices.Concat(
+		ca.rulingActs(), ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), bypassing, ca.leaveActs(),
+	)
 
 	// These may have given the case more time. decisiveActs chooses among them by a recount, except that it always
 	// lists one that has no undo.
@@ -385,9 +387,9 @@ func (ca *caseAudit) correctionActs() []act {
 func (ca *caseAudit) withoutCorrection(entry *casefile.Entry) func(*casefile.Premises) {
 	return func(premises *casefile.Premises) {
 		premises.Without = append(premises.Without, entry.Seq)
-		if premises.Machine == nil && len(ca.former) == 0 {
-			premises.Machine = ca.m // so that the old values also choose the limits that started later
-		}
+
+		// The old values also choose the limits that started later, and those that a migration gave.
+		premises.Versions = append(slices.Clip(ca.former), ca.m)
 	}
 }
 

@@ -51,10 +51,12 @@ type districtScope struct {
 	// From the summaries.
 	summarised     Summarised
 	figures        view.AuditFigures
-	listed         int64     // cases that have a summary
-	uncounted      tally     // cases whose lateness has long been missing from the summaries
-	uncountedSince time.Time // the earliest entry of those cases that the summaries lack
-	countedUntil   time.Time // the latest entry of any case that the summaries have
+	listed         int64        // cases that have a summary
+	uncounted      tally        // cases whose lateness has long been missing from the summaries
+	uncountedSince time.Time    // the earliest entry of those cases that the summaries lack
+	countedUntil   time.Time    // the latest entry of any case that the summaries have
+	totals         store.Totals // of the rebuilt summaries
+	unrecounted    tally        // cases whose figures rest on a journal that is not as it was when they were counted
 
 	// For the findings.
 	actLines     map[actKey]*actLine
@@ -70,6 +72,7 @@ func newDistrictScope(district store.District) districtScope {
 		numbers:  map[[16]byte]store.Number{},
 		openings: map[string]int64{},
 		figures:  view.AuditFigures{District: district.Name},
+		totals:   store.Totals{},
 		actLines: map[actKey]*actLine{},
 		services: map[string]*tally{},
 	}

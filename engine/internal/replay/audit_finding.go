@@ -135,6 +135,12 @@ func (a *audit) reportCases() {
 		a.reportTally(view.CheckSummary, cases, message)
 	}
 
+	if cases := &a.unrecounted; cases.count > 0 {
+		message := i18n.T("accounts that could not be recomputed, because the journal of a request or of a replaced case is not in this database, or has changed in another district: %d%s",
+			cases.count, cases.list(maxCases))
+		a.reportTally(view.CheckSummary, cases, message)
+	}
+
 	if entries := &a.commandLine; entries.count > 0 {
 		message := i18n.T("entries made from the command line, where anybody can act under any officer's name: %d%s",
 			entries.count, entries.list(maxCases))

@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -51,19 +50,10 @@ func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 	return nil
 }
 
-// storedMachine returns the procedure with a rules hash, or store.ErrNotFound.
-func (a *audit) storedMachine(rulesHash string) (*procedure.Machine, error) {
-	m := a.machines[rulesHash]
-	if m == nil {
-		return nil, store.ErrNotFound
-	}
-	return m, nil
-}
-
 // readPredecessor reads the journal of an earlier case, up to the entry seq. The case may be in this district, or in
 // one that this district continues after a merger.
 func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.PredecessorBuilder, error) {
-	past := &casefile.PredecessorBuilder{Machine: ca.storedMachine}
+	past := &casefile.PredecessorBuilder{}
 	lineage := append([]string{ca.row.District}, ca.state.Timeline.Latest().Continues()...)
 	for _, district := range lineage {
 		if err := ca.feedPredecessor(past, district, id, seq); err != nil {

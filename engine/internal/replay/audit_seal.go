@@ -27,6 +27,28 @@ type heldSeal struct {
 	logMatches bool
 }
 
+// catchUpWithSeals advances a.now to the receipt of the newest seal of some districts, if that is later. A district in
+// which nothing has happened since an old copy was made has the same seal as that copy. It could otherwise hand in the
+// old copy, in which its cases were not overdue yet.
+func (a *audit) catchUpWithSeals(districts []store.District) error {
+	if a.archive == nil {
+		return nil
+	}
+
+	for _, district := range districts {
+		all, err := a.archive.Seals(district.Name)
+		if err != nil {
+			return err
+		}
+		for _, kept := range all {
+			a.verdict.Sealed = calendar.Later(a.verdict.Sealed, kept.Received)
+		}
+	}
+
+	a.now = calendar.Later(a.now, a.verdict.Sealed)
+	return nil
+}
+
 // readSeals reads the district's seals from the witness's archive, if there is one.
 func (a *audit) readSeals() error {
 	if a.archive == nil {
@@ -228,7 +250,7 @@ func (a *audit) auditTree(tree *sealedTree) error {
 		d.Message = i18n.T("%v; or these are the seals of another database, since their key differs", d.Message)
 	}
 	// A copy lacks what was sealed after it was made. On a virtual clock, its date cannot rule that out.
-	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.now.Before(firstBad.Received))
+	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.dated.Before(firstBad.Received))
 	if hasShrunk && mayBeOlderCopy {
 		d.Message = i18n.T("%v, unless this copy was made before then; in that case leave out the seals that are newer", d.Message)
 	}

@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -53,21 +54,37 @@ func (ca *caseAudit) rebuildSummary() error {
 		ca.replacement = replacement
 	}
 
-	summary, err := ca.summaryAt(ca.c.Seq, ca.now, ca.replacement)
+	folded, past, err := ca.historyAt(ca.c.Seq, ca.now, blindSpot{})
 	if err != nil {
 		return err
 	}
-	ca.summary = summary
-	return nil
+	ca.history = past
+	ca.summary, err = ca.summaryOf(folded, past, ca.replacement, nil)
+	return err
 }
 
-// summaryAt returns the summary that a node would write at an instant for the first seq entries. For all entries and
-// the present instant, it also sets ca.history.
-func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Replacement) (store.Summary, error) {
-	fail := func(err error) (store.Summary, error) {
-		return store.Summary{}, ca.discrepancy(seq, journal.Unreadable(err))
+// summaryOf returns the summary that a node would write for a result of historyAt, without the findings of some
+// indicators.
+func (ca *caseAudit) summaryOf(
+	folded *casefile.Case, past *history.History, replacement finding.Replacement, without []string,
+) (store.Summary, error) {
+	// The replacement is that of the case as it is now, which may have been voided only after the first seq entries.
+	if !folded.Voided {
+		replacement = finding.NotReplaced
 	}
 
+	isLeftOut := func(f finding.Finding) bool { return slices.Contains(without, f.Indicator) }
+	findings := slices.DeleteFunc(finding.Find(ca.state, past, false), isLeftOut)
+	summary, err := record.FullSummary(ca.state, past.Machine, folded, past, findings, replacement)
+	if err != nil {
+		return store.Summary{}, ca.discrepancy(folded.Seq, journal.Unreadable(err))
+	}
+	return summary, nil
+}
+
+// historyAt returns the case after its first seq entries, and their history up to an instant, with its relatives
+// outside a blind spot.
+func (ca *caseAudit) historyAt(seq int64, at time.Time, blind blindSpot) (*casefile.Case, *history.History, error) {
 	folded := ca.c
 	machine := ca.m
 	former := ca.former
@@ -76,7 +93,7 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Repl
 		folded = &casefile.Case{ID: ca.c.ID, District: ca.c.District}
 		for i := range seq {
 			if err := casefile.Apply(folded, &ca.entries[i]); err != nil {
-				return fail(err)
+				return nil, nil, ca.discrepancy(seq, journal.Unreadable(err))
 			}
 		}
 		machine = ca.machines[folded.RulesHash]
@@ -85,22 +102,15 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Repl
 
 	past, err := history.Of(ca.state, machine, ca.entries[:seq], calendar.Later(at, folded.At), former...)
 	if err != nil {
-		return fail(err)
+		return nil, nil, ca.discrepancy(seq, journal.Unreadable(err))
 	}
-	if seq == ca.c.Seq && at.Equal(ca.now) {
-		ca.history = past
+	if err := ca.Link(past); err != nil {
+		return nil, nil, ca.attribute(err, ca.id, seq)
 	}
-
-	// The replacement is that of the case as it is now, which may have been voided only after the first seq entries.
-	if !folded.Voided {
-		replacement = finding.NotReplaced
+	if err := blind.hide(past); err != nil {
+		return nil, nil, ca.discrepancy(seq, journal.Unreadable(err))
 	}
-	findings := finding.Find(ca.state, past, false)
-	summary, err := record.FullSummary(ca.state, machine, folded, past, findings, replacement)
-	if err != nil {
-		return fail(err)
-	}
-	return summary, nil
+	return folded, past, nil
 }
 
 // auditSummary compares the case's stored summary with the rebuilt one.
@@ -160,34 +170,28 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	if got.Edition > record.SummaryEdition(ca.state) {
 		got.RefreshAt = time.Time{}
 	}
-	// A summary that is due for renewal had to be right only until its RefreshAt.
-	hasRefresh := !got.RefreshAt.IsZero()
-	validUntil := now
-	if hasRefresh && !got.RefreshAt.After(now) {
-		validUntil = got.RefreshAt.Add(-calendar.Tick)
+
+	why, err := ca.earlierDifference(got, now, leeway{})
+	if err != nil {
+		return err
+	}
+	if why.IsZero() {
+		return nil
 	}
 
-	// The case that replaces a voided one may have been opened, dropped or reopened since the summary was written.
-	// That excuses a difference only if the summary is due for renewal within maxSummaryLag. If the case has no
-	// replacement now, nothing else is tried, or a forged summary could claim that another case counts in its place.
-	replacements := []finding.Replacement{ca.replacement}
-	isRenewedSoon := hasRefresh && got.RefreshAt.Sub(now) <= maxSummaryLag
-	if ca.replacement != finding.NotReplaced && isRenewedSoon {
-		replacements = append(replacements, finding.NotReplaced, finding.ReplacementDropped, finding.ReplacementCounts)
+	// The findings and figures also rest on the journals of the case's relatives.
+	leeways, err := ca.leeways(&got, now)
+	if err != nil {
+		return err
 	}
-
-	var firstDifference i18n.Text
-	for _, at := range ca.summaryInstants(got.Seq, validUntil) {
-		for _, replacement := range replacements {
-			want, err := ca.summaryAt(got.Seq, at, replacement)
-			if err != nil {
-				return err
-			}
-			differs := difference(got, want)
-			if differs.IsZero() {
-				return nil
-			}
-			firstDifference = cmp.Or(firstDifference, differs)
+	for _, allowed := range leeways {
+		remaining, err := ca.earlierDifference(got, now, allowed)
+		if err != nil {
+			return err
+		}
+		if remaining.IsZero() {
+			ca.isUnrecounted = allowed.isForeign
+			return nil
 		}
 	}
 
@@ -199,19 +203,64 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	if hasGrown {
 		return nil
 	}
-	return ca.wrongSummary(firstDifference)
+	return ca.wrongSummary(why)
 }
 
-// summaryInstants returns the instants as of which a summary of the first seq entries may be right: validUntil, and the
-// last instant without each register record that the summary need not reflect yet.
-func (ca *caseAudit) summaryInstants(seq int64, validUntil time.Time) []time.Time {
-	instants := []time.Time{validUntil}
+// earlierDifference compares a stored summary with each that a node may have written for it. It returns the zero text
+// if one agrees with it, and otherwise the first difference.
+func (ca *caseAudit) earlierDifference(got store.Summary, now time.Time, allowed leeway) (first i18n.Text, err error) {
+	// The case that replaces a voided one may have been opened, dropped or reopened since the summary was written.
+	// That excuses a difference only if the summary is due for renewal within maxSummaryLag. If the case has no
+	// replacement now, nothing else is tried, or a forged summary could claim that another case counts in its place.
+	replacements := []finding.Replacement{ca.replacement}
+	if ca.replacement != finding.NotReplaced && isRenewedSoon(&got, now) {
+		replacements = append(replacements, finding.NotReplaced, finding.ReplacementDropped, finding.ReplacementCounts)
+	}
+
+	for _, at := range ca.summaryInstants(got.Seq, validUntil(&got, now)) {
+		folded, past, err := ca.historyAt(got.Seq, at, allowed.blind)
+		if err != nil {
+			return i18n.Text{}, err
+		}
+
+		for _, replacement := range replacements {
+			want, err := ca.summaryOf(folded, past, replacement, allowed.indicators)
+			if err != nil {
+				return i18n.Text{}, err
+			}
+			differs := differenceBesideFigures(allowed.withoutFindings(got, &want), want)
+			if differs.IsZero() {
+				return ca.figuresDifference(got, now, allowed)
+			}
+			first = cmp.Or(first, differs)
+		}
+	}
+	return first, nil
+}
+
+// isRenewedSoon reports whether a summary is due for renewal within maxSummaryLag.
+func isRenewedSoon(summary *store.Summary, now time.Time) bool {
+	return !summary.RefreshAt.IsZero() && summary.RefreshAt.Sub(now) <= maxSummaryLag
+}
+
+// validUntil returns the instant until which a summary had to be right: now, unless it is due for renewal.
+func validUntil(summary *store.Summary, now time.Time) time.Time {
+	if summary.RefreshAt.IsZero() || summary.RefreshAt.After(now) {
+		return now
+	}
+	return summary.RefreshAt.Add(-calendar.Tick)
+}
+
+// summaryInstants returns the instants as of which a summary of the first seq entries may be right: until, and the last
+// instant before it without each register record that the summary need not reflect yet.
+func (ca *caseAudit) summaryInstants(seq int64, until time.Time) []time.Time {
+	instants := []time.Time{until}
 	lastEntry := &ca.entries[seq-1]
 	lacksEntries := seq < ca.c.Seq
 
 	for _, rec := range ca.records {
 		isPending := rec.Position > ca.summarised.Register || lacksEntries
-		if isPending && rec.At.Before(validUntil) && !rec.At.Before(lastEntry.At) {
+		if isPending && rec.At.Before(until) && !rec.At.Before(lastEntry.At) {
 			instants = append(instants, rec.At)
 		}
 	}
@@ -238,6 +287,14 @@ func difference(got, want store.Summary) i18n.Text {
 	return i18n.Text{}
 }
 
+// differenceBesideFigures is difference without the figures, which are as of an instant of their own.
+func differenceBesideFigures(got, want store.Summary) i18n.Text {
+	want.Figures = got.Figures
+	want.CountsIn = got.CountsIn
+	want.CountedAt = got.CountedAt
+	return difference(got, want)
+}
+
 // isSameField compares two addressable values of one type. Times are equal if they are the same instant, in any zone.
 func isSameField(a, b reflect.Value) bool {
 	if at, isTime := a.Addr().Interface().(*time.Time); isTime {
@@ -254,6 +311,9 @@ var summaryColumns = map[string]string{
 	"Settled":          "settled_at",
 	"SettledLate":      "late",
 	"AwaitsAnswerFrom": "asked",
+	"Received":         "received_at",
+	"CountsIn":         "counts_in",
+	"CountedAt":        "counted_at",
 }
 
 // wrongSummary is the failure for a stored summary that the case's journal does not give.
@@ -290,6 +350,8 @@ func (ca *caseAudit) noteFigures() {
 	countIf(&figures.InLoop, isOpen && slices.ContainsFunc(strings.Fields(summary.Found), finding.IsLoop))
 	countIf(&figures.Settled, isSettled)
 	countIf(&figures.OnTime, isSettled && !summary.SettledLate)
+
+	ca.noteTotals()
 
 	stored := &ca.stored.Summary
 	ca.countedUntil = calendar.Later(ca.countedUntil, stored.Changed)
@@ -340,6 +402,7 @@ func (a *audit) auditTotals() error {
 	if err != nil {
 		return err
 	}
+	a.figures.Months = monthlyTables(a.totals)
 	a.verdict.Figures = append(a.verdict.Figures, a.figures)
 
 	// In a live store, the cursor and the count also reflect what has been written since the audit began.
@@ -362,4 +425,19 @@ func (a *audit) auditTotals() error {
 		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(why)))
 	}
 	return nil
+}
+
+// monthlyTables returns the table of units of each month that has totals of a unit.
+func monthlyTables(totals store.Totals) []view.AuditMonth {
+	byMonth := record.UnitsByMonth(totals)
+
+	tables := []view.AuditMonth{}
+	for _, month := range slices.Sorted(maps.Keys(byMonth)) {
+		table := view.AuditMonth{Month: view.Period(month)}
+		for _, unit := range byMonth[month] {
+			table.Units = append(table.Units, view.AuditUnit(unit))
+		}
+		tables = append(tables, table)
+	}
+	return tables
 }

@@ -3,6 +3,7 @@ package replay_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/render"
@@ -89,6 +92,43 @@ var frauds = []attack{
 		s.wantOnTime(2)
 		s.onBoth(view.CheckSummary, "the totals for overviews")
 	}},
+	{"a unit's excess is removed from the totals", func(s *scene) {
+		s.db.exec(s, "update @total set excess = 0, over = 0")
+		s.isCaught(s.seals, view.CheckSummary, "the totals for overviews")
+	}},
+	{"a month is hidden from overviews", func(s *scene) {
+		s.db.exec(s, "delete from @revision")
+		s.isCaught(s.seals, view.CheckSummary, "the totals for overviews")
+	}},
+	{"the figures of a late case are replaced by those of a punctual one", func(s *scene) {
+		late := s.summaryOf("late")
+		late.Figures = s.summaryOf("good").Figures
+		s.forge(late)
+		s.onBoth(view.CheckSummary, "the figures of the case are not those of its account")
+	}},
+	{"the figures of a late case are moved to another month", func(s *scene) {
+		late := s.summaryOf("late")
+		late.CountsIn = "2026-02"
+		s.forge(late)
+		s.onBoth(view.CheckSummary, "the figures of the case are not those of its account")
+	}},
+	{"the excess of an open case is kept from growing", func(s *scene) {
+		early := s.summaryOf("idle")
+		s.play(fireTimers(thursday.Add(day)))
+		s.onBoth("")
+
+		forged := s.summaryOf("idle")
+		forged.Figures = early.Figures
+		s.forge(forged)
+		s.onBoth(view.CheckSummary, "the figures of the case are not those of its account")
+
+		forged.CountedAt = early.CountedAt
+		s.forge(forged)
+		s.onBoth(view.CheckSummary, "would not be counted again")
+
+		s.forge(early) // a server renews it in its next round
+		s.onBoth("")
+	}},
 	{"findings are removed from lists and totals", func(s *scene) {
 		s.configure = func(c *engine.Config) { c.Indicators = nil } // the standard ones
 		s.start(s.store)
@@ -109,7 +149,7 @@ var frauds = []attack{
 			invented = "x" + invented
 		}
 		s.db.exec(s, `insert into @summary select district_id, `+invented+`, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
-			opened_at, changed_at, due_at, late_at, settled_at, late, found, asked
+			opened_at, changed_at, due_at, late_at, settled_at, late, found, asked, received_at, '', '', counted_at
 			from @summary where outcome <> '' and not late`)
 		s.recount()
 		s.wantOnTime(2)
@@ -151,6 +191,9 @@ var frauds = []attack{
 		s.play(open(thursday.Add(2*day), "new"))
 		s.db.exec(s, "delete from @reader where reader = 'summary'")
 		s.hasNoFindings()
+		late := s.summaryOf("late")
+		late.Figures, late.CountsIn = "", ""
+		s.forge(late)
 		s.db.exec(s, "delete from @summary where late")
 		s.recount()
 		s.passes("late cases that the stored totals have not counted for more than a day: 1 (ward-260302-0002)")
@@ -336,5 +379,35 @@ func (s *scene) recount() {
 	for id, columns := range []string{"'', '', '', outcome, found", "procedure, '', '', outcome, ''", "procedure, month, unit, outcome, found"} {
 		s.db.exec(s, "insert into @tally select district_id, "+strconv.Itoa(id)+", "+columns+
 			", count(*), count(settled_at), count(case when late then 1 end) from @summary group by 1, 3, 4, 5, 6, 7")
+	}
+}
+
+// summaryOf returns the stored summary of a case.
+func (s *scene) summaryOf(name string) store.Summary {
+	stored, err := s.store.Dependents(s.Context(), "ward", []uuid.UUID{uuid.MustParse(id(name))})
+	must(s, err)
+	return stored[0].Summary
+}
+
+// forge stores a summary as a node would, so that the totals agree with it.
+func (s *scene) forge(summary store.Summary) {
+	must(s, s.store.Summarise(s.Context(), "ward", "", 0, 0, []store.Summary{summary}))
+}
+
+func TestTheAuditHasEachMonthsTableOfUnits(t *testing.T) {
+	w := newWard(t, inMemory())
+	w.play(week()...)
+	months := expect(t, auditOf(t, w.store, nil), "").Figures[0].Months
+	if len(months) != 1 || months[0].Month != "2026-03" {
+		t.Fatalf("months: %+v", months)
+	}
+
+	// The desk had all three cases, and has kept "idle". The office had the other two, and kept "late".
+	var got []string
+	for _, unit := range months[0].Units {
+		got = append(got, fmt.Sprint(unit.Unit, " ", unit.StepsOver, " of ", unit.Steps, " ", unit.ExcessSeconds > 0))
+	}
+	if want := []string{"desk 1 of 3 true", "office 1 of 2 true"}; !slices.Equal(got, want) {
+		t.Errorf("the units have %q, want %q", got, want)
 	}
 }

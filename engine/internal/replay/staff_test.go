@@ -63,10 +63,9 @@ func (o *office) answer(at time.Time, name string, nth int, officer, event strin
 	o.play(fireTimers(at))
 }
 
-// deskOnLeave returns the district's file with both officers of the desk on leave between two days of March.
-func deskOnLeave(from, to int) string {
-	dates := fmt.Sprintf(`from: "2026-03-%02d", to: "2026-03-%02d"`, from, to)
-	return wardFile + "leave: [{officer: an, " + dates + "}, {officer: binh, " + dates + "}]\n"
+// binhOnLeave returns the district's file with Bình on leave between two days of March, and An as the substitute.
+func binhOnLeave(from, to int) string {
+	return wardFile + fmt.Sprintf(`leave: [{officer: binh, from: "2026-03-%02d", to: "2026-03-%02d", substitute: an}]`, from, to)
 }
 
 // staffActs are the acts that change who is asked, or who is responsible.
@@ -100,41 +99,44 @@ var staffActs = []attack{
 		o.do(march(9, 11), "misdirected", "an", "rework")
 		o.consult(march(9, 11), "misdirected", "works")
 		o.answer(march(9, 11), "misdirected", 2, "em", "agree")
-		o.play(load(march(10, 8), "chi", strings.Replace(withAdvisers("economy"), "land: {", "economy: {succeeds: [land], ", 1)))
+		o.play(load(march(10, 8), "chi", strings.Replace(withAdvisers("economy"), "land: {title: Đất đai | Land", "economy: {succeeds: [land], title: Kinh tế | Economy", 1)))
 		o.consult(march(10, 9), "inherited", "economy")
 		o.answer(march(10, 9), "inherited", 2, "dao", "agree")
 		o.lists()
 	}},
-	{"everybody is on leave when a case falls due", func(s *scene) {
+	{"an officer is on leave only on paper", func(s *scene) {
 		o := newOffice(s)
-		o.open(march(6, 10), "late already") // due on the 13th
-		o.open(march(10, 9), "excused")
-		o.open(march(10, 9), "large", func(x *engine.Opening) { x.Values["large"] = "true" }) // only its step is late
-		o.play(load(march(11, 9), "chi", deskOnLeave(17, 18)))
-		o.play(load(march(12, 9), "binh", strings.Replace(deskOnLeave(17, 18), "| Desk", "| Front desk", 1)))
-		o.open(march(13, 9), "prompt")
-		for _, name := range []string{"late already", "excused", "large", "prompt"} {
-			o.do(march(19, 9), name, "an", "grant")
+		for _, name := range []string{"before", "substituted", "during", "after"} {
+			o.open(march(9, 9), name)
 		}
-		o.finds("overdue", "late already")
-		o.lists("vacancy by chi: excused")
+		o.do(march(10, 9), "before", "binh", "grant") // he falls ill later that day
+		o.play(load(march(10, 11), "chi", binhOnLeave(10, 12)))
+		o.do(march(11, 9), "substituted", "an", "grant")
+		o.lists()
+
+		o.play(load(march(11, 10), "an", strings.Replace(binhOnLeave(10, 12), "| Desk", "| Front desk", 1)))
+		o.do(march(12, 9), "during", "binh", "grant")
+		o.do(march(13, 9), "after", "binh", "grant")
+		o.lists("leave by chi: during")
+		o.play(load(march(13, 10), "an", wardFile)) // covers the tracks
+		o.lists("leave by chi: during")
 	}},
-	{"a role is taken from everybody, and given back", func(s *scene) {
+	{"two units swap their titles", func(s *scene) {
 		o := newOffice(s)
-		o.open(march(9, 9), "excused")
-		o.play(load(march(10, 9), "chi", strings.ReplaceAll(wardFile, "roles: [desk]", "roles: []")), fireTimers(march(18, 9)))
-		o.lists("vacancy by chi: excused")
-		o.play(load(march(19, 8), "an", wardFile))
-		o.do(march(19, 9), "excused", "an", "grant")
-		o.finds("overdue")
-		o.lists("vacancy by chi: excused")
+		o.play(load(march(9, 8), "an", strings.Replace(wardFile, "Một cửa | Desk", "Tiếp nhận | Reception", 1)))
+		o.play(load(march(9, 9), "an", wardFile)) // its own former title
+		o.lists()
+
+		swap := strings.NewReplacer("Một cửa | Desk", "Văn phòng | Office", "Văn phòng | Office", "Một cửa | Desk")
+		o.play(load(march(10, 9), "chi", swap.Replace(wardFile)))
+		o.lists("title by chi: ", "title by chi: ")
+		s.passes("gave the unit «desk» the title «Office», which the unit «office» had")
 	}},
-	{"an asked office is on leave for a part of its time", func(s *scene) {
-		o := newConsultingOffice(s, "land", "asking")
-		o.numbers["request"] = o.numbers["asking"] + ".1" // due on the 12th
-		o.play(load(march(9, 10), "chi", withAdvisers("land")+`leave: [{officer: dao, from: "2026-03-10", to: "2026-03-11"}]`))
-		o.answer(march(13, 9), "asking", 1, "dao", "agree")
-		o.finds("overdue")
-		o.lists("vacancy by chi: request")
+	{"a unit takes a title that another has given up", func(s *scene) {
+		o := newOffice(s)
+		renamed := strings.Replace(wardFile, "Một cửa | Desk", "Tiếp nhận | Reception", 1)
+		o.play(load(march(9, 8), "an", renamed))
+		o.play(load(march(10, 8), "chi", strings.Replace(renamed, "Văn phòng | Office", "Một Cửa | One-stop shop", 1)))
+		o.lists("title by chi: ")
 	}},
 }

@@ -510,6 +510,16 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 func (c *copier) summaryFits(
 	ctx context.Context, district string, summary *store.Summary, copiedSeq int64,
 ) (bool, error) {
+	// A summary that was renewed while the copy was made has figures of a time that the copy does not reach. One that is
+	// dated later than now is wrong instead, and an auditor must see it.
+	if summary.CountedAt.After(c.result.At) {
+		now, err := c.from.Clock.Trusted(ctx)
+		if err != nil {
+			return false, err
+		}
+		return c.options.ForAudit && summary.CountedAt.After(now), nil
+	}
+
 	if !c.options.ForAudit {
 		return summary.Seq == copiedSeq, nil
 	}

@@ -21,7 +21,7 @@ type Standing struct {
 }
 
 // Snapshot returns every case of the city by id, as of the time of the city's client.
-// It also checks that the list, the proofs and the holders' times agree with each case.
+// It also checks that the list, the proofs and the account agree with each case.
 func (c *City) Snapshot() map[string]Standing {
 	c.T.Helper()
 	all := map[string]Standing{}
@@ -31,7 +31,7 @@ func (c *City) Snapshot() map[string]Standing {
 			c.T.Errorf("case %s is listed otherwise than shown: %s", shown.ID, cmp.Diff(listed.Case, shown.Case))
 		}
 		c.CheckProofs(&shown)
-		c.checkHolderTimes(&shown)
+		c.CheckAccount(&shown)
 
 		shown.Seq = 0
 		shown.Base = ""
@@ -54,14 +54,24 @@ func (c *City) CheckProofs(v *view.CaseDetail) {
 	}
 }
 
-// checkHolderTimes checks that the holders' times add up to the total of the case.
-func (c *City) checkHolderTimes(v *view.CaseDetail) {
+// CheckAccount checks that the spans of a case have no gap or overlap, and that each is in one row unless it is waiting.
+func (c *City) CheckAccount(v *view.CaseDetail) {
 	c.T.Helper()
-	left := v.Time
-	for _, p := range v.Holders {
-		left -= p.Worked + p.Waited
+
+	var inNoRow int64
+	for i, span := range v.Account.Spans {
+		if i > 0 && !span.From.Equal(v.Account.Spans[i-1].To) {
+			c.T.Errorf("case %s: span %d does not begin where the one before it ends: %+v", v.ID, i, v.Account.Spans)
+		}
+		if span.Reason != "waiting" {
+			inNoRow += span.Seconds
+		}
 	}
-	if left != 0 || len(v.Holders) == 0 {
-		c.T.Errorf("case %s: %d holders leave %d µs", v.ID, len(v.Holders), left)
+
+	for _, row := range v.Account.Steps {
+		inNoRow -= row.Used
+	}
+	if inNoRow != 0 {
+		c.T.Errorf("case %s: the rows leave %d seconds of the spans", v.ID, inNoRow)
 	}
 }

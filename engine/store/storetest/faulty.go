@@ -406,3 +406,13 @@ func (s proxy) Count(
 	call := func() (map[string][]store.Count, error) { return s.inner.Count(ctx, districts, now, by) }
 	return get(ctx, s.of(districts...), "Count", call)
 }
+
+func (s proxy) Totals(ctx context.Context, districts []string, months store.MonthRange) (map[string]store.Totals, error) {
+	call := func() (map[string]store.Totals, error) { return s.inner.Totals(ctx, districts, months) }
+	return get(ctx, s.of(districts...), "Totals", call)
+}
+
+func (s proxy) Revisions(ctx context.Context, districts []string, months store.MonthRange) ([]store.Revision, error) {
+	call := func() ([]store.Revision, error) { return s.inner.Revisions(ctx, districts, months) }
+	return get(ctx, s.of(districts...), "Revisions", call)
+}

@@ -20,6 +20,8 @@ func summary(c int, seq int64) store.Summary {
 		Case: id(c), Seq: seq, Edition: 1, Procedure: "copy", State: "check", Unit: "một-cửa", Officer: "lan",
 		Month: "2026-03", Due: hour(20), Late: hour(30), RefreshAt: hour(5), Found: "idle overdue",
 		Settled: hour(4), SettledLate: true, Opened: start, Changed: hour(seq), AwaitsAnswerFrom: "lan một-cửa/",
+		Received: start, CountsIn: "2026-03", CountedAt: hour(seq + 1),
+		Figures: store.FiguresOf([]store.Figure{{Step: "check", Party: "một-cửa", Amounts: store.Amounts{Count: 1}}}),
 	}
 }
 
@@ -74,6 +76,8 @@ var summaryChecks = []Check{
 	{Name: "summaries are chosen, page by page", Run: checkSummaryQueries},
 	{Name: "summaries are selected by search terms, however many cases match", Run: checkSummarySearch},
 	{Name: "counts are those of the rows, whatever was written", Run: checkCounts},
+	{Name: "totals are those of the rows, and their revisions tell each change", Run: checkTotals},
+	{Name: "malformed figures are refused", Run: checkMalformedFigures},
 	{Name: "summaries of an earlier edition, or past their refresh time, are outdated", Run: checkOutdated},
 }
 
@@ -91,7 +95,7 @@ func checkSummarise(t testing.TB, db store.Store) {
 
 	enrol(t, db, "d1", "d2")
 	first := summary(1, 3)
-	second := store.Summary{Case: id(2), Seq: 1, Opened: hour(1), Changed: hour(1)}
+	second := store.Summary{Case: id(2), Seq: 1, Opened: hour(1), Changed: hour(1), Received: hour(1)}
 	ok(t, db.Summarise(ctx, "d1", "summary", 0, 5, []store.Summary{first, second}))
 	wantStored(first, second)
 
@@ -131,6 +135,7 @@ func checkSummaryQueries(t testing.TB, db store.Store) {
 		row.Late = hour(int64(40 - i))
 		row.Opened = hour(int64(i * 7 % 10))
 		row.Changed = hour(int64(10 + i%4))
+		row.Received = hour(int64(-i % 7))
 
 		if i%5 == 0 {
 			endSummary(&row, "granted")
@@ -199,6 +204,10 @@ var summaryFilters = map[string]struct {
 	"due from hour 9": {
 		store.SummaryQuery{Due: store.TimeRange{From: hour(9)}},
 		func(r store.Summary) bool { return !r.Due.IsZero() && !r.Due.Before(hour(9)) },
+	},
+	"received earlier": {
+		store.SummaryQuery{Received: store.TimeRange{From: hour(-4), Until: hour(-1)}},
+		func(r store.Summary) bool { return !r.Received.Before(hour(-4)) && r.Received.Before(hour(-1)) },
 	},
 	"a day's": {
 		store.SummaryQuery{Opened: store.TimeRange{From: hour(3), Until: hour(6)}, Changed: store.TimeRange{From: hour(11)}},

@@ -4,7 +4,7 @@ package wire
 // takes; the kind of a field says which member of Form carries it.
 type Form struct {
 	For        string            `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
-	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
+	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01. The event rule takes from, to, held_by and charge, or else revoke" example:"{\"copies\": \"2\"}"`
 	Documents  map[string]string `json:"documents,omitempty" doc:"Attachments by document name. Each value is an id from POST /attachments, several ids separated by commas, or on_paper if the document was received on paper" example:"{\"original\": \"…\"}"`
 	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
 	Items      []string          `json:"items,omitempty" maxItems:"20" doc:"Other documents requested from the applicant, as free text; the case names them item-1, item-2 and so on"`

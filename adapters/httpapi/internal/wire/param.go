@@ -42,9 +42,11 @@ type ListParams struct {
 	Suspended    bool     `query:"suspended" doc:"Only suspended cases"`
 	Circulating  bool     `query:"circulating" doc:"Only open cases that are in a loop"`
 	Settled      string   `query:"settled" maxLength:"7" doc:"Only cases settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
-	SettledBy    string   `query:"settled_by" maxLength:"64" doc:"With settled: only the results that count for this unit"`
 	OnTime       bool     `query:"on_time" doc:"With settled: only cases settled on time"`
 	Late         bool     `query:"late" doc:"With settled: only cases settled late"`
+	ExcessIn     string   `query:"excess_in" maxLength:"7" doc:"Only the cases behind the excess time of this month, quarter or year in the overview, and so no confidential case"`
+	Charged      string   `query:"charged" maxLength:"64" doc:"With excess_in: only cases with excess that is charged to this unit or its officers"`
+	Step         string   `query:"step" maxLength:"64" doc:"With excess_in: only cases with excess in this step"`
 	External     bool     `query:"external" doc:"Only external cases, which are tracked from the lists of official systems"`
 	DueFrom      string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
 	DueUntil     string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`

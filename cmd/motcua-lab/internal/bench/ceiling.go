@@ -152,8 +152,8 @@ func execAll(ctx context.Context, on connection, statements []string) error {
 	return nil
 }
 
-// copySummaries fills a city by copying the summaries and tallies of one district to others. The schema is "" or ends
-// in a dot, and no name contains a quote. The query indexes returns the names and definitions of the summary table's
+// copySummaries fills a city by copying the summaries of one district, and their sums, to others. The schema is "" or
+// ends in a dot, and no name contains a quote. The query indexes returns the names and definitions of the summary table's
 // secondary indexes, which are dropped and rebuilt because that is much faster than maintaining them.
 func copySummaries(ctx context.Context, on connection, indexes, schema, from string, to []string) error {
 	rows, err := on.QueryContext(ctx, indexes)
@@ -174,7 +174,7 @@ func copySummaries(ctx context.Context, on connection, indexes, schema, from str
 	}
 
 	var copyRows []string
-	for _, table := range []string{"summary", "tally"} {
+	for _, table := range []string{"summary", "tally", "total", "revision"} {
 		copyRows = append(copyRows,
 			fmt.Sprintf(`create temp table one_%[2]s as select * from %[1]s%[2]s where district_id = (select district_id from %[1]sdistrict where name = '%[3]s')`, schema, table, from),
 			fmt.Sprintf(`alter table one_%s drop column district_id`, table))

@@ -253,17 +253,38 @@ func pastSummary(n int, edition int64) store.Summary {
 		Outcome:     "done",
 		Opened:      opened,
 		Changed:     ended,
+		Received:    opened,
 		Settled:     ended,
 		SettledLate: n%9 == 0,
 		Found:       []string{"", "", "", "", "idle", "idle overdue", "ping-pong"}[n%7],
-		Month:       fmt.Sprint(ended.Format("2006-01"), " unit-", kind%8), // a procedure has its unit
+		Month:       ended.Format("2006-01"),
+		CountsIn:    ended.Format("2006-01"),
 	}
 	// Kind 0 keeps the procedure that the districts really run. The other names exist only in summaries.
 	if kind > 0 {
 		summary.Procedure = fmt.Sprint("bench-", kind)
 	}
+	summary.Figures = pastFigures(summary.SettledLate)
 	binary.BigEndian.PutUint64(summary.Case[8:], uint64(n)|1<<63)
 	return summary
+}
+
+// pastFigures returns the figures of a past case of three steps, each of which was an hour over if the case was late.
+// They name no unit, because the rows are copied between districts, and a unit belongs to one.
+func pastFigures(isLate bool) store.Figures {
+	ofCase, ofStep := store.Amounts{Count: 1}, store.Amounts{Count: 1}
+	if isLate {
+		const whole = 1_000_000 // fractions are counted in millionths
+		ofCase.Over = whole
+		ofStep.Over = whole
+		ofStep.Excess = 3600
+	}
+
+	figures := []store.Figure{{Amounts: ofCase}}
+	for _, step := range []string{"check", "review", "sign"} {
+		figures = append(figures, store.Figure{Step: step, Amounts: ofStep})
+	}
+	return store.FiguresOf(figures)
 }
 
 // query is a request through the library and over HTTP. For pages, engine is nil.

@@ -175,10 +175,20 @@ func (c *Checker) NumberOfDamaged(ctx context.Context, op auth.Operation, key st
 	if err != nil {
 		return "", errmap.Wrap(err)
 	}
-	if rows[0].Number.IsConfidential() {
-		return "", nil
+	return record.PublicNumber(&rows[0]), nil
+}
+
+// NameDamaged adds the number of a damaged case to the error about it, if the caller may learn that number. It returns
+// any other error unchanged.
+func (c *Checker) NameDamaged(ctx context.Context, err error) error {
+	damage, isDamage := errors.AsType[*store.CorruptError](err)
+	if !isDamage || !errs.IsDamagedCase(err) {
+		return err
 	}
-	return rows[0].Number.String(), nil
+
+	// The number only improves the message, so the plain error stands if it cannot be read.
+	number, _ := c.NumberOfDamaged(ctx, auth.OpCaseShow, store.Key{District: damage.District, Case: damage.Case})
+	return errmap.DamagedCase(number, damage)
 }
 
 // WithoutHidden returns the items whose cases are not hidden from the caller. It reuses the slice.

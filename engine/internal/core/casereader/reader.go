@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/core/authz"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -60,6 +61,39 @@ func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case
 			return nil, err
 		}
 		cases[i] = c
+	}
+	return cases, nil
+}
+
+// CasesForAccounts is [Reader.Cases] for a caller who needs only the accounts. It leaves out whether a voided case has
+// been replaced, which would take a read for each such case.
+func (r *Reader) CasesForAccounts(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
+	if err := r.ProjectCases(ctx, page...); err != nil {
+		return nil, err
+	}
+	if err := r.LoadWithRelatives(ctx, page); err != nil {
+		return nil, err
+	}
+
+	cases := make([]*presenter.Case, len(page))
+	histories := make([]*history.History, len(page))
+	for i, key := range page {
+		stored, err := r.LoadCase(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		cases[i], err = r.Describe(ctx, stored)
+		if err != nil {
+			return nil, err
+		}
+		if err := r.addHistory(ctx, cases[i]); err != nil {
+			return nil, err
+		}
+		histories[i] = cases[i].History
+	}
+
+	if err := r.Node.Cases.Link(ctx, histories...); err != nil {
+		return nil, errmap.Wrap(err)
 	}
 	return cases, nil
 }
@@ -137,9 +171,9 @@ func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
 	return nil
 }
 
-// AddJournal is AddEntries with the history of the case.
+// AddJournal is AddEntries with the history of the case, and those of its requests and of a case that it replaces.
 func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) {
-	if err := r.AddEntries(ctx, c); err != nil {
+	if err := r.addHistory(ctx, c); err != nil {
 		return err
 	}
 
@@ -147,37 +181,53 @@ func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) 
 	if err != nil && !errors.Is(err, store.ErrCorrupt) { // a damaged follower replaces nothing
 		return errmap.Wrap(err)
 	}
+	return r.Link(ctx, c.History)
+}
+
+// Link gives a page of histories those of their requests and of the cases that they replace.
+func (r *Reader) Link(ctx context.Context, page ...*history.History) error {
+	return errmap.Wrap(r.Node.Cases.Link(ctx, page...))
+}
+
+// addHistory adds the entries of a case, and its history without any relatives.
+func (r *Reader) addHistory(ctx context.Context, c *presenter.Case) (err error) {
+	if err := r.AddEntries(ctx, c); err != nil {
+		return err
+	}
 
 	until := calendar.Later(r.At, c.File.At)
 	c.History, err = history.Of(c.Register, c.Machine, c.Entries, until, c.Former...)
 	return errmap.Wrap(err)
 }
 
-// Inherited returns where an overdue case became late, for a response that is built without its history. It reads the
-// journal up to the case's latest entry. A corrupt journal shows nothing, so that one case cannot take a whole list
-// with it.
-func (r *Reader) Inherited(ctx context.Context, c *presenter.Case) (*view.Inherited, error) {
-	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
-	if errors.Is(err, store.ErrCorrupt) {
-		return nil, nil
+// AddOthers adds to a case with its history the other districts that its account names. One that does not answer is
+// recorded as missing.
+func (r *Reader) AddOthers(ctx context.Context, c *presenter.Case) error {
+	c.Others = map[string]*presenter.District{}
+	if takenInBy, _ := c.File.TakenInBy(); c.Receiver != nil {
+		c.Others[takenInBy] = c.Receiver
 	}
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
+	return r.addAskedDistricts(ctx, c, c.Account().Requests)
+}
 
-	// The journal may have grown since the case was read. The min is a safeguard against a shorter one.
-	entries := journal.Entries[:min(int(c.File.Seq), len(journal.Entries))]
+// addAskedDistricts adds the other districts to which some requests went, and those that were asked in turn.
+func (r *Reader) addAskedDistricts(ctx context.Context, c *presenter.Case, requests []*account.Request) (err error) {
+	for _, request := range requests {
+		if !r.Answers(ctx, request.District) || request.Account == nil {
+			continue
+		}
 
-	former, err := r.Node.Machines.Former(ctx, c.File)
-	if err != nil {
-		return nil, errmap.Wrap(err)
+		if request.InOtherDistrict && request.District != c.File.District {
+			c.Others[request.District], err = r.District(ctx, request.District)
+			if err != nil {
+				return err
+			}
+		}
+		if err := r.addAskedDistricts(ctx, c, request.Account.Requests); err != nil {
+			return err
+		}
 	}
-
-	h, err := history.Of(c.Register, c.Machine, entries, c.File.At, former...)
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-	return c.Inherited(h), nil
+	return nil
 }
 
 // AsOf returns the time and the log positions that a response about a district reflects, or about all districts for "".

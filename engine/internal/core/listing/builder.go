@@ -38,9 +38,9 @@ type builder struct {
 	loaded       []Item
 	streams      []*summaryStream
 
-	// The parsed Query.Settled. No case of the period was last changed before settledFrom.
-	firstMonth, lastMonth view.Period
-	settledFrom           time.Time
+	// The parsed Query.Settled and Query.ExcessIn. No case of these periods was last changed before changedFrom.
+	settledIn, excessIn store.MonthRange
+	changedFrom         time.Time
 }
 
 // page returns the cases of one page, and the cursor of the next or "".
@@ -232,7 +232,7 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 
 // collectAll collects the external and the own cases of a district.
 func (b *builder) collectAll(ctx context.Context, district string) error {
-	if b.query.Own {
+	if b.query.Own || b.query.ExcessIn != "" { // an external case has no account
 		return b.collectFromSummaries(ctx, district)
 	}
 
@@ -369,11 +369,12 @@ func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, erro
 	}
 
 	items := make([]Item, len(page))
+	missing := map[string][]uuid.UUID{} // by district
 	for i := range page {
 		read := &page[i]
 		switch {
 		case errors.Is(read.Err, store.ErrNotFound):
-			continue
+			missing[keys[i].District] = append(missing[keys[i].District], keys[i].Case)
 		case read.Err != nil:
 			err = b.leaveOutDamaged(ctx, keys[i], read)
 		default:
@@ -383,7 +384,29 @@ func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, erro
 			return nil, err
 		}
 	}
+
+	for _, district := range slices.Sorted(maps.Keys(missing)) {
+		if err := b.leaveOutVanished(ctx, district, missing[district]); err != nil {
+			return nil, err
+		}
+	}
 	return items, nil
+}
+
+// leaveOutVanished is leaveOutDamaged for those of some missing cases of which only the summary is left. The others do
+// not exist, or did not at the time of the query.
+func (b *builder) leaveOutVanished(ctx context.Context, district string, missing []uuid.UUID) error {
+	vanished, err := record.Vanished(ctx, b.Today.Store, district, missing)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	for _, damage := range vanished {
+		key := store.Key{District: district, Case: damage.Case}
+		b.Today.Node.Scheduler.NoteDamage(key)
+		b.LeaveOutDamaged(key, "", damage)
+	}
+	return nil
 }
 
 // leaveOutDamaged has the response say that it lacks a damaged case.

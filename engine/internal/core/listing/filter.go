@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -91,10 +93,8 @@ func (b *builder) matchesSettlement(settled finding.Settlement) bool {
 		return true
 	}
 
-	month := view.Period(settled.Month)
-	isInPeriod := !settled.At.IsZero() && b.firstMonth <= month && month <= b.lastMonth
-	unitFits := query.SettledBy == "" || query.SettledBy == settled.Unit
-	if !isInPeriod || !unitFits {
+	isInPeriod := !settled.At.IsZero() && b.settledIn.Contains(settled.Month)
+	if !isInPeriod {
 		return false
 	}
 
@@ -102,6 +102,22 @@ func (b *builder) matchesSettlement(settled finding.Settlement) bool {
 		return !query.OnTime
 	}
 	return !query.Late
+}
+
+// matchesExcess applies Query.ExcessIn, and the filters that narrow it.
+func (b *builder) matchesExcess(summary *store.Summary) bool {
+	query := b.query
+	if !b.excessIn.Contains(summary.CountsIn) {
+		return false
+	}
+
+	// Malformed figures count in no total either, and the audit reports them.
+	figures, _ := summary.Figures.List()
+	return slices.ContainsFunc(figures, func(figure store.Figure) bool {
+		stepFits := query.Step == "" || query.Step == figure.Step
+		unitFits := query.Charged == "" || query.Charged == record.Party(figure.Party).Unit
+		return figure.Excess > 0 && stepFits && unitFits
+	})
 }
 
 // matchesSummary applies the filters that the store cannot apply to a summary.
@@ -112,17 +128,22 @@ func (b *builder) matchesSummary(summary *store.Summary) bool {
 		return false
 	}
 
-	settled := finding.Settlement{At: summary.Settled, IsLate: summary.SettledLate}
-	settled.Month, settled.Unit = summary.Group().Settlement()
+	settled := finding.Settlement{At: summary.Settled, IsLate: summary.SettledLate, Month: summary.Month}
 	if !b.matchesSettlement(settled) {
+		return false
+	}
+
+	// The figures of an open case may have grown since they were counted, so its journal decides.
+	mayHaveGrown := !summary.CountedAt.IsZero() && b.excessIn.Contains(summary.CountsIn)
+	if b.query.ExcessIn != "" && !mayHaveGrown && !b.matchesExcess(summary) {
 		return false
 	}
 
 	return !AsksForLoops(b.query) || presenter.IsCirculating(summary.Group())
 }
 
-// matchesHistory applies the filters that need the journal of a case: on follow-ups, settlement and loops. The first
-// adds to the item its follow-ups, and the second when it was settled.
+// matchesHistory applies the filters that need the journal of a case: on follow-ups, settlement, excess and loops.
+// The first adds to the item its follow-ups, and the second when it was settled.
 func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) {
 	query := b.query
 	if query.FollowUp {
@@ -136,16 +157,17 @@ func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) 
 	}
 
 	asksForLoops := AsksForLoops(query)
-	if query.Settled == "" && !asksForLoops {
+	needsOwnCase := asksForLoops || query.ExcessIn != ""
+	if query.Settled == "" && !needsOwnCase {
 		return true, nil
 	}
 
 	own := item.Own
-	// An external case has no journal, and is in no loop. So it can match only a query that asks for Settled alone.
+	// An external case has no journal, no account and no loop. So it can match only a query that asks for Settled alone.
 	if own == nil {
 		settled := item.External.Settlement()
 		item.View.Settled = &settled.At
-		return !asksForLoops && b.matchesSettlement(settled), nil
+		return !needsOwnCase && b.matchesSettlement(settled), nil
 	}
 
 	if err := b.read.AddJournal(ctx, own); err != nil {
@@ -155,6 +177,17 @@ func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) 
 		settled := finding.RowOf(own.History, own.Replacement, time.Time{}, own.History.Until).Result
 		item.View.Settled = &settled.At
 		if !b.matchesSettlement(settled) {
+			return false, nil
+		}
+	}
+
+	if query.ExcessIn != "" {
+		// The figures do not depend on the findings, so none are sought.
+		summary, err := record.FullSummary(own.Register, own.Machine, own.File, own.History, nil, own.Replacement)
+		if err != nil {
+			return false, errmap.Wrap(err)
+		}
+		if !b.matchesExcess(&summary) {
 			return false, nil
 		}
 	}

@@ -30,6 +30,12 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	if err != nil {
 		return "", err
 	}
+	if query.Step != "" || query.Charged != "" {
+		err = l.find.ResolveFilters(ctx, district, &query.Procedure, &query.Step, &query.Charged, new(""))
+		if err != nil {
+			return "", err
+		}
+	}
 	if query.TakenInBy != "" {
 		query.TakenInBy, err = l.find.ResolveDistrict(ctx, query.TakenInBy)
 		if err != nil {
@@ -135,8 +141,8 @@ func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error
 func needsOfficer(q *view.Query) bool {
 	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil
 	namesPeople := q.Mine != "" || q.Officer != ""
-	namesOffices := q.Unit != "" || q.TakenInBy != "" || q.SettledBy != ""
-	asksForFindings := AsksForLoops(q) || q.FollowUp
+	namesOffices := q.Unit != "" || q.TakenInBy != ""
+	asksForFindings := AsksForLoops(q) || q.FollowUp || q.ExcessIn != ""
 	asksForExtras := q.Applicants || q.Details
 
 	namesStaff := namesPeople || namesOffices
@@ -181,7 +187,7 @@ func (b *builder) parseQuery() error {
 	if err := checkFilters(b.query); err != nil {
 		return err
 	}
-	if err := b.parseSettled(); err != nil {
+	if err := b.parsePeriods(); err != nil {
 		return err
 	}
 	if b.query.After == "" {
@@ -258,24 +264,35 @@ func checkFilters(q *view.Query) error {
 	return nil
 }
 
-// parseSettled checks the filters of settled cases, and records the months of their period.
-func (b *builder) parseSettled() error {
+// parsePeriods checks the filters that need a period, and records the months of their periods.
+func (b *builder) parsePeriods() (err error) {
 	query := b.query
-	if query.Settled == "" {
-		if query.SettledBy != "" || query.OnTime || query.Late {
-			return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
-		}
-		return nil
+	if query.Settled == "" && (query.OnTime || query.Late) {
+		return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
+	}
+	if query.ExcessIn == "" && (query.Charged != "" || query.Step != "") {
+		return errs.New(errs.ErrInvalid, "a filter on where cases took too long needs a period")
 	}
 
-	firstDay, lastDay, err := presenter.ParsePeriod(query.Settled)
+	b.settledIn, err = b.parsePeriod(query.Settled)
 	if err != nil {
 		return err
 	}
-	b.firstMonth = view.MonthOf(firstDay)
-	b.lastMonth = view.MonthOf(lastDay)
+	b.excessIn, err = b.parsePeriod(query.ExcessIn)
+	return err
+}
+
+// parsePeriod returns the months of a period, unless it is "", and moves changedFrom up to its start.
+func (b *builder) parsePeriod(period view.Period) (store.MonthRange, error) {
+	if period == "" {
+		return store.MonthRange{}, nil
+	}
+	firstDay, lastDay, err := presenter.ParsePeriod(period)
+	if err != nil {
+		return store.MonthRange{}, err
+	}
 
 	// The day before, in UTC, begins before the period does in any time zone.
-	b.settledFrom = calendar.Offset(0).Zone().At(firstDay-1, 0)
-	return nil
+	b.changedFrom = calendar.Later(b.changedFrom, calendar.Offset(0).Zone().At(firstDay-1, 0))
+	return store.MonthRange{First: string(view.MonthOf(firstDay)), Last: string(view.MonthOf(lastDay))}, nil
 }

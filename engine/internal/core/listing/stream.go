@@ -98,10 +98,9 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	if query.Overdue {
 		filter.Late = b.At
 	}
-	// Settling changes a case, so one that was last changed before the period cannot have been settled in it.
-	if query.Settled != "" && filter.Changed.From.Before(b.settledFrom) {
-		filter.Changed.From = b.settledFrom
-	}
+	// A result, an ending and a missed due date each add an entry, so a case that was last changed before a period
+	// cannot count in it.
+	filter.Changed.From = calendar.Later(filter.Changed.From, b.changedFrom)
 
 	// In the order by urgency, overdue cases come before all that a stream yields. If the previous page ended with one
 	// of them, the stream starts at its beginning.

@@ -204,7 +204,7 @@ func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, distr
 		if found.External == nil {
 			isHidden, err := f.rights.Hides(ctx, found.Key)
 			if err != nil {
-				return nil, err
+				return nil, f.rights.NameDamaged(ctx, err)
 			}
 			if isHidden {
 				continue

@@ -134,11 +134,11 @@ func (p *Projector) visitWithRelatives(ctx context.Context, page []store.Key, vi
 	return nil
 }
 
-// newRelatives returns the parent and the children of a case that are not known yet and whose districts answer, and
-// marks them as known. It reports no error, because projecting the case meets the same one.
+// newRelatives returns the parent, the children and the replaced case of a case, if they are not known yet and their
+// districts answer, and marks them as known. It reports no error, because projecting the case meets the same one.
 func (p *Projector) newRelatives(ctx context.Context, read *txn.Read, isKnown map[store.Key]bool) (keys []store.Key) {
 	own := record.KeyOf(&read.Row)
-	for _, ref := range read.Case.Relatives() {
+	for _, ref := range append(read.Case.Relatives(), read.Case.Sources()...) {
 		key, err := record.RelativeKey(own, ref.District, ref.Case)
 		if err != nil {
 			continue

@@ -176,7 +176,8 @@ func (s *Scheduler) replaceSummaries(ctx context.Context, district string, rows 
 }
 
 // renewOpenCases rebuilds the summaries of all open cases if the register or the program's edition has changed since
-// the last renewal, because a finding may depend on who serves now. It writes only those of changedSummaries.
+// the last renewal, because findings and figures may depend on who serves now. It writes only those of
+// changedSummaries.
 //
 // isComplete is that of renewSummaries. The cursor moves only if no case has failed there or here, because
 // [summary.NeedsRenewal] takes it to mean that no summary of an older edition is left.
@@ -217,8 +218,8 @@ func (s *Scheduler) renewOpenCases(
 	return worker.renewal.MoveTo(ctx, edition)
 }
 
-// changedSummaries rebuilds a page of stored summaries. It returns those that have other findings now, wait for
-// somebody else's answer, must be renewed sooner or are provisional. It also returns the cases that failed.
+// changedSummaries rebuilds a page of stored summaries. It returns those that have other findings or figures now,
+// wait for somebody else's answer, must be renewed sooner or are provisional. It also returns the cases that failed.
 func (s *Scheduler) changedSummaries(
 	ctx context.Context, state *register.State, page []store.Summary, now time.Time, errs *concurrent.Errors,
 ) (changed []store.Summary, failed []uuid.UUID) {
@@ -231,9 +232,10 @@ func (s *Scheduler) changedSummaries(
 	rebuilt, failed := s.summaries.Build(ctx, state, ids, now, errs)
 	changed = slices.DeleteFunc(rebuilt, func(fresh store.Summary) bool {
 		old := stored[fresh.Case]
-		isSame := old.Found == fresh.Found && old.AwaitsAnswerFrom == fresh.AwaitsAnswerFrom
+		hasSameFindings := old.Found == fresh.Found && old.AwaitsAnswerFrom == fresh.AwaitsAnswerFrom
+		hasSameFigures := old.Figures == fresh.Figures && old.CountsIn == fresh.CountsIn
 		isDamaged := fresh.Edition == record.ProvisionalEdition
-		return isSame && !isDamaged && !fresh.RefreshAt.Before(old.RefreshAt)
+		return hasSameFindings && hasSameFigures && !isDamaged && !fresh.RefreshAt.Before(old.RefreshAt)
 	})
 	return changed, failed
 }

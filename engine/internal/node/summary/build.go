@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
@@ -21,25 +22,48 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Build builds the summaries of some distinct cases, sorted by id. A damaged case gets a provisional one. Build also
-// returns those of ids for which it has none, and adds their errors and those of the damaged cases to errs.
+// Build builds the summaries of some distinct cases, sorted by id. A damaged case gets a provisional one. Build adds
+// the errors to errs, including those of the damaged cases.
 //
-// It tries the voided cases that these cases replace too, because a replacement changes their summaries without adding
-// an entry to their journals. It skips in silence those that fail, as one of another district does. Such a summary is
-// renewed at its RefreshAt.
+// It also builds the summaries in the same district that these cases change without adding an entry to their journals;
+// see [builder.dependents]. failed has those of ids whose own summary, or one that depends on it, could not be built.
 func (s *Summariser) Build(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
 ) (rows []store.Summary, failed []uuid.UUID) {
-	own := builder{Summariser: s, state: state, now: now, errs: errs}
-	own.addAll(ctx, ids)
+	// causes says for each case because of which of ids it is built.
+	causes := map[uuid.UUID]uuid.UUID{}
+	for _, id := range ids {
+		causes[id] = id
+	}
 
-	replaced := builder{Summariser: s, state: state, now: now, errs: new(concurrent.Errors)}
-	replaced.addAll(ctx, store.Distinct(own.replaced, len(own.replaced)))
+	for level := ids; len(level) > 0; {
+		b := builder{Summariser: s, state: state, now: now, errs: errs}
+		b.addAll(ctx, level)
+		rows = append(rows, b.rows...)
+		for _, id := range b.failed {
+			failed = append(failed, causes[id])
+		}
 
-	// A replaced case may be among ids too.
-	rows = append(own.rows, replaced.rows...)
-	slices.SortStableFunc(rows, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
-	return slices.CompactFunc(rows, func(a, b store.Summary) bool { return a.Case == b.Case }), own.failed
+		level = nil
+		for _, file := range b.files {
+			cause := causes[uuid.MustParse(file.ID)]
+			dependents, err := b.dependents(ctx, file)
+			if err != nil {
+				errs.Add(fmt.Errorf("summaries that depend on case %s: %w", file.ID, err))
+				failed = append(failed, cause)
+			}
+
+			for _, id := range dependents {
+				if _, isBuilt := causes[id]; !isBuilt {
+					causes[id] = cause
+					level = append(level, id)
+				}
+			}
+		}
+	}
+
+	slices.SortFunc(rows, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
+	return rows, store.Distinct(failed, len(failed))
 }
 
 // builder collects the summaries of some cases of one district.
@@ -49,47 +73,156 @@ type builder struct {
 	now   time.Time
 	errs  *concurrent.Errors
 
-	rows     []store.Summary
-	failed   []uuid.UUID // the cases without a summary
-	replaced []uuid.UUID // the voided cases from whose receipt one of the cases counts
+	rows   []store.Summary
+	failed []uuid.UUID      // the cases without a summary
+	files  []*casefile.Case // those of the cases that may have dependents
 }
 
 // addAll adds the summaries of cases, which it loads a page at a time. It reads their journals from the store even if
 // the node has them, so that a renewal finds damage.
 func (b *builder) addAll(ctx context.Context, ids []uuid.UUID) {
 	for page := range slices.Chunk(ids, cursor.PageSize) {
-		stored, pageErr := b.store.Load(ctx, store.Keys(b.state.District, page))
-		for i, id := range page {
-			err := pageErr
-			if err == nil {
-				err = b.add(ctx, id, &stored[i])
+		stored, err := b.store.Load(ctx, store.Keys(b.state.District, page))
+		if err != nil {
+			for _, id := range page {
+				b.fail(id, err)
 			}
-			if err != nil {
-				b.errs.Add(fmt.Errorf("summary of case %s: %w", id, err))
-				b.failed = append(b.failed, id)
+			continue
+		}
+
+		cases := make([]pageCase, len(page))
+		for i, id := range page {
+			c := &cases[i]
+			*c = pageCase{id: id, row: &stored[i].Row}
+			c.file, c.history, c.err = b.historyOf(ctx, &stored[i])
+		}
+		b.link(ctx, cases)
+
+		for i := range cases {
+			if err := b.add(ctx, &cases[i]); err != nil {
+				b.fail(cases[i].id, err)
 			}
 		}
 	}
 }
 
-// add adds the summary of one case.
-func (b *builder) add(ctx context.Context, id uuid.UUID, stored *store.Loaded) error {
-	row, file, err := b.summaryOf(ctx, b.state, stored, b.now)
-	// A damaged journal stays damaged, so its case gets a provisional summary instead of holding back the cursor.
-	if errors.Is(err, store.ErrCorrupt) {
-		b.errs.Add(fmt.Errorf("summary of case %s: %w", id, err))
-		b.cases.Forget(store.Key{District: b.state.District, Case: id})
-		row, err = b.provisionalSummary(ctx, b.state.District, id, &stored.Row)
+// pageCase is a case of the page that a builder works on. It has a file and a history, or an error.
+type pageCase struct {
+	id      uuid.UUID
+	row     *store.Row
+	file    *casefile.Case
+	history *history.History
+	err     error
+}
+
+// fail notes that a case gets no summary.
+func (b *builder) fail(id uuid.UUID, err error) {
+	b.errs.Add(fmt.Errorf("summary of case %s: %w", id, err))
+	b.failed = append(b.failed, id)
+}
+
+// historyOf folds a journal, and returns the case with its history up to now, which lacks its relatives.
+func (b *builder) historyOf(ctx context.Context, stored *store.Loaded) (*casefile.Case, *history.History, error) {
+	folded, err := record.Fold(stored)
+	if err != nil {
+		return nil, nil, err
 	}
+	file := folded.Case
+	machine, err := b.machines.Get(ctx, file.RulesHash)
+	if err != nil {
+		return nil, nil, err
+	}
+	former, err := b.machines.Former(ctx, file)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	now := calendar.Later(b.now, file.At) // the case may have got entries since the caller read the clock
+	hist, err := history.Of(b.state, machine, folded.Entries, now, former...)
+	return file, hist, err
+}
+
+// link gives the histories of a page their relatives, which it loads together.
+func (b *builder) link(ctx context.Context, cases []pageCase) {
+	var histories []*history.History
+	for _, c := range cases {
+		if c.err == nil {
+			histories = append(histories, c.history)
+		}
+	}
+	if err := b.cases.Link(ctx, histories...); err == nil {
+		return
+	}
+
+	// The error may concern the relative of a single case, which must not hold back the others.
+	for i := range cases {
+		if c := &cases[i]; c.err == nil {
+			c.err = b.cases.Link(ctx, c.history)
+		}
+	}
+}
+
+// add adds the summary of one case.
+func (b *builder) add(ctx context.Context, c *pageCase) error {
+	if errors.Is(c.err, store.ErrNotFound) {
+		vanished, err := record.Vanished(ctx, b.store, b.state.District, []uuid.UUID{c.id})
+		switch {
+		case err != nil:
+			c.err = err
+		case len(vanished) > 0:
+			c.err = vanished[0]
+		}
+	}
+
+	// A damaged journal stays damaged, so its case gets a provisional summary instead of holding back the cursor.
+	if errors.Is(c.err, store.ErrCorrupt) {
+		b.errs.Add(fmt.Errorf("summary of case %s: %w", c.id, c.err))
+		b.cases.Forget(store.Key{District: b.state.District, Case: c.id})
+		row, err := b.provisionalSummary(ctx, b.state.District, c.id, c.row)
+		if err != nil {
+			return err
+		}
+		b.rows = append(b.rows, row)
+		return nil
+	}
+	if c.err != nil {
+		return c.err
+	}
+
+	row, err := b.summaryOf(ctx, b.state, c.file, c.history)
 	if err != nil {
 		return err
 	}
-
 	b.rows = append(b.rows, row)
-	if file != nil && finding.ReplacementBy(file) != finding.NotReplaced {
-		b.replaced = append(b.replaced, record.CaseKey(file.District, file.Follows).Case)
+
+	if file := c.file; file.Parent.Case != "" || file.Follows != "" || file.Voided {
+		b.files = append(b.files, file)
 	}
 	return nil
+}
+
+// dependents returns the cases of the district whose summaries depend on the journal of a case: its parent, whose
+// account includes that of the request; the voided case that it replaces, which may then no longer count; and, if it is
+// voided itself, the cases that follow it, whose accounts may begin with its time.
+//
+// No entry of another district causes a summary to be built. An answer reaches the journal of the case that asked, and
+// a voided case that may still be replaced is renewed at its RefreshAt.
+func (b *builder) dependents(ctx context.Context, file *casefile.Case) (ids []uuid.UUID, err error) {
+	district := b.state.District
+	if file.Voided {
+		ids, err = b.store.Followers(ctx, district, uuid.MustParse(file.ID))
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	if file.Parent.Case != "" && file.Parent.District == district {
+		ids = append(ids, record.CaseKey(district, file.Parent.Case).Case)
+	}
+	if finding.ReplacementBy(file) != finding.NotReplaced && file.Predecessor.District == district {
+		ids = append(ids, record.CaseKey(district, file.Follows).Case)
+	}
+	return ids, nil
 }
 
 // provisionalSummary returns the summary of a damaged case: the stored one, so that the case still counts in the
@@ -105,7 +238,8 @@ func (s *Summariser) provisionalSummary(
 	summary := dependents[0].Summary
 	if summary.Case == uuid.Nil {
 		at := cmp.Or(row.At, time.Unix(0, 0).UTC()) // a summary needs its times, and the row may be damaged too
-		summary = store.Summary{Case: id, Seq: row.Seq, Outcome: row.Outcome, Opened: at, Changed: at}
+		seq := max(row.Seq, 1)
+		summary = store.Summary{Case: id, Seq: seq, Outcome: row.Outcome, Opened: at, Changed: at, Received: at}
 		if row.Number.IsConfidential() {
 			summary.Found = store.ConfidentialMark
 		}
@@ -114,39 +248,21 @@ func (s *Summariser) provisionalSummary(
 	return summary, nil
 }
 
-// summaryOf builds the summary of a case from its journal, as of an instant. It also returns the case.
+// summaryOf builds the summary of a case as of the end of its history.
 func (s *Summariser) summaryOf(
-	ctx context.Context, state *register.State, stored *store.Loaded, now time.Time,
-) (store.Summary, *casefile.Case, error) {
-	folded, err := record.Fold(stored)
-	if err != nil {
-		return store.Summary{}, nil, err
-	}
-	file := folded.Case
-	machine, err := s.machines.Get(ctx, file.RulesHash)
-	if err != nil {
-		return store.Summary{}, nil, err
-	}
-	former, err := s.machines.Former(ctx, file)
-	if err != nil {
-		return store.Summary{}, nil, err
-	}
-
-	now = calendar.Later(now, file.At) // the case may have got entries since the caller read the clock
-	hist, err := history.Of(state, machine, folded.Entries, now, former...)
-	if err != nil {
-		return store.Summary{}, nil, err
-	}
+	ctx context.Context, state *register.State, file *casefile.Case, hist *history.History,
+) (store.Summary, error) {
+	now := hist.Until
 	findings, nextFinding := finding.FindWithNext(state, hist)
 	replacement, err := s.cases.ReplacementOf(ctx, state, file)
 	// A damaged follower replaces nothing. Its own summary is tried again, and after a repair Build renews this one too.
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
-		return store.Summary{}, nil, err
+		return store.Summary{}, err
 	}
 
-	row, err := record.FullSummary(state, machine, file, hist, findings, replacement)
+	row, err := record.FullSummary(state, hist.Machine, file, hist, findings, replacement)
 	if err != nil {
-		return store.Summary{}, nil, err
+		return store.Summary{}, err
 	}
 	row.Edition = record.SummaryEdition(state)
 
@@ -161,7 +277,8 @@ func (s *Summariser) summaryOf(
 	case dependsOnReplacement && file.MayBeReplaced(state.LatestCalendar(), now):
 		row.RefreshAt = now.Add(RenewalInterval)
 	case !file.Ended(), isLateVoid && isReplaced:
-		// These are renewed every day, which bounds the harm of a detector that fails to say when it could fire.
+		// These are renewed every day, which brings the figures of a late case up to date, and bounds the harm of a
+		// detector that fails to say when it could fire.
 		// Whether a late voided case counts can still change, because it
 		// depends on whether the replacing case is answered or becomes late. Findings with UntilReplaced need no such
 		// renewal, because any replacement drops them.
@@ -169,7 +286,12 @@ func (s *Summariser) summaryOf(
 	default: // the case has ended, so time changes its summary only if a finding is still to come
 		row.RefreshAt = nextFinding
 	}
-	return row, file, nil
+
+	// No entry says when a district that could not be reached answers again.
+	if len(hist.Relatives) > 0 && account.Of(hist).IsIncomplete {
+		row.RefreshAt = calendar.Sooner(row.RefreshAt, now.Add(RenewalInterval))
+	}
+	return row, nil
 }
 
 // nextMidnight returns when a district's day ends. The daily renewal falls due then for all its cases, and so takes one

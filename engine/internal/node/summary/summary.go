@@ -140,21 +140,24 @@ func (s *Summariser) Count(
 	return all, err
 }
 
-// Fresh builds the summaries of the cases of a district that Count counts, from their
-// journals. It stores nothing.
-func (s *Summariser) Fresh(ctx context.Context, state *register.State, now time.Time) ([]store.Summary, error) {
-	var ids []uuid.UUID
-	for row, err := range store.All(ctx, s.store, store.Query{District: state.District}) {
-		if err != nil {
-			return nil, err
+// Fresh builds the summaries of some distinct cases of a district from their journals, or of all if none is named. It
+// returns those that Count counts, and stores nothing.
+func (s *Summariser) Fresh(
+	ctx context.Context, state *register.State, now time.Time, ids ...uuid.UUID,
+) ([]store.Summary, error) {
+	if len(ids) == 0 {
+		for row, err := range store.All(ctx, s.store, store.Query{District: state.District}) {
+			if err != nil {
+				return nil, err
+			}
+			ids = append(ids, row.Case)
 		}
-		ids = append(ids, row.Case)
 	}
 
-	var errs concurrent.Errors
-	rows, failed := s.Build(ctx, state, ids, now, &errs)
-	if len(failed) > 0 {
-		return nil, errs.Join()
+	fresh := builder{Summariser: s, state: state, now: now, errs: new(concurrent.Errors)}
+	fresh.addAll(ctx, ids)
+	if len(fresh.failed) > 0 {
+		return nil, fresh.errs.Join()
 	}
-	return slices.DeleteFunc(rows, func(row store.Summary) bool { return !row.Group().IsShared() }), nil
+	return slices.DeleteFunc(fresh.rows, func(row store.Summary) bool { return !row.Group().IsShared() }), nil
 }

@@ -37,6 +37,8 @@ type Config struct {
 	Machines *catalogue.Machines
 	// Registers provides the organisation and the calendar that a decision reads.
 	Registers *directory.Registers
+	// Districts tells whether the district of a relative answers.
+	Districts *directory.Districts
 	// Health is told how commits and the cleanup of uploads went.
 	Health *health.Monitor
 	// Clock dates the messages between cases. Uploads expire only while it is trusted.
@@ -64,6 +66,7 @@ type Cases struct {
 	attachments     store.Attachments
 	machines        *catalogue.Machines
 	registers       *directory.Registers
+	districts       *directory.Districts
 	health          *health.Monitor
 	clock           *clock.Clock
 	epochs          *epoch.Keeper
@@ -90,6 +93,7 @@ func New(config Config) *Cases {
 		attachments:     config.Attachments,
 		machines:        config.Machines,
 		registers:       config.Registers,
+		districts:       config.Districts,
 		health:          config.Health,
 		clock:           config.Clock,
 		epochs:          config.Epochs,

@@ -299,9 +299,7 @@ func (cs *Cases) Predecessor(
 		return casefile.Predecessor{}, err
 	}
 
-	builder := casefile.PredecessorBuilder{
-		Machine: func(rulesHash string) (*procedure.Machine, error) { return cs.machines.Get(ctx, rulesHash) },
-	}
+	var builder casefile.PredecessorBuilder
 	_, err := WalkJournal(ctx, cs.store, key, math.MaxInt64, builder.Step)
 	return builder.Predecessor(procedureName), err
 }

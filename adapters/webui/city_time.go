@@ -1,0 +1,153 @@
+package webui
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// lostRow is a party that lost time. Only a unit has a URL.
+type lostRow struct {
+	Title, URL, Amount string
+	Percent            int // of the time that the first row lost
+}
+
+// unitRow has the steps of a unit.
+type unitRow struct {
+	Title, Steps, Over, Expected, Excess string
+	URL                                  string // of the cases behind Excess; "" if there is no excess
+	Verdict                              rowTag
+}
+
+// bottleneckRow is a step in which much time was lost.
+type bottleneckRow struct {
+	Title, Context string
+	Over           figure
+	Cases, Excess  string
+	Percent        int // of the excess of the first row
+	Months         []monthBar
+	MonthsText     string // the bars in words
+	Trend          rowTag
+}
+
+// monthBar is the share of a month's cases that were over the limit of a step. The coordinates are those of the drawing
+// in city_time.html.
+type monthBar struct {
+	Month, Share string
+	X, Y, Height int
+}
+
+// excessURL returns the URL of the list of the cases that had excess in the period, narrowed by filters.
+func (b *cityBuilder) excessURL(district string, filters url.Values) string {
+	filters.Set("excess-in", string(b.doc.Period))
+	if district != "" {
+		filters.Set("district", district)
+	}
+	return buildURL("/cases", filters)
+}
+
+func (b *cityBuilder) hours(seconds int64) string {
+	return view.Hours(time.Duration(seconds) * time.Second).In(b.lang)
+}
+
+// percentOf returns a part as a rounded percentage, which is 0 if the whole is.
+func percentOf[N int | int64](part, whole N) int {
+	if whole == 0 {
+		return 0
+	}
+	return int((100*part + whole/2) / whole)
+}
+
+// lostRows describes some charges, of which the first is the largest.
+func (b *cityBuilder) lostRows(charges []view.Charge) (rows []lostRow) {
+	for _, lost := range charges {
+		row := lostRow{
+			Title:   lost.Party.Title,
+			Amount:  b.hours(lost.Seconds),
+			Percent: percentOf(lost.Seconds, charges[0].Seconds),
+		}
+		if unit := lost.Party.Unit; unit != nil {
+			row.URL = b.excessURL(*lost.Party.District, url.Values{"charged": {*unit}})
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func (b *cityBuilder) unitRows() (rows []unitRow) {
+	for i := range b.doc.Units {
+		unit := &b.doc.Units[i]
+		row := unitRow{
+			Title:    unit.Label().In(b.lang),
+			Steps:    groupDigits(unit.Count, b.lang),
+			Over:     b.decimal(unit.Over),
+			Expected: b.decimal(unit.Comparison.Expected),
+			Excess:   b.hours(unit.ExcessSeconds),
+			Verdict:  b.verdictTag(unit.Comparison.Verdict),
+		}
+		if unit.ExcessSeconds > 0 {
+			row.URL = b.excessURL(unit.District, url.Values{"charged": {unit.Unit}})
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func (b *cityBuilder) bottleneckRows() (rows []bottleneckRow) {
+	for i := range b.doc.Bottlenecks {
+		step := &b.doc.Bottlenecks[i]
+		cases := b.excessURL(b.district, url.Values{"procedure": {step.Procedure}, "step": {step.Step}})
+		row := bottleneckRow{
+			Title:   step.Title,
+			Context: step.ProcedureTitle,
+			Over:    figure{N: step.Over, Text: groupDigits(step.Over, b.lang), URL: cases},
+			Cases:   groupDigits(step.Cases, b.lang),
+			Excess:  b.hours(step.ExcessSeconds),
+			Percent: percentOf(step.ExcessSeconds, b.doc.Bottlenecks[0].ExcessSeconds),
+			Trend:   rowTag{Text: step.Trend().In(b.lang), Tone: toneOf(step.Verdict)},
+		}
+		for _, detail := range []string{step.Agency, step.Allowance} {
+			if detail != "" {
+				row.Context += " · " + detail
+			}
+		}
+
+		row.Months, row.MonthsText = b.monthBars(step.Months)
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// monthBars draws the months of a step, and says the same in words.
+func (b *cityBuilder) monthBars(months []report.StepMonth) (bars []monthBar, text string) {
+	const (
+		baseline = 40 // the Y on which the bars stand
+		tallest  = 24 // the height of the month with the largest share
+		pitch    = 36 // from one bar to the next
+	)
+	largest := 1 // it is a divisor
+	for _, count := range months {
+		largest = max(largest, percentOf(count.Over, count.Cases))
+	}
+
+	var phrases []string
+	for i, count := range months {
+		first, _, _ := count.Month.Dates()
+		year, month, _ := first.Civil()
+		bar := monthBar{Month: fmt.Sprintf("%d/%02d", month, year%100), Share: "–", X: pitch*i + pitch/2}
+
+		if count.Cases > 0 {
+			share := percentOf(count.Over, count.Cases)
+			bar.Share = fmt.Sprintf("%d%%", share)
+			bar.Height = max(1, tallest*share/largest) // a month without excess keeps a visible bar
+			phrases = append(phrases, count.Month.Title().In(b.lang)+": "+bar.Share)
+		}
+		bar.Y = baseline - bar.Height
+		bars = append(bars, bar)
+	}
+	return bars, b.say("Share of cases over the limit. %s", view.Capitalise(strings.Join(phrases, "; ")))
+}

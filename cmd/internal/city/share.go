@@ -1,0 +1,316 @@
+package city
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// stepTime is the time of all stays in one step.
+type stepTime struct {
+	stays                 []stay
+	used, allowed, excess time.Duration
+}
+
+// party is an officer in a unit, or a unit.
+type party struct{ unit, officer string }
+
+// labelOverdue labels the units with a considerable share in the lateness of a case: a fifth or a working day, for one
+// of their officers or for the unit's remainder. It is called when the simulation has ended, because shares change
+// for as long as a case is open.
+func (p *process) labelOverdue() {
+	missed, lateness := p.missedLimits()
+	if len(missed) == 0 {
+		return
+	}
+
+	steps := slices.DeleteFunc(p.stepTimes(p.city.now), func(t *stepTime) bool { return !p.ranDuring(missed, t) })
+	shares := map[party]time.Duration{}
+	var total time.Duration
+	for _, t := range steps {
+		p.divideExcess(t, shares)
+		total += t.excess
+	}
+	total = max(total, lateness) // what no step explains is the fault of the procedure's limits
+
+	if total == 0 {
+		p.labelLateByNoTime(steps, missed)
+		return
+	}
+
+	largest := map[string]time.Duration{}
+	for party, share := range shares {
+		largest[party.unit] = max(largest[party.unit], share)
+	}
+	for _, t := range steps {
+		p.labelDelaysIn(t, largest, total, missed)
+	}
+}
+
+// labelDelaysIn labels the units that have a part in the excess of a step, by the largest share of each in the case.
+// The unit above a vacancy gets no label, because no head in the simulation leaves a post unfilled.
+func (p *process) labelDelaysIn(
+	t *stepTime, largest map[string]time.Duration, total time.Duration, missed []casefile.PastLimit,
+) {
+	if t.excess == 0 {
+		return
+	}
+
+	overAt := p.overAt(t)
+	for _, s := range t.stays {
+		unit := s.holder.Unit
+		isNamed, isNear := judgeShare(largest[unit], total)
+		if unit == "" || (!isNamed && !isNear) {
+			continue
+		}
+
+		label := Label{From: calendar.Later(overAt, p.arrivalIn(t, unit)), Units: []string{unit}}
+		if isNear {
+			label.Ambiguous = nearThreshold
+		}
+		p.labelLate(label, missed)
+	}
+}
+
+// judgeShare reports whether a share is considerable beyond doubt or, if not, whether it is close to a threshold.
+func judgeShare(share, total time.Duration) (isNamed, isNear bool) {
+	minutes := int(share / time.Minute)
+	percent := int(100 * (share / time.Second) / max(total/time.Second, 1))
+
+	isNamed = minutes >= workingDay+margin || percent >= 20+percentMargin
+	return isNamed, !isNamed && (minutes >= workingDay-margin || percent >= 20-percentMargin)
+}
+
+// labelLateByNoTime labels a case that was late for no working time, as when a timeout ended it on the evening of its
+// due date. The holder answers for that if the step had no time left, unless a vacancy took some of it.
+func (p *process) labelLateByNoTime(steps []*stepTime, missed []casefile.PastLimit) {
+	due := missed[0].Due
+	for _, t := range steps {
+		if slices.ContainsFunc(t.stays, func(s stay) bool { return len(p.vacanciesOf(s)) > 0 }) {
+			continue
+		}
+
+		for _, s := range t.stays {
+			if s.holder.Unit == "" || !s.from.Before(due) || s.to.Before(due) || t.used < t.allowed {
+				continue
+			}
+			p.labelLate(Label{From: due, Units: []string{s.holder.Unit}}, missed)
+		}
+	}
+}
+
+// labelLate records a label of overdue. The unit's other delays during the missed limits become one episode with it.
+func (p *process) labelLate(label Label, missed []casefile.PastLimit) {
+	label.Indicator = "overdue"
+	p.label(label)
+
+	for i := range p.city.labels {
+		other := &p.city.labels[i]
+		if other.Case != p.id || !slices.Equal(other.Units, label.Units) {
+			continue
+		}
+
+		isDuring := func(l casefile.PastLimit) bool { return passes(other.To.Add(-calendar.Tick), l.Started, l.Stopped) }
+		if other.Indicator == "overdue" || slices.ContainsFunc(missed, isDuring) {
+			other.run = missed[0].Started
+		}
+	}
+}
+
+// missedLimits returns the limits of the whole case that ran out, and the working time for which they ran on. In a
+// request without a clock, that is the limit of the step.
+func (p *process) missedLimits() (missed []casefile.PastLimit, lateness time.Duration) {
+	timers := p.file.Clocks
+	if !p.file.IsStepTimer(procedure.VisitClock) {
+		timers = []casefile.Timer{p.file.Visit}
+	}
+
+	for _, timer := range timers {
+		current := casefile.PastLimit{Started: timer.Started, Stopped: timer.Stopped, Pauses: timer.Pauses, Due: timer.Due}
+		if timer.Active {
+			current.Stopped = p.city.now
+		}
+
+		var countedUntil time.Time // an extension may be missed too, and the time after both dates counts once
+		for _, limit := range append(slices.Clone(timer.Past), current) {
+			if !limit.Due.IsZero() && limit.Stopped.After(limit.Due) {
+				missed = append(missed, limit)
+				lateness += runningTime(p.cal, calendar.Later(limit.Due, countedUntil), limit.Stopped, limit.Pauses)
+				countedUntil = limit.Stopped
+			}
+		}
+	}
+	return missed, lateness
+}
+
+// ranDuring reports whether one of some limits was running during a step.
+func (p *process) ranDuring(limits []casefile.PastLimit, t *stepTime) bool {
+	for _, limit := range limits {
+		for _, s := range t.stays {
+			from, to := calendar.Later(s.from, limit.Started), calendar.Sooner(s.to, limit.Stopped)
+			if runningTime(p.cal, from, to, limit.Pauses) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// stepTimes adds up the stays until an instant, in the order in which their steps were first reached.
+func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
+	for _, s := range p.staysUntil(end) {
+		i := slices.IndexFunc(steps, func(t *stepTime) bool { return t.stays[0].step == s.step })
+		if i < 0 {
+			i = len(steps)
+			steps = append(steps, &stepTime{allowed: noLimit})
+		}
+
+		t := steps[i]
+		t.stays = append(t.stays, s)
+		t.used += p.cal.Between(s.from, s.to)
+		t.allowed = max(t.allowed, s.limit)
+	}
+
+	for i, t := range steps {
+		kind := t.stays[0].step.kind
+		if kind == workInRest || (kind == work && t.allowed == noLimit) {
+			t.allowed = p.restOfTotal(t, steps[:i])
+		}
+
+		switch {
+		case kind == waitForRequests:
+			t.excess = min(p.excessOfRequests(t), t.used)
+		case t.allowed != noLimit:
+			t.excess = max(t.used-t.allowed, 0)
+		}
+	}
+	return steps
+}
+
+// restOfTotal returns what the earlier steps left of the first clock, not counting their excess. It is noLimit if that
+// clock has no due date, or has started afresh since the step.
+func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
+	if len(p.file.Clocks) == 0 {
+		return noLimit
+	}
+	total := &p.file.Clocks[0]
+	if total.Due.IsZero() || t.stays[0].from.Before(total.Started) {
+		return noLimit
+	}
+
+	rest := runningTime(p.cal, total.Started, total.Due, total.Pauses)
+	for _, other := range earlier {
+		var used time.Duration
+		for _, s := range other.stays {
+			used += runningTime(p.cal, calendar.Later(s.from, total.Started), s.to, total.Pauses)
+		}
+		rest -= min(used, other.used-other.excess)
+	}
+	return max(rest, 0)
+}
+
+// excessOfRequests returns the largest excess that a request of a wait had by the end of that wait.
+func (p *process) excessOfRequests(wait *stepTime) (largest time.Duration) {
+	from, to := wait.stays[0].from, wait.stays[len(wait.stays)-1].to
+	for _, child := range p.file.Children {
+		request := p.city.findProcess(child.ID)
+		if request == nil || (!child.Open() && !child.EndedAt.After(from)) {
+			continue
+		}
+
+		var excess time.Duration
+		for _, t := range request.stepTimes(to) {
+			excess += t.excess
+		}
+		largest = max(largest, excess)
+	}
+	return largest
+}
+
+// divideExcess adds the excess of a step to the shares. Vacant time takes it first, for the unit above. The rest goes
+// to the units by their time, and of that to an officer what they held in one visit beyond the whole limit.
+func (p *process) divideExcess(t *stepTime, shares map[party]time.Duration) {
+	if t.excess == 0 {
+		return
+	}
+
+	type holding struct {
+		party
+		visit time.Time
+	}
+	vacant, staffed := map[string]time.Duration{}, map[string]time.Duration{}
+	held := map[holding]time.Duration{}
+	var allVacant time.Duration
+	for _, s := range t.stays {
+		vacancies := p.vacanciesOf(s)
+		atWork := runningTime(p.cal, s.from, s.to, vacancies)
+		staffed[s.holder.Unit] += atWork
+		if lost := p.cal.Between(s.from, s.to) - atWork; lost > 0 {
+			vacant[p.unitAbove(s)] += lost
+			allVacant += lost
+		}
+
+		if officer := s.holder.Officer; officer != "" {
+			away := calendar.MergePauses(slices.Concat(vacancies, p.timeline.Absences(officer, s.from, s.to)))
+			held[holding{party{s.holder.Unit, officer}, s.visit}] += runningTime(p.cal, s.from, s.to, away)
+		}
+	}
+
+	first := min(t.excess, allVacant)
+	for unit, lost := range vacant {
+		shares[party{unit: unit}] += portion(first, lost, allVacant)
+	}
+	for unit, atWork := range staffed {
+		shares[party{unit: unit}] += portion(t.excess-first, atWork, t.used-allVacant)
+	}
+	for h, used := range held {
+		beyond := max(used-t.allowed, 0)
+		shares[h.party] += beyond
+		shares[party{unit: h.unit}] -= beyond
+	}
+}
+
+// portion returns the fraction part/whole of an amount, to the second.
+func portion(amount, part, whole time.Duration) time.Duration {
+	return (amount / time.Second) * (part / time.Second) / max(whole/time.Second, 1) * time.Second
+}
+
+// vacanciesOf returns the periods of a stay in which nobody could do its work.
+func (p *process) vacanciesOf(s stay) []calendar.Pause {
+	if s.holder.Role == "" { // it is a wait or a gap
+		return nil
+	}
+	return p.timeline.Vacancies(s.holder.Unit, s.holder.Role, s.from, s.to, s.askers...)
+}
+
+// unitAbove returns the unit whose share a vacancy in a stay is.
+func (p *process) unitAbove(s stay) string {
+	unit := p.timeline.At(s.from).Unit(s.holder.Unit)
+	if unit == nil {
+		return s.holder.Unit
+	}
+	return cmp.Or(unit.Parent, unit.ID)
+}
+
+// overAt returns when the limit of a step was used up.
+func (p *process) overAt(t *stepTime) time.Time {
+	left := t.used - t.excess
+	for _, s := range t.stays {
+		used := p.cal.Between(s.from, s.to)
+		if used > left {
+			at, _ := p.addWorkingMinutes(s.from, int(left/time.Minute)) // the calendar covers the stay
+			return at
+		}
+		left -= used
+	}
+	return t.stays[len(t.stays)-1].to
+}
+
+// arrivalIn returns when a unit first had the case in a step.
+func (p *process) arrivalIn(t *stepTime, unit string) time.Time {
+	return t.stays[slices.IndexFunc(t.stays, func(s stay) bool { return s.holder.Unit == unit })].from
+}

@@ -1,0 +1,169 @@
+package city
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// stay is a period in which a case remained with one holder, in one step. The labels of lateness are worked out from
+// stays, and not from the engine's account, because the scores would otherwise compare that account with itself.
+type stay struct {
+	from, to time.Time // to is zero while the stay lasts
+	step     step
+	visit    time.Time // when the visit to the step began
+	// holder names an officer also if the unit has only one for the work.
+	holder casefile.Holder
+	askers []string
+	// limit is the working time that the visit was given, or noLimit.
+	limit time.Duration
+}
+
+// noLimit is the limit of a stay whose step has none.
+const noLimit = -1
+
+// step identifies the stays whose time adds up against one limit.
+type step struct {
+	kind  stepKind
+	state string
+	// restarts counts how often the case's clocks had started afresh, which gives every step its time again.
+	restarts int
+	// began tells apart waits and gaps, which never add up. It is zero for work.
+	began time.Time
+}
+
+// stepKind says whose time a step takes.
+type stepKind int
+
+const (
+	work            stepKind = iota
+	workInRest               // which gets the rest of the total
+	gap                      // in which the case was not on record
+	waitForRequests          // which have stays of their own
+	waitForAgency
+)
+
+// noteStay ends the current stay with an entry that has just been applied to p.file, and begins the next.
+func (p *process) noteStay(e *casefile.Entry) {
+	at := e.EffectiveAt()
+	if n := len(p.stays); n > 0 && p.stays[n-1].to.IsZero() {
+		at = calendar.Later(at, p.stays[n-1].from)
+		p.stays[n-1].to = at
+	}
+
+	if !e.Gap.To.IsZero() && e.Gap.Wait == "" {
+		p.stays = append(p.stays, gapStay(e.Gap.From, e.Gap.To, e.Gap.Holder.Unit))
+	}
+	if e.Migration != nil {
+		for i := range p.stays {
+			p.stays[i].step.state = e.Migration.States.Rename(p.stays[i].step.state)
+		}
+	}
+
+	if next, isOwed := p.stayFrom(at); isOwed {
+		p.stays = append(p.stays, next)
+	}
+}
+
+// gapStay returns a period in which a unit kept a case off the record. No time is allowed for that.
+func gapStay(from, to time.Time, unit string) stay {
+	return stay{from: from, to: to, step: step{kind: gap, began: from}, holder: casefile.Holder{Unit: unit}}
+}
+
+// stayFrom returns the stay in which p.file stands, and whether any office or outside body owes work in it.
+func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
+	file := &p.file
+	if file.Ended() || file.Suspended() {
+		return stay{}, false
+	}
+
+	next = stay{from: at, step: step{state: file.State}, visit: file.Visit.Started, limit: p.limitOfVisit(at)}
+	for _, clock := range file.Clocks {
+		next.step.restarts += max(clock.Run-1, 0)
+	}
+
+	switch file.Wait {
+	case procedure.WaitsForChild:
+		next.step.kind = waitForRequests
+		next.step.began = next.visit
+	case procedure.WaitsForAgency:
+		next.step.kind = waitForAgency
+		next.step.began = next.visit
+	case "":
+		next.holder = file.Holder
+		next.askers = file.Askers
+		if eligible := file.EligibleOfficers(p.timeline.At(at)); len(eligible) == 1 {
+			next.holder.Officer = cmp.Or(file.Holder.Officer, eligible[0])
+		}
+		if p.getsRest(file.State) {
+			next.step = step{kind: workInRest, restarts: next.step.restarts}
+		}
+	default:
+		return stay{}, false
+	}
+	return next, true
+}
+
+// getsRest reports whether the published table gives a state no time of its own.
+func (p *process) getsRest(name string) bool {
+	state := p.State(name)
+	return state != nil && len(state.Within.Limits) > 0 && state.Within.Limits[0].Limit.IsRest
+}
+
+// limitOfVisit returns the working time that the visit of p.file has, by the calendar of an instant. It is at least the
+// published time of the step.
+func (p *process) limitOfVisit(at time.Time) time.Duration {
+	visit := &p.file.Visit
+	if visit.Due.IsZero() || p.file.Supplied {
+		return noLimit
+	}
+
+	published, _ := casefile.PublishedTime(p.Machine, &p.file)
+	given := runningTime(p.calendarAt(at), visit.Started, visit.Due, visit.Pauses)
+	return max(given, time.Duration(published.N)*time.Minute)
+}
+
+// staysUntil returns the stays up to an instant, after those of a voided case that this one replaces.
+func (p *process) staysUntil(end time.Time) (stays []stay) {
+	if voided := p.replaced(); voided != nil {
+		stays = append(voided.staysUntil(end), gapStay(p.file.Predecessor.Ended, p.file.Opened, voided.actorUnit))
+	}
+
+	for _, s := range p.stays {
+		if s.from.Before(end) {
+			s.to = calendar.Sooner(s.to, end)
+			stays = append(stays, s)
+		}
+	}
+	return stays
+}
+
+// replaced returns the voided case from whose receipt this one counts, or nil.
+func (p *process) replaced() *process {
+	if p.file.Predecessor.Receipt.IsZero() {
+		return nil
+	}
+	return p.city.findProcess(p.file.Follows)
+}
+
+// findProcess returns the process of a case, or nil.
+func (c *City) findProcess(id string) *process {
+	i := slices.IndexFunc(c.processes, func(p *process) bool { return p.id == id })
+	if i < 0 {
+		return nil
+	}
+	return c.processes[i]
+}
+
+// runningTime returns the working time between two instants that lies outside some pauses.
+func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) time.Duration {
+	sum := cal.Between(from, to)
+	for _, pause := range pauses {
+		sum -= cal.Between(calendar.Later(pause.From, from), calendar.Sooner(pause.To, to))
+	}
+	return sum
+}

@@ -1,0 +1,222 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func caseRuleCmd(app *app) *cobra.Command {
+	flags := &rulingFlags{commandFlags: newCommandFlags(engine.Rule)}
+	cmd := &cobra.Command{
+		Use:   "rule CASE... --from TIME --to TIME --reason TEXT | rule CASE --revoke ENTRY --reason TEXT",
+		Short: app.Say("Excuse a past period or charge it to a unit, as a head, or revoke such a ruling"),
+		Long: app.Say(`Rule that a past period had an objective cause, such as an illness, or charge it to a unit with --charge.
+A ruling changes whose excess the time is, and never a due date. It is possible after the case has ended.
+
+You must head a unit above every unit that gains or loses time. The highest head may rule on any time.
+Colleagues can read the reason, so cite a sick note by its number, and do not name the illness.
+
+Several cases of one district each get their own ruling. A refusal stops no other case.`),
+		Example: `  motcua case rule 0001 0002 --as hai --held-by nga` +
+			` --from 2026-03-04T08:00 --to 2026-03-13T17:00 --reason ` +
+			app.Say("\"Sick note 12/GRV\"") + `
+  motcua case rule 0001 --as hai --revoke 9 --reason ` + app.Say("\"The wrong case\""),
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := flags.check(len(args)); err != nil {
+				return err
+			}
+			if len(args) == 1 {
+				return app.update(flags.rule)(cmd, args)
+			}
+			return cli.Interruptible(app.update(flags.rule))(cmd, args) // as for case do
+		},
+	}
+
+	add := app.Flags(cmd)
+	add.Require(&flags.Actor, "--as OFFICER", "Act as this head")
+	add.Add(&flags.from, "--from TIME", "Start the period at this date or time")
+	add.Add(&flags.to, "--to TIME", "End the period with this date or at this time, which must have passed")
+	add.Add(&flags.heldBy, "--held-by OFFICER", "Rule only on the time for which this officer held the case")
+	add.Add(&flags.charge, "--charge UNIT", "Charge the time to this unit, instead of excusing it")
+	add.Add(&flags.revoke, "--revoke ENTRY", "Revoke the ruling that has this number in the case's journal")
+	add.Require(&flags.reason, "--reason TEXT", "Give the reason")
+	add.Add(&flags.isDraft, "--dry-run", "Show whose excess the ruling would change, without recording it")
+	add.Add(&flags.ID, "--id ID", "Set an idempotency key; a retry with the same key returns the first result")
+	addDistrictFlag(add, &flags.district)
+	addVirtualTimeFlag(add, &flags.at)
+	return cmd
+}
+
+// rulingFlags are the flags of case rule, as they were typed.
+type rulingFlags struct {
+	*commandFlags
+	from, to, heldBy, charge, revoke, reason string
+}
+
+// check refuses flags that make neither a ruling nor a revocation for a number of cases.
+func (f *rulingFlags) check(cases int) error {
+	isRevocation := f.revoke != ""
+	hasTerms := f.from != "" || f.to != "" || f.heldBy != "" || f.charge != ""
+
+	switch {
+	case isRevocation && hasTerms:
+		return cli.BadInput("--revoke takes no period, officer or unit")
+	case isRevocation && cases > 1:
+		return cli.BadInput("%s applies to a single case; run the command for each case separately", "--revoke")
+	case !isRevocation && f.from == "":
+		return cli.MissingFlag("--from")
+	case !isRevocation && f.to == "":
+		return cli.MissingFlag("--to")
+	}
+	return nil
+}
+
+// rule sends the ruling to some cases or, with --dry-run, says what it would do to them.
+func (f *rulingFlags) rule(ctx context.Context, s *session, typed []string) error {
+	if err := f.completeForEach(ctx, s, typed); err != nil {
+		return s.printRefusal(err)
+	}
+	if err := f.setValues(ctx, s); err != nil {
+		return err
+	}
+
+	switch {
+	case f.isDraft:
+		return f.preview(ctx, s, typed)
+	case len(typed) > 1:
+		return f.sendEach(ctx, s, typed)
+	}
+
+	result, err := s.Do(ctx, f.ref, f.Command)
+	return asBadRuling(s.printAnswer(ctx, result, err))
+}
+
+// setValues gives the command the values of the flags, with ids in place of names.
+func (f *rulingFlags) setValues(ctx context.Context, s *session) error {
+	scope := engine.Scope{Case: f.ref, Actor: f.Actor}
+	if err := s.resolve(ctx, errs.NounOfficer, scope, &f.heldBy); err != nil {
+		return err
+	}
+	if err := s.resolve(ctx, errs.NounUnit, scope, &f.charge); err != nil {
+		return err
+	}
+
+	f.Values[engine.Reason] = f.reason
+	if f.revoke != "" {
+		f.Values[casefile.RulingRevoke] = f.revoke
+		return nil
+	}
+
+	from, to, err := f.period(ctx, s)
+	if err != nil {
+		return err
+	}
+
+	f.Values[casefile.RulingFrom] = from.Format(time.RFC3339)
+	f.Values[casefile.RulingTo] = to.Format(time.RFC3339)
+	f.Values[casefile.RulingHeldBy] = f.heldBy
+	f.Values[casefile.RulingCharge] = f.charge
+	return nil
+}
+
+// period parses --from and --to. A date stands for its whole day, as in a report.
+func (f *rulingFlags) period(ctx context.Context, s *session) (from, to time.Time, err error) {
+	zone, err := s.engine.Zone(ctx, s.home)
+	if err != nil {
+		return from, to, err
+	}
+	if from, err = view.ParseBound(f.from, zone, 0, 0); err != nil {
+		return from, to, err
+	}
+	if to, err = view.ParseBound(f.to, zone, 1, 0); err != nil {
+		return from, to, err
+	}
+
+	if !from.Before(to) {
+		return from, to, cli.BadInput("--to must be later than --from")
+	}
+	return zone.Local(from), zone.Local(to), nil
+}
+
+// preview prints the option of the ruling for each case, and ends with the status that sending it would have.
+func (f *rulingFlags) preview(ctx context.Context, s *session, typed []string) error {
+	var docs rulingPreviews
+	for _, ref := range typed {
+		id, err := s.Resolve(ctx, errs.NounCase, engine.Scope{Actor: f.Actor}, ref)
+		if err != nil {
+			return err
+		}
+		options, err := s.Options(ctx, id, engine.Opening{Command: f.Command})
+		if err != nil {
+			return s.printRefusal(err)
+		}
+		docs.Cases = append(docs.Cases, rulingPreview{Case: ref, Options: options})
+	}
+
+	var doc any = docs
+	if len(typed) == 1 {
+		doc = docs.Cases[0].Options
+	}
+	if err := s.app.Print(doc); err != nil {
+		return err
+	}
+	return docs.status()
+}
+
+// rulingPreviews is the result of a dry run for several cases.
+type rulingPreviews struct {
+	Cases []rulingPreview `json:"cases"`
+}
+
+// rulingPreview is the result of a dry run for one case. It has one option.
+type rulingPreview struct {
+	Case string `json:"case"` // as it was typed
+	view.Options
+}
+
+// Text returns the option of each case under its name.
+func (p rulingPreviews) Text(lang i18n.Lang) string {
+	var parts []string
+	for _, preview := range p.Cases {
+		text, _ := render.TextOf(preview.Options, lang) // options have a text
+		parts = append(parts, preview.Case+":\n"+text)
+	}
+	return strings.Join(parts, "\n")
+}
+
+// status returns the error that sets the exit status of a dry run, or nil.
+func (p rulingPreviews) status() (err error) {
+	for _, preview := range p.Cases {
+		switch refusal := preview.Options.Options[0].Refusal; {
+		case refusal == nil:
+		case refusal.Code == casefile.CodeNeeds:
+			return cli.ErrBadInput
+		default:
+			err = cli.ErrRejected
+		}
+	}
+	return err
+}
+
+// asBadRuling turns the refusal of a ruling's values into bad input, as when the entry to revoke is no ruling. It
+// returns any other error as it is.
+func asBadRuling(err error) error {
+	refused, ok := errors.AsType[*engine.RefusedError](err)
+	if !ok || refused.Refusal.Code != casefile.CodeNeeds {
+		return err
+	}
+	return cli.BadInput("%v", refused.Refusal.Reason)
+}

@@ -1,0 +1,105 @@
+package finding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// delayEpisode is one run of a clock for one of the units that delayed the case.
+type delayEpisode struct {
+	index int            // of its finding in search.found
+	state *casefile.Case // when the delay arose
+}
+
+// addDelay adds a finding, which has its At and Since, about a delay that arose while the case stood as c. If the
+// episode has a finding already, that one grows by the evidence of f.
+func (s *search) addDelay(f Finding, c *casefile.Case) {
+	known := s.findingOfEpisode(f.Parties[0].Unit, c)
+	if known == nil {
+		s.delays = append(s.delays, delayEpisode{index: len(s.found), state: c})
+		s.add(f.At, f)
+		return
+	}
+
+	known.Cites = append(known.Cites, f.Cites...)
+	slices.Sort(known.Cites)
+	known.Cites = slices.Compact(known.Cites)
+	known.Seq = slices.Max(known.Cites)
+	s.markIndirect(known)
+
+	known.At = calendar.Later(known.At, f.At)
+	known.Since = calendar.Sooner(known.Since, f.Since)
+}
+
+// markIndirect sets Indirect in a finding whose Cites are sorted.
+func (s *search) markIndirect(f *Finding) {
+	if f.Family == Delay && s.Machine != nil {
+		_, afterFirst := s.After(&s.Entries[f.Cites[0]-1])
+		f.Indirect = afterFirst.Holder.Unit != f.Parties[0].Unit
+	}
+}
+
+// findingOfEpisode returns the finding about a unit's delay in the same run of a clock as c, or nil.
+func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
+	for _, episode := range s.delays {
+		f := &s.found[episode.index]
+		if f.Parties[0].Unit == unit && isSameRun(episode.state, c) {
+			return f
+		}
+	}
+	return nil
+}
+
+// isSameRun reports whether two states of a case lie in the same run of a clock, or both outside any.
+func isSameRun(a, b *casefile.Case) bool {
+	if !hasRunningClock(a) {
+		return !hasRunningClock(b)
+	}
+
+	return slices.ContainsFunc(a.Clocks, func(clock casefile.Timer) bool {
+		other := b.Clock(clock.Name)
+		return clock.Active && other != nil && other.Active && other.Run == clock.Run
+	})
+}
+
+// loopLife is how long after its last handover a loop still explains a delay. Without such a bound, a unit could answer
+// for the loop and then shelve the case for good.
+var loopLife = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
+
+// allLoops returns the findings of the detector "ping-pong", which it runs only once. The loops in s.found will not
+// do: FindLatest leaves out earlier ones, and Find may add designed ones.
+func (s *search) allLoops() []Finding {
+	if s.loops != nil {
+		return s.loops.found
+	}
+
+	s.loops = &search{History: s.History, framework: s.framework}
+	for _, c := range s.framework.cases {
+		if c.indicator.Detector == "ping-pong" {
+			s.loops.indicator = c.indicator
+			c.detector.find(s.loops)
+		}
+	}
+	return s.loops.found
+}
+
+// isInLoop reports whether a unit answers for a loop that had begun when a delay arose, that no progress had ended by
+// then, and that the delay has not outlived. Such a delay belongs to the loop's finding.
+func (s *search) isInLoop(unit string, arose, until time.Time) bool {
+	isEarlierProgress := func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(arose) }
+	return slices.ContainsFunc(s.allLoops(), func(loop Finding) bool {
+		isParty := slices.ContainsFunc(loop.Answerable(), func(p Party) bool { return p.Unit == unit })
+		hadBegun := !arose.Before(loop.From)
+		hadEnded := slices.ContainsFunc(s.Entries[loop.Seq:], isEarlierProgress)
+		return isParty && hadBegun && !hadEnded && isWithin(s.Calendar, loopLife, loop.To, until)
+	})
+}
+
+// hasRunningClock reports whether any clock of a case is active.
+func hasRunningClock(c *casefile.Case) bool {
+	return slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return k.Active })
+}

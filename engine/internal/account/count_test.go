@@ -1,0 +1,213 @@
+package account_test
+
+import "slices"
+
+// This file counts the time of a case minute by minute, as a leader with a tally sheet would. It uses nothing of the
+// account, of package history or of the calendar, and reads no journal: the generator tells it what it has done.
+
+// minute is one working minute of a case.
+type minute struct {
+	at     int
+	reason string
+	// party is a unit, an outside body or "backlog". officer is set if the reason is "held".
+	party, officer string
+	// visit is nil in a gap. Minutes of one gap have the same number.
+	visit *visit
+	gap   int
+	// run is the run of the case clock, or 0 if the clock stood still. extension is what had been added to it by then.
+	run, extension int
+}
+
+// visit is one stay in a step.
+type visit struct {
+	step    string
+	allowed int
+	// run is the latest run of the case clock when the visit began.
+	run      int
+	requests []*sheet
+}
+
+// decision is a ruling. party is "excused" or a unit.
+type decision struct {
+	from, to      int
+	heldBy, party string
+}
+
+// sheet is the tally of a case or of a request.
+type sheet struct {
+	minutes   []minute
+	decisions []decision
+	// askedUnit is set for a request in another district.
+	askedUnit string
+}
+
+// tally is minutes by party. Officers have the form "unit/officer".
+type tally map[string]float64
+
+func (t tally) total() (sum float64) {
+	for _, minutes := range t {
+		sum += minutes
+	}
+	return sum
+}
+
+// spread adds an amount in proportion to some weights.
+func (t tally) spread(amount float64, weights tally) {
+	for party, weight := range weights {
+		t[party] += amount * weight / weights.total()
+	}
+}
+
+// ruled returns a minute as the rulings leave it.
+func (s *sheet) ruled(m minute) minute {
+	if m.reason == "waiting" || m.reason == "asked" || m.reason == "backlog" {
+		return m
+	}
+
+	for _, d := range slices.Backward(s.decisions) {
+		isSelected := d.heldBy == "" || d.heldBy == m.officer
+		if isSelected && d.from <= m.at && m.at < d.to {
+			m.reason = "ruled"
+			m.party = d.party
+			m.officer = ""
+			break
+		}
+	}
+	return m
+}
+
+// rows sorts the minutes before a given one into their rows.
+func (s *sheet) rows(end int) map[any][]minute {
+	type stepOfRun struct {
+		step string
+		run  int
+	}
+
+	rows := map[any][]minute{}
+	for _, m := range s.minutes {
+		var key any
+		switch {
+		case m.at >= end || m.reason == "waiting":
+			continue
+		case m.visit == nil:
+			key = m.gap
+		case m.reason == "outside" || m.reason == "asked":
+			key = m.visit
+		default:
+			key = stepOfRun{m.visit.step, m.visit.run}
+		}
+		rows[key] = append(rows[key], s.ruled(m))
+	}
+	return rows
+}
+
+// chargesOf divides the excess of a row. Officers are named only if namesOfficers is set.
+func chargesOf(row []minute, namesOfficers bool) tally {
+	if row[0].reason == "asked" {
+		return chargesOfWait(row)
+	}
+
+	type holding struct {
+		visit         *visit
+		unit, officer string
+	}
+	allowed := 0
+	first, others := tally{}, tally{}
+	held := map[holding]int{}
+	for _, m := range row {
+		if m.visit != nil {
+			allowed = max(allowed, m.visit.allowed)
+		}
+		if m.reason == "ruled" || m.reason == "vacant" {
+			first[m.party]++
+		} else {
+			others[m.party]++
+		}
+		if m.reason == "held" && namesOfficers {
+			held[holding{m.visit, m.party, m.officer}]++
+		}
+	}
+
+	excess := float64(max(len(row)-allowed, 0))
+	charges := tally{}
+	charges.spread(min(excess, first.total()), first)
+	charges.spread(max(excess-first.total(), 0), others)
+
+	for h, minutes := range held {
+		beyond := float64(max(minutes-allowed, 0))
+		charges[h.unit] -= beyond
+		charges[h.unit+"/"+h.officer] += beyond
+	}
+	return charges
+}
+
+// chargesOfWait divides the excess of a wait for requests.
+func chargesOfWait(row []minute) tally {
+	end := row[len(row)-1].at + 1
+
+	var largest float64
+	weights := tally{}
+	for _, request := range row[0].visit.requests {
+		own := tally{}
+		for _, requestRow := range request.rows(end) {
+			for party, minutes := range chargesOf(requestRow, false) {
+				own[party] += minutes
+			}
+		}
+		largest = max(largest, own.total())
+
+		if request.askedUnit != "" {
+			own = tally{request.askedUnit: own.total()}
+		}
+		for party, minutes := range own {
+			weights[party] += minutes
+		}
+	}
+
+	charges := tally{}
+	if largest > 0 {
+		charges.spread(min(largest, float64(len(row))), weights)
+	}
+	return charges
+}
+
+// result is what the count and the account must agree on, in minutes.
+type result struct {
+	// Spans is the time by reason and party.
+	Spans           tally
+	Charges, Shares tally
+	Lateness        float64
+}
+
+// count adds a sheet up until a minute. limit is that of each run of the case clock.
+func (s *sheet) count(end, limit int) result {
+	r := result{Spans: tally{}, Charges: tally{}, Shares: tally{}}
+
+	used := map[int]int{}
+	isMissed := map[int]bool{}
+	for _, m := range s.minutes {
+		used[m.run]++
+		if m.run > 0 && used[m.run] > limit+m.extension {
+			r.Lateness++
+			isMissed[m.run] = true
+		}
+
+		m = s.ruled(m)
+		if m.officer != "" {
+			m.party += "/" + m.officer
+		}
+		r.Spans[m.reason+" "+m.party]++
+	}
+
+	for _, row := range s.rows(end) {
+		isShared := slices.ContainsFunc(row, func(m minute) bool { return isMissed[m.run] })
+		for party, minutes := range chargesOf(row, true) {
+			r.Charges[party] += minutes
+			if isShared {
+				r.Shares[party] += minutes
+			}
+		}
+	}
+	r.Shares["procedure"] = max(r.Lateness-r.Shares.total(), 0)
+	return r
+}

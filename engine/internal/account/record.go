@@ -1,0 +1,267 @@
+package account
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// recorder divides the time of a case by its entries, after all corrections. Its spans have no ruling and no Time yet.
+type recorder struct {
+	spans    []Span
+	visits   []*Visit
+	requests []*Request
+	rulings  []ruling
+	// lacksReplaced reports that the journal of a replaced case could not be read.
+	lacksReplaced bool
+
+	// history is the one being recorded, and ownVisits are its visits.
+	history   *history.History
+	ownVisits map[visitKey]*Visit
+}
+
+// record adds the time of a case, after that of the cases that it replaces.
+func (r *recorder) record(h *history.History) {
+	if !h.Case.Predecessor.Receipt.IsZero() {
+		r.recordReplaced(h)
+	}
+
+	r.history = h
+	r.ownVisits = map[visitKey]*Visit{}
+	for _, e := range h.Rulings {
+		r.rulings = append(r.rulings, ruling{entry: e, terms: *e.Ruling, district: h.DistrictAt(e.At)})
+	}
+
+	var now, endOfGaps time.Time
+	for i := range h.Entries {
+		e := &h.Entries[i]
+		gap := gapOf(e)
+
+		// An entry may take effect inside a gap, as an automatic move does after documents that were entered late. The
+		// next holder still could not work before the gap had ended.
+		endOfGaps = calendar.Later(endOfGaps, gap.To)
+		at := calendar.Later(whole(e.EffectiveAt()), endOfGaps)
+		r.addPeriod(e.Machine, e.Before, e.Seq-1, now, calendar.Later(now, at))
+		now = calendar.Later(now, at)
+
+		// These entries change where the case is or what it waits for. If one takes effect before earlier entries, what
+		// was recorded after that instant no longer holds.
+		if e.Kind.ChangesState() || e.Kind == casefile.Supplied {
+			r.cut(at)
+			now = at
+		}
+		r.addGap(e, gap)
+		r.note(e)
+	}
+	r.addPeriod(h.Machine, h.Case, int64(len(h.Entries)), now, calendar.Later(now, whole(h.Until)))
+}
+
+// note records what an entry does besides dividing the time: it may end a visit or find it overdue, make requests, or
+// rename the steps.
+func (r *recorder) note(e *history.Entry) {
+	switch {
+	case !e.Before.Started() || e.Before.Ended(): // the case was in no visit
+	case e.Kind.ChangesState():
+		r.visitOf(e.Machine, e.Before).End = e
+	case e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock:
+		visit := r.visitOf(e.Machine, e.Before)
+		visit.Expiries = append(visit.Expiries, e.Seq)
+	}
+
+	for i := range e.ChildRequests {
+		r.addRequest(e, &e.ChildRequests[i])
+	}
+
+	// One step has one name throughout, so that its visits add up.
+	if e.Migration != nil {
+		for _, visit := range r.visits {
+			visit.Step = e.Migration.States.Rename(visit.Step)
+		}
+	}
+}
+
+// addPeriod adds the spans of a period in which the case stood as c, after the entry seq.
+func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, from, to time.Time) {
+	if !c.Started() || c.Ended() {
+		return
+	}
+
+	span := Span{From: from, To: to, Entry: seq, Visit: r.visitOf(m, c), Holder: c.Holder, Wait: string(c.Wait)}
+	if c.Suspended() {
+		span.Wait = casefile.WaitSuspended
+	}
+
+	for _, part := range r.byStaff(span, c) {
+		part.Unruled = r.attribute(&part, m, c)
+		r.spans = append(r.spans, part.Span)
+	}
+}
+
+// cut removes the time after an instant.
+func (r *recorder) cut(at time.Time) {
+	n := len(r.spans)
+	for n > 0 && r.spans[n-1].From.After(at) {
+		n--
+	}
+	r.spans = r.spans[:n]
+
+	if n > 0 {
+		r.spans[n-1].To = calendar.Sooner(r.spans[n-1].To, at)
+	}
+}
+
+// gapOf returns the time that an entry accounts for in hindsight. Its bounds are zero if there is none.
+func gapOf(e *history.Entry) Span {
+	// Documents that were entered late end the wait from when they came, whether or not a move takes the case on.
+	if e.Kind == casefile.Supplied && e.EffectiveAt().Before(e.At) {
+		came, entered := whole(e.Effective), whole(e.At)
+		return Span{From: came, To: entered, Entry: e.Seq, Correction: casefile.Moved, Holder: e.Before.Holder}
+	}
+	return Span{From: whole(e.Gap.From), To: whole(e.Gap.To), Entry: e.Seq, Correction: e.Kind, Holder: e.Gap.Holder}
+}
+
+// addGap adds the gap of an entry, if it has one, in place of whatever the journal showed then.
+func (r *recorder) addGap(e *history.Entry, gap Span) {
+	if gap.To.IsZero() {
+		return
+	}
+
+	switch gap.Correction {
+	case casefile.ReceivedEarlier:
+		r.addEarlierReceipt(gap)
+	case casefile.Reopened:
+		r.cut(gap.From)
+		r.addTimeEnded(e, gap)
+	case casefile.Moved:
+		r.cut(gap.From)
+		gap.Unruled = r.unrecordedBy(e.Actor, &gap)
+		r.spans = append(r.spans, gap)
+	}
+}
+
+// addEarlierReceipt puts the time from a receipt on paper before all other spans.
+func (r *recorder) addEarlierReceipt(gap Span) {
+	// A replaced case, or another stated receipt, may account for some of that time already.
+	if len(r.spans) > 0 {
+		gap.To = r.spans[0].From
+	}
+	if !gap.To.After(gap.From) {
+		return
+	}
+
+	opener := r.history.Entries[0].Actor
+	gap.Unruled = r.unrecordedBy(opener, &gap)
+	if gap.Unruled.Reason != Unrecorded { // the journal names no unit only for a backlog
+		gap.Unruled = Attribution{Reason: Backlog, Party: Party{Kind: BacklogParty}}
+	}
+	r.spans = slices.Insert(r.spans, 0, gap)
+}
+
+// addTimeEnded adds the time between a false ending and the reopening.
+func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
+	h := r.history
+
+	// The case had acted on a request's false ending. That mistake is in the request's account, and for this case the
+	// wait has simply gone on.
+	if reopening.IsReturnToWait() {
+		machine, waiting := h.After(reopening)
+		r.addPeriod(machine, waiting, reopening.Seq, gap.From, gap.To)
+		return
+	}
+
+	// No unit has made a mistake if the applicant, a timeout or the parent ended the case. But an office whose silence
+	// ended a request has caused the gap, and could otherwise undo its lateness by having the request reopened.
+	gap.Wait = reopening.Gap.Wait
+	gap.Unruled = Attribution{Reason: Waiting}
+	if reopening.TakesBack > 0 && gap.Wait != casefile.WaitParent {
+		if ending := &h.Entries[reopening.TakesBack-1]; ending.ByOfficer() || r.isLateSilence(ending) {
+			gap.Unruled = r.unrecordedBy(ending.Actor, &gap)
+		}
+	}
+	r.spans = append(r.spans, gap)
+}
+
+// isLateSilence reports whether an entry ended a request because its office had not answered in time. That is not so if
+// a closure has since given the office more time.
+func (r *recorder) isLateSilence(ending *history.Entry) bool {
+	c := ending.Before
+	if ending.Actor != casefile.Engine || c.Parent.Case == "" || c.Wait != "" {
+		return false
+	}
+
+	limit := c.ResultTimer()
+	return limit != nil && r.history.WasLateAt(limit, ending.EffectiveAt())
+}
+
+// unrecordedBy attributes a gap to the unit of its holder or, if the actor who caused it sits at the desk of another
+// district, to that district. A gap with neither is nobody's.
+func (r *recorder) unrecordedBy(actor string, gap *Span) Attribution {
+	if district, _, isOtherDesk := strings.Cut(actor, ":"); isOtherDesk {
+		return Attribution{Reason: Unrecorded, Party: Party{Kind: UnitParty, District: district}}
+	}
+	if gap.Holder.Unit == "" {
+		return Attribution{Reason: Waiting}
+	}
+	return Attribution{Reason: Unrecorded, Party: r.unit(gap.Holder.Unit, gap.To)}
+}
+
+// unit returns a unit as a party, in the district whose units handled the case at an instant.
+func (r *recorder) unit(id string, at time.Time) Party {
+	return Party{Kind: UnitParty, District: r.history.DistrictAt(at), Unit: id}
+}
+
+// recordReplaced adds the time of the voided case that a case replaces, up to the opening of the replacement.
+func (r *recorder) recordReplaced(replacement *history.History) {
+	c := replacement.Case
+	voidedAt := whole(c.Predecessor.Ended)
+
+	voided := replacement.Relatives[c.Follows].History
+	if voided == nil { // whose time it was cannot be told, so it is nobody's
+		r.lacksReplaced = true
+		unknown := Span{From: whole(c.Predecessor.Receipt), To: whole(c.Opened), Entry: 1, Correction: casefile.Voided}
+		unknown.Unruled = Attribution{Reason: Waiting}
+		r.spans = append(r.spans, unknown)
+		return
+	}
+
+	r.record(voided)
+	r.cut(voidedAt)
+	r.addCancelledRefusal(voided, c)
+	for i := range r.spans {
+		r.spans[i].Entry = 1
+		r.spans[i].IsReplaced = true
+	}
+
+	// The right to these rulings was checked against the voided case alone, so they must not reach the time after it.
+	for i := range r.rulings {
+		terms := &r.rulings[i].terms
+		terms.To = calendar.Sooner(terms.To, voidedAt)
+	}
+
+	asker := c.Predecessor.EndedBy
+	gap := Span{From: voidedAt, To: whole(c.Opened), Entry: 1, Correction: casefile.Voided}
+	gap.Holder.Unit = voided.UnitOfOfficer(asker, c.Predecessor.Ended, c.Predecessor.Unit)
+	gap.Unruled = r.unrecordedBy(asker, &gap)
+	r.spans = append(r.spans, gap)
+}
+
+// addCancelledRefusal charges the time between a refusal and the void that cancels it, like that after any mistaken
+// ending. The clock that the refusal stopped runs on in the replacement.
+func (r *recorder) addCancelledRefusal(voided *history.History, replacement *casefile.Case) {
+	voidedAt := replacement.Predecessor.Ended
+	refusal := voided.Refusal()
+	if refusal == nil || voided.Settled.IsZero() || !voided.Settled.Before(voidedAt) {
+		return
+	}
+
+	gap := Span{From: whole(voided.Settled), To: whole(voidedAt), Correction: casefile.Reopened}
+	gap.Holder = refusal.Before.Holder
+	gap.Unruled = r.unrecordedBy(refusal.Actor, &gap)
+	r.cut(gap.From)
+	r.spans = append(r.spans, gap)
+}

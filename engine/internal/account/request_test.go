@@ -1,0 +1,166 @@
+package account_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// consults asks both offices at hour 14, and Fire answers in time.
+const consults = reachesBinh + `
+	14 binh consult
+	18 lam agree in=fire`
+
+func TestASingleLateRequestPassesItsChargesOn(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(consults + `
+		94 minh agree in=roads
+		95 chair rule in=roads from=20 to=30 reason`)
+	w.want(`
+		check 4/8
+		examine 10/32
+		opinions 80: excused 10, roads 46
+		sign 1/16
+		late 7: roads 46 (82%), excused 10 (18%)`)
+
+	a := account.Of(w.history())
+	roads := a.Requests[1]
+	wantAccount(t, roads.Account, `
+		asked 80/24: excused 10, minh 46
+		late 56: minh 46 (82%), excused 10 (18%)`)
+	if party := a.Shares[0].Party; party.Request != roads.Number || party.Request == "" || a.IsOwn(party) {
+		t.Errorf("the share of %+v did not come through the request %s", party, roads.Number)
+	}
+}
+
+func TestARequestThatOutlastsItsWaitIsMeasuredUntilTheWaitEnds(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(consults + `
+		45 binh proceed
+		55 minh agree in=roads`)
+	w.want(`
+		check 4/8
+		examine 10/32
+		opinions 31: roads 7
+		sign 10/16`)
+
+	// Roads took 41 hours in all, where 24 are allowed.
+	roads := account.Of(w.history()).Requests[1]
+	if own := roads.OwnCharge(roads.Wait.Charges[0].Party); own != 17*time.Hour {
+		t.Errorf("its own account charges %s", own)
+	}
+}
+
+func TestARequestOfAVoidedCaseStaysWithItsOffice(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(consults + `
+		86 em correction.void reason
+		86 head correction.confirm
+		86 em open
+		90`)
+	w.want(`
+		check 8/8
+		examine 10/32
+		opinions 72: roads 48
+		late 2: roads 48 (100%)`)
+}
+
+func TestARequestInAnotherDistrict(t *testing.T) {
+	w := newWardAskingProvince(t, licence)
+	w.play(consults + `
+		94 son agree in=roads
+		95 son rule in=roads from=20 to=30 reason`)
+	roads := w.request("roads").Case
+
+	t.Run("counts by that district's calendar, whatever it rules", func(t *testing.T) {
+		wantAccount(t, account.Of(w.history()), `
+			check 4/8
+			examine 10/32
+			opinions 80: province:highways 48
+			sign 1/16
+			late 7: province:highways 48 (100%)`)
+	})
+
+	t.Run("shows no excess while the district is unreachable", func(t *testing.T) {
+		h := w.history()
+		h.Relatives[roads] = history.Relative{}
+
+		a := account.Of(h)
+		wantAccount(t, a, `
+			check 4/8
+			examine 10/32
+			opinions 80
+			sign 1/16
+			late 7: procedure 7 (100%)`)
+		if !a.IsIncomplete {
+			t.Error("the account claims to be complete")
+		}
+	})
+
+	t.Run("makes the account incomplete if its register lacks its calendar", func(t *testing.T) {
+		h := w.history()
+		journals, err := h.LoadLinked(h.Case.Sources())
+		w.must(err)
+		journals[1].Register = h.Register // the ward has never had the calendar of the province
+		w.must(history.Link(func([]casefile.CaseRef) ([]history.Journal, error) { return journals, nil }, h))
+
+		if a := account.Of(h); !a.IsIncomplete || a.Requests[1].Account != nil {
+			t.Errorf("the account is incomplete: %t, and the request has %+v", a.IsIncomplete, a.Requests[1].Account)
+		}
+	})
+
+	t.Run("is an outside body's once the district has left", func(t *testing.T) {
+		h := w.history()
+		h.Relatives[roads] = history.Relative{IsElsewhere: true}
+
+		a := account.Of(h)
+		wantAccount(t, a, `
+			check 4/8
+			examine 10/32
+			opinions 4
+			opinions 76/24: Roads office 52
+			sign 1/16
+			late 7: Roads office 52 (100%)`)
+		if a.IsIncomplete {
+			t.Error("the account claims to be incomplete")
+		}
+	})
+}
+
+func TestTheWaitForAnOfficeThatNoRequestHasReachedIsOutsideTime(t *testing.T) {
+	w := newWard(t, licence, province, askingProvince)
+	w.play(consults + `
+		50`)
+	const untilConsent = `
+		check 4/8
+		examine 10/32
+		opinions 4
+		opinions 32/24: Roads office 8`
+	w.want(untilConsent)
+
+	// The consent of the province lets the request arrive, and changes nothing about the time before.
+	w.load(province + consent)
+	w.play("51\n78")
+	w.want(`
+		check 4/8
+		examine 10/32
+		opinions 32: province:highways 4
+		opinions 32/24: Roads office 8`)
+}
+
+func TestAWaitForARequestIsRuledOnInTheRequest(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(consults + `
+		94 minh agree in=roads`)
+
+	a := account.Of(w.history())
+	wait := a.Requests[1].Wait.Spans[0]
+	refusal := a.CheckRuling("chair", &casefile.Ruling{From: wait.From, To: wait.To})
+	if refusal == nil || !strings.Contains(refusal.Reason.EN, "make the ruling in that request") {
+		t.Errorf("the refusal is %+v", refusal)
+	}
+}

@@ -1,0 +1,274 @@
+package account
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// Row is the time of one step. All its visits add up, so a return, a forward or a reassignment renews no allowance. A
+// step gets a new row only when a clock of the case starts afresh. Each wait for others has a row of its own, and so
+// has each gap.
+type Row struct {
+	// Step is "" for a gap. The steps that get the rest of the total share one row, which has the name of the first.
+	Step string
+	// Spans point into Account.Spans. There is at least one.
+	Spans []*Span
+	// Requests are those that belong to a wait for requests.
+	Requests []*Request
+
+	// Used is the time of the spans.
+	Used time.Duration
+	// Allowed is the longest time that any of the visits was given. It is meaningful only if HasAllowance is set, which
+	// it is not for a wait for requests, or without any time limit.
+	Allowed      time.Duration
+	HasAllowance bool
+	// Excess is the time used beyond the allowance. Charges divide it, and add up to it exactly.
+	Excess  time.Duration
+	Charges Charges
+	// OverAt is when the excess began, to the minute. It is zero if there is none.
+	OverAt time.Time
+
+	getsRest bool // Allowed is the rest of the total
+}
+
+// IsAsked reports whether the row is a wait for requests.
+func (r *Row) IsAsked() bool { return r.Spans[0].Reason == Asked }
+
+// rowKey identifies a row. A wait sets visit and reason, a gap sets gap, and any other row sets round and either step
+// or isRest.
+type rowKey struct {
+	step   string
+	isRest bool
+	round  int
+
+	visit  *Visit
+	reason Reason
+
+	gap gapKey
+}
+
+// gapKey identifies a gap, which rulings may have split into several spans.
+type gapKey struct {
+	isGap bool
+	start int // the index of its first span
+}
+
+// addRows puts every span but those of waiting into its row.
+func (a *Account) addRows() {
+	rows := map[rowKey]*Row{}
+	gapStart := 0
+	for i := range a.Spans {
+		span := &a.Spans[i]
+		if i > 0 && !span.isSameGap(&a.Spans[i-1]) {
+			gapStart = i
+		}
+		if span.Reason == Waiting {
+			continue
+		}
+
+		key := keyOf(span, gapStart)
+		row := rows[key]
+		if row == nil {
+			row = &Row{Step: span.Step()}
+			rows[key] = row
+			a.Rows = append(a.Rows, row)
+		}
+
+		row.Spans = append(row.Spans, span)
+		row.Used += span.Time
+		if span.Visit != nil {
+			span.Visit.Row = row
+		}
+	}
+}
+
+func (s *Span) isSameGap(other *Span) bool {
+	return s.Correction == other.Correction && s.Entry == other.Entry && s.Unruled == other.Unruled
+}
+
+// keyOf returns the key of a span's row. A ruling changes whose time a span is, but not its row.
+func keyOf(span *Span, gapStart int) rowKey {
+	visit := span.Visit
+	reason := span.Unruled.Reason
+
+	switch {
+	case visit == nil:
+		return rowKey{gap: gapKey{isGap: true, start: gapStart}}
+	case reason == Outside || reason == Asked: // the other office did not choose to be asked again
+		return rowKey{visit: visit, reason: reason}
+	case visit.isRest:
+		return rowKey{isRest: true, round: visit.round}
+	}
+	return rowKey{step: visit.Step, round: visit.round}
+}
+
+// chargeRows finds the excess of each row, and divides it. It goes in order, because the allowance of a row may depend
+// on the earlier ones.
+func (a *Account) chargeRows() {
+	for i, row := range a.Rows {
+		if row.IsAsked() {
+			a.chargeToRequests(row)
+		} else {
+			a.setAllowance(row, a.Rows[:i])
+			row.charge()
+		}
+		row.OverAt = a.startOfExcess(row)
+	}
+}
+
+// setAllowance sets the time that a row was allowed, if it has any limit.
+func (a *Account) setAllowance(row *Row, earlier []*Row) {
+	last := row.Spans[len(row.Spans)-1]
+	if last.Visit == nil { // no time is allowed for a gap
+		row.HasAllowance = true
+		return
+	}
+
+	for _, span := range row.Spans {
+		if !span.Visit.Due.IsZero() {
+			row.Allowed = max(row.Allowed, span.Visit.allowed)
+			row.HasAllowance = true
+		}
+	}
+
+	// Work that has no limit of its own must still be done by the applicant's due date. Otherwise a case could be
+	// shelved in such a step at nobody's cost.
+	isUnlimitedWork := !row.HasAllowance && last.Wait == ""
+	row.getsRest = last.Visit.total != nil && (last.Visit.isRest || isUnlimitedWork)
+	if row.getsRest {
+		row.Allowed = a.restOfTotal(last, earlier)
+		row.HasAllowance = true
+	}
+}
+
+// restOfTotal returns the total, less what earlier steps used of it within their allowances. Their excess is not taken
+// off, so that nobody is charged for the delay of others. last is the last span of the row that gets the rest.
+func (a *Account) restOfTotal(last *Span, earlier []*Row) time.Duration {
+	total := last.Visit.total
+	cal := a.history.Calendar
+	usedOfTotal := func(span *Span) time.Duration {
+		return running(cal, calendar.Later(span.From, total.Started), span.To, total.Pauses)
+	}
+
+	rest := running(cal, total.Started, total.Due, total.Pauses)
+	for _, row := range earlier {
+		var used time.Duration
+		for _, span := range row.Spans {
+			used += usedOfTotal(span)
+		}
+		rest -= min(used, row.Used-row.Excess)
+	}
+
+	// A wait such as a public posting is in no row, but it is a step, and may have used some of the total.
+	waited := map[*Visit]time.Duration{}
+	for i := 0; &a.Spans[i] != last; i++ {
+		span := &a.Spans[i]
+		if span.Reason != Waiting || span.Visit == nil {
+			continue
+		}
+
+		used := usedOfTotal(span)
+		if !span.Visit.Due.IsZero() {
+			used = min(used, span.Visit.allowed-waited[span.Visit])
+		}
+		waited[span.Visit] += used
+		rest -= used
+	}
+	return max(rest, 0)
+}
+
+// charge sets the excess of a row that is no wait for requests, and divides it.
+func (r *Row) charge() {
+	if r.HasAllowance {
+		r.Excess = max(r.Used-r.Allowed, 0)
+	}
+
+	// Nobody in the unit could have used ruled or vacant time, so that takes the excess first.
+	unusable, usable := r.Weights()
+	first := min(r.Excess, unusable.Total())
+	r.Charges.divide(first, unusable)
+	r.Charges.divide(r.Excess-first, usable)
+
+	r.chargeOfficers()
+}
+
+// Weights returns the time by which the excess of a step is divided: the ruled and vacant time of each party, and its
+// other time, with officers merged into their units.
+func (r *Row) Weights() (unusable, usable Charges) {
+	for _, span := range r.Spans {
+		if span.Reason == Ruled || span.Reason == Vacant {
+			unusable.Add(span.Party, span.Time)
+		} else {
+			usable.Add(span.Party.WithoutOfficer(), span.Time)
+		}
+	}
+	return unusable, usable
+}
+
+// chargeOfficers moves to each officer what they held, in one visit, beyond the whole allowance. The unit's part always
+// covers that. The remainder stays with the unit, whose head decides who gets a case and when.
+func (r *Row) chargeOfficers() {
+	var visits []*Visit
+	for _, span := range r.Spans {
+		if span.Unruled.Reason != Held {
+			continue
+		}
+		if len(span.Visit.Holdings) == 0 {
+			visits = append(visits, span.Visit)
+		}
+		span.Visit.addHeld(span)
+	}
+	if !r.HasAllowance {
+		return
+	}
+
+	for _, visit := range visits {
+		for i := range visit.Holdings {
+			holding := &visit.Holdings[i]
+			holding.Excess = max(holding.Held-r.Allowed, 0)
+			r.Charges.Add(holding.Officer, holding.Excess)
+			r.Charges.Add(holding.Officer.WithoutOfficer(), -holding.Excess)
+		}
+	}
+}
+
+// addHeld adds a span in which an officer held the case. If it is ruled, the officer has a Holding but not its time.
+func (v *Visit) addHeld(span *Span) {
+	officer := span.Unruled.Party
+	i := slices.IndexFunc(v.Holdings, func(h Holding) bool { return h.Officer == officer })
+	if i < 0 {
+		i = len(v.Holdings)
+		v.Holdings = append(v.Holdings, Holding{Officer: officer})
+	}
+
+	v.Holdings[i].Until = span.To
+	if span.Reason == Held {
+		v.Holdings[i].Held += span.Time
+	}
+}
+
+// startOfExcess returns the instant after which all the time of a row is excess, or zero if it has none.
+func (a *Account) startOfExcess(row *Row) time.Time {
+	if row.Excess == 0 {
+		return time.Time{}
+	}
+
+	left := row.Used - row.Excess
+	for _, span := range row.Spans {
+		if span.Time <= left {
+			left -= span.Time
+			continue
+		}
+		if left < time.Minute {
+			return span.From
+		}
+
+		// The span has more working time than this, so the calendar covers it.
+		minutes := calendar.Limit{N: int64(left / time.Minute), Unit: calendar.WorkingMinute}
+		at, _, _ := a.history.Calendar.Due(minutes, span.From, nil)
+		return calendar.Later(at, span.From)
+	}
+	return time.Time{}
+}

@@ -1,0 +1,156 @@
+package account
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Share is a party's part of the lateness of a case. The shares add up to at least the lateness, and to more if other
+// steps were quick.
+type Share struct {
+	Charge
+	// Fraction is its part of all shares together, in millionths; see [Whole]. The fractions add up to one exactly.
+	Fraction int64
+}
+
+// Limit is a time limit of the whole case: a run of a clock or, in a request without a clock, the limit of a step.
+type Limit struct {
+	// Timer is the name of the clock, or procedure.VisitClock.
+	Timer string
+	Run   int
+	// The limit ran from Started to Stopped, outside its Pauses. Stopped is the end of the account if it still runs.
+	Started, Due, Stopped time.Time
+	Pauses                []calendar.Pause
+}
+
+// addShares sets Missed, Lateness and Shares.
+func (a *Account) addShares() {
+	for _, timer := range a.caseTimers() {
+		a.addMissed(timer)
+	}
+	if !a.IsLate() {
+		return
+	}
+	slices.SortStableFunc(a.Missed, func(x, y Limit) int { return x.Due.Compare(y.Due) })
+
+	var charges Charges
+	for _, row := range a.Rows {
+		if !a.CountsTowardsLateness(row) {
+			continue
+		}
+		for _, charge := range row.Charges {
+			charges.Add(charge.Party, charge.Time)
+		}
+	}
+	charges.Add(Party{Kind: ProcedureParty}, max(a.Lateness-charges.Total(), 0))
+
+	total := charges.Total()
+	if total == 0 {
+		a.Shares = []Share{{Charge: Charge{Party: a.nextToBeCharged()}, Fraction: Whole}}
+		return
+	}
+
+	// Rounding the running sum, and not each part, makes the fractions add up.
+	var before time.Duration
+	for _, charge := range charges {
+		fraction := millionths(before+charge.Time, total) - millionths(before, total)
+		a.Shares = append(a.Shares, Share{Charge: charge, Fraction: fraction})
+		before += charge.Time
+	}
+	slices.SortStableFunc(a.Shares, func(x, y Share) int { return cmp.Compare(y.Time, x.Time) })
+}
+
+// caseTimers returns the timers that limit the whole case.
+func (a *Account) caseTimers() []casefile.Timer {
+	c := a.history.Case
+	if c.IsStepTimer(procedure.VisitClock) {
+		return c.Clocks
+	}
+
+	// The limit of a wait is the time that somebody else has. The past limits are only those of work.
+	visit := c.Visit
+	if last := a.lastVisit(); last != nil && last.State != nil && !last.State.Works() {
+		visit.Due = time.Time{}
+	}
+	return []casefile.Timer{visit}
+}
+
+func (a *Account) lastVisit() *Visit {
+	if len(a.Visits) == 0 {
+		return nil
+	}
+	return a.Visits[len(a.Visits)-1]
+}
+
+// addMissed adds the limits of a timer that ran out, and their lateness.
+func (a *Account) addMissed(timer casefile.Timer) {
+	var limits []Limit
+	for _, past := range timer.Past {
+		limits = append(limits, Limit{timer.Name, past.Run, past.Started, past.Due, past.Stopped, past.Pauses})
+	}
+	current := Limit{timer.Name, timer.Run, timer.Started, timer.Due, timer.Stopped, timer.Pauses}
+	if timer.Active {
+		current.Stopped = a.until
+	}
+	limits = append(limits, current)
+
+	// An extension replaces the limit of a run with one that has the same start. If both were missed, the time for
+	// which both were late counts once.
+	var countedUntil time.Time
+	for _, limit := range limits {
+		limit.Stopped = calendar.Sooner(limit.Stopped, a.until)
+		if limit.Due.IsZero() || !limit.Stopped.After(limit.Due) {
+			continue
+		}
+
+		a.Missed = append(a.Missed, limit)
+		a.Lateness += running(a.history.Calendar, calendar.Later(limit.Due, countedUntil), limit.Stopped, limit.Pauses)
+		countedUntil = limit.Stopped
+	}
+}
+
+// CountsTowardsLateness reports whether a missed limit was running during a row, so that its charges are in the shares.
+func (a *Account) CountsTowardsLateness(row *Row) bool {
+	for _, limit := range a.Missed {
+		for _, span := range row.Spans {
+			from := calendar.Later(span.From, limit.Started)
+			to := calendar.Sooner(span.To, limit.Stopped)
+			if running(a.history.Calendar, from, to, limit.Pauses) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// nextToBeCharged returns whom a second of lateness would have been charged to. A case can be late by no working time:
+// on the evening of its due date, or if a timeout ended it then. It is still somebody's lateness.
+func (a *Account) nextToBeCharged() Party {
+	span := a.SpanBefore(a.Missed[0].Due)
+	if span == nil || span.Visit == nil || span.Party == (Party{}) {
+		return Party{Kind: ProcedureParty}
+	}
+
+	row := span.Visit.Row
+	if !row.HasAllowance || row.Used < row.Allowed {
+		return Party{Kind: ProcedureParty}
+	}
+
+	// The rest follows the order of Row.charge.
+	for _, earlier := range row.Spans {
+		if earlier.Time > 0 && (earlier.Reason == Ruled || earlier.Reason == Vacant) {
+			return earlier.Party
+		}
+	}
+	for _, holding := range span.Visit.Holdings {
+		if holding.Officer == span.Party && holding.Held >= row.Allowed {
+			return span.Party
+		}
+	}
+	return span.Party.WithoutOfficer()
+}

@@ -1,0 +1,144 @@
+package account
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Visit is one stay of a case in a state. The time after the requested documents have arrived is a visit of its own,
+// because the limit of the wait was the applicant's.
+type Visit struct {
+	// Case is the id of the case in whose journal the visit is: that of the account, or one that it replaces.
+	Case string
+	// Step is the name of the state after all migrations.
+	Step string
+	// State is that state in Machine, the version under which the visit ended. Both are nil for an observed case.
+	State   *procedure.State
+	Machine *procedure.Machine
+	// End is the move that ended the visit, or nil. It may be an entry of a replaced case.
+	End *history.Entry
+	// Expiries are the sequence numbers of the entries that record the visit as overdue.
+	Expiries []int64
+	// Due is the due date of the visit after all recounts, or zero if it has none. It is later than the date that the
+	// holder was shown if the total had cut the published time of the step short.
+	Due time.Time
+
+	// Row is nil if all of the visit is waiting, or comes after the result.
+	Row *Row
+	// Holdings has the time of each officer who held the case in the visit.
+	Holdings []Holding
+
+	// allowed is the working time until Due.
+	allowed time.Duration
+	// round counts how often a clock of the case had started afresh.
+	round int
+	// isRest reports that the step gets the rest of the total. total is the clock of the applicant's due date, or nil.
+	isRest bool
+	total  *casefile.Timer
+}
+
+// Holding is the time for which one officer held a case in one visit.
+type Holding struct {
+	Officer Party
+	// Held leaves out leave and ruled time. Excess is the part of it beyond the whole allowance of the row.
+	Held, Excess time.Duration
+	// Until is the end of the officer's last span.
+	Until time.Time
+}
+
+// visitKey identifies a visit in one journal. Its number alone would not: a reopening may give it to another visit.
+type visitKey struct {
+	number     int
+	started    int64
+	isSupplied bool
+}
+
+// visitOf returns the visit in which a case stands, and brings it up to date with that case.
+func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
+	key := visitKey{number: c.Visits, started: c.Visit.Started.UnixMicro(), isSupplied: c.Supplied}
+	visit := r.ownVisits[key]
+	if visit == nil {
+		visit = &Visit{Case: r.history.Case.ID, round: restarts(c)}
+		r.ownVisits[key] = visit
+		r.visits = append(r.visits, visit)
+	}
+
+	visit.Step = c.State
+	if m == nil { // an observed case has no procedure, and so no limits
+		return visit
+	}
+
+	visit.Machine = m
+	visit.State = m.State(c.State)
+	visit.isRest = getsRest(visit.State)
+	if total := totalOf(r.history, c); total != nil {
+		visit.total = total
+	}
+
+	// A pause defers the due date, and the visit then keeps the allowance that it had before.
+	if !c.Visit.Due.IsZero() && !c.Supplied {
+		visit.Due, visit.allowed = allowanceOf(r.history, m, c)
+	}
+	return visit
+}
+
+// restarts returns how often the clocks of a case have started afresh.
+func restarts(c *casefile.Case) (n int) {
+	for i := range c.Clocks {
+		n += max(c.Clocks[i].Run-1, 0)
+	}
+	return n
+}
+
+// getsRest reports whether a step has no time of its own in the published table.
+func getsRest(state *procedure.State) bool {
+	return state != nil && len(state.Within.Limits) > 0 && state.Within.Limits[0].Limit.IsRest
+}
+
+// allowanceOf returns the due date of the visit in which a case stands, and the working time until then. That is at
+// least the published time, because no officer answers for a table whose rows do not fit into its total.
+func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (due time.Time, allowed time.Duration) {
+	timer := &c.Visit
+	due = h.DueOf(timer)
+
+	// A due date is measured in the calendar that gave it. A visit that ended in time is not recounted, so a day that
+	// is closed afterwards would otherwise shorten its allowance.
+	cal := h.Calendar
+	if due.Equal(timer.Due) {
+		cal = h.Register.Calendar(c.Calendar)
+	}
+	allowed = running(cal, timer.Started, due, timer.Pauses)
+
+	published, _ := casefile.PublishedTime(m, c)
+	publishedTime := time.Duration(published.N) * time.Minute
+	if getsRest(m.State(c.State)) || publishedTime <= allowed {
+		return due, allowed
+	}
+
+	// If the calendar ends too soon, the published time still counts, but has no date.
+	if publishedDue, _, err := h.Calendar.Due(published, timer.Started, timer.Pauses); err == nil {
+		due = calendar.Later(due, publishedDue)
+	}
+	return due, publishedTime
+}
+
+// totalOf returns the run of the clock that sets the applicant's due date while a case stands as c, or nil if there is
+// no such date. The run is as the whole history leaves it, with later extensions and corrections.
+func totalOf(h *history.History, c *casefile.Case) *casefile.Timer {
+	clock := c.ResultTimer()
+	if clock == nil || clock == &c.Visit {
+		return nil
+	}
+
+	if final := h.Case.Clock(clock.Name); final != nil && final.Run == clock.Run && !final.Due.IsZero() {
+		return final
+	}
+	if clock.Due.IsZero() {
+		return nil
+	}
+	return clock
+}

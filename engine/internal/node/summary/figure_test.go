@@ -1,0 +1,328 @@
+package summary_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/node/summary"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// march returns an hour of a day of March 2026 in Vietnam. The 2nd is a Monday.
+func march(day, hour int) time.Time {
+	return time.Date(2026, time.March, day, hour-7, 0, 0, 0, time.UTC)
+}
+
+// askingItself is a ward whose own office gives the opinions.
+var askingItself = strings.NewReplacer(
+	`police: ["police:hq"]`, "police: [office]\n  expert: [office]",
+	"chi: [boss]", "chi: [boss, expert]",
+	"  permit: {version: 1}", "  permit: {version: 1}\n  opinion: {version: 1}",
+).Replace(Ward)
+
+// newCity returns the police and a ward. An opinion can make a permit late, because silence does not end it and the
+// clock runs meanwhile.
+func newCity(t *testing.T, s store.Store, ward string) *City {
+	c := OpenCity(t, engine.Config{Store: s, Calendars: procedures.Calendar, Procedures: func(name string) ([]byte, error) {
+		edits := strings.NewReplacer("Silence, after: expiry, ", "Silence, ", "paused_in: [ask], ", "")
+		return []byte(edits.Replace(ProcedureTexts[name])), nil
+	}})
+	c.Load(ward)
+	c.Load(Police)
+	return c
+}
+
+func inMemory() store.Store { return memory.New(memory.Config{Virtual: true}) }
+
+func runAt(c *City, now time.Time) {
+	c.T.Helper()
+	Must(c.T, c.Advance(c.T.Context(), now))
+	Must(c.T, c.RunOnce(c.T.Context()))
+}
+
+// storedSummary returns the summary of a case of the ward.
+func storedSummary(c *City, id string) store.Summary {
+	c.T.Helper()
+	stored, err := c.Store.Dependents(c.T.Context(), "ward", []uuid.UUID{uuid.MustParse(id)})
+	Must(c.T, err)
+	return stored[0].Summary
+}
+
+// wantRecount fails unless the stored totals of the ward are what its journals give now. It returns them.
+func wantRecount(c *City, when string) store.Totals {
+	c.T.Helper()
+	ctx := c.T.Context()
+	node := core.Unwrap(c.Engine).Node
+	state, err := node.Registers.Refresh(ctx, "ward")
+	Must(c.T, err)
+	now, err := c.Now(ctx)
+	Must(c.T, err)
+	fresh, err := node.Summaries.Fresh(ctx, state, now)
+	Must(c.T, err)
+
+	want := store.Totals{}
+	for i := range fresh {
+		Must(c.T, want.AddSummary(1, &fresh[i]))
+	}
+	stored, err := c.Store.Totals(ctx, []string{"ward"}, store.MonthRange{First: "2026-01", Last: "2026-12"})
+	Must(c.T, err)
+	if diff := cmp.Diff(want, stored["ward"]); diff != "" {
+		c.T.Errorf("%s, the stored totals differ from a recount:\n%s", when, diff)
+	}
+	return want
+}
+
+func TestStoredTotalsEqualARecount(t *testing.T) {
+	for seed, ward := range []string{Ward, askingItself} {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			c := newCity(t, inMemory(), ward)
+			now := Monday
+			var totals store.Totals
+			for round := range 4 {
+				runAt(c, now)
+				c.WorkAtRandom(uint64(10*seed+round), 40)
+				c.CheckAudit() // while the summaries lag
+				Must(t, c.RunOnce(t.Context()))
+				c.CheckAudit()
+
+				// No working time passes between a midnight and the renewal that falls due then.
+				worked, err := c.Now(t.Context())
+				Must(t, err)
+				now = march(2+int(worked.Sub(march(2, 0)).Hours()/24)+6, 1)
+				runAt(c, now)
+				totals = wantRecount(c, fmt.Sprint("after round ", round))
+			}
+
+			if months := totals.Months(); len(months) < 2 {
+				t.Errorf("the cases count only in %v", months)
+			}
+			wantRecount(c.MustBackUp(backup.Options{}), "in a backup")
+		})
+	}
+}
+
+// lateWithLateRequest returns an ended permit that was late both through its request and at its own desk.
+func lateWithLateRequest(c *City, asked, expert string) (parent, child string) {
+	c.T.Helper()
+	parent, child = c.Consult(march(2, 10))
+	_, err := c.Within(asked).Do(c.T.Context(), child, engine.Command{Event: "agree", Actor: expert, At: march(11, 10)})
+	Must(c.T, err)
+	runAt(c, march(11, 10))
+
+	c.MustDo(parent, "sign", "chi", march(25, 10))
+	c.MustDo(parent, "give", "an", march(25, 11))
+	runAt(c, march(25, 11))
+	return parent, child
+}
+
+// excuse rules that all the time of a request had an objective cause.
+func excuse(c *City, district, id, head string) {
+	c.T.Helper()
+	values := map[string]string{"from": "2026-03-02T10:00", "to": "2026-03-11T10:00", engine.Reason: "Lũ"}
+	ruling := engine.Command{Event: engine.Rule, Actor: head, At: march(26, 9), Values: values}
+	Must(c.T, ErrOf(c.Within(district).Do(c.T.Context(), id, ruling)))
+}
+
+func TestAnEntryOfARequestRenewsItsEndedParent(t *testing.T) {
+	c := newCity(t, inMemory(), askingItself)
+	lateWithLateRequest(c, "ward", "chi")
+	permits := store.TotalKey{Month: "2026-03", Procedure: "permit"}
+	if before := wantRecount(c, "before the ruling")[permits]; before.Count != 1 || before.Excused != 0 {
+		t.Fatalf("before the ruling, the permits have %+v", before)
+	}
+
+	request := c.Rows("ward")[0].Children[0].ID
+	excuse(c, "ward", request, "chi")
+	c.CheckAudit() // the parent's summary is behind, although the parent has no new entry
+
+	runAt(c, march(26, 9))
+	if after := wantRecount(c, "after the ruling")[permits]; after.Excused == 0 {
+		t.Errorf("after the ruling, the permits have %+v", after)
+	}
+}
+
+func TestAnAuditSaysWhichAccountsLackARequest(t *testing.T) {
+	c := newCity(t, inMemory(), Ward)
+	_, request := lateWithLateRequest(c, "police", "dung")
+	excuse(c, "police", request, "dung")
+	runAt(c, march(26, 9))
+	wantRecount(c, "after a ruling in the other district")
+
+	unrecomputed := func(s store.Store) (count int64) {
+		t.Helper()
+		verdict, err := audit.Store(t.Context(), s, nil)
+		Must(t, err)
+		if !verdict.OK {
+			t.Fatal(verdict.Verdict.EN)
+		}
+		for _, found := range verdict.Findings {
+			if found.Check == view.CheckSummary {
+				count += found.Count
+			}
+		}
+		return count
+	}
+	if n := unrecomputed(c.Store); n != 0 {
+		t.Errorf("with both districts, %d accounts are not recomputed", n)
+	}
+	if n := unrecomputed(c.MustBackUp(backup.Options{District: "ward"}).Store); n != 1 {
+		t.Errorf("without the police, %d accounts are not recomputed, want 1", n)
+	}
+}
+
+func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
+	c := newCity(t, inMemory(), Ward)
+	parent, request := lateWithLateRequest(c, "police", "dung")
+	excuse(c, "police", request, "dung")
+	runAt(c, march(26, 9))
+	honest := storedSummary(c, parent)
+	alone := c.MustBackUp(backup.Options{District: "ward"})
+
+	passes := func(s store.Store, row store.Summary) bool {
+		t.Helper()
+		Must(t, s.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{row}))
+		verdict, err := audit.Store(t.Context(), s, nil)
+		Must(t, err)
+		return verdict.OK
+	}
+	cleared := func(step string) store.Summary {
+		figures, err := honest.Figures.List()
+		Must(t, err)
+		for i := range figures {
+			if figures[i].Step == step {
+				figures[i].Over = 0
+				figures[i].Excess = 0
+			}
+		}
+		row := honest
+		row.Figures = store.FiguresOf(figures)
+		return row
+	}
+	withFindings := func(found, awaited string) store.Summary {
+		row := honest
+		row.Found = found
+		row.AwaitsAnswerFrom = awaited
+		return row
+	}
+	moved := honest
+	moved.CountsIn = "2026-02"
+
+	for _, test := range []struct {
+		name        string
+		row         store.Summary
+		passesAlone bool
+	}{
+		{"the shares are changed", cleared(""), true},
+		{"overdue is removed", withFindings("", ""), true},
+		{"the excess of the ward's own step is removed", cleared("sign"), false},
+		{"the case is moved to another month", moved, false},
+		{"a loop is invented", withFindings(honest.Found+" ping-pong", honest.AwaitsAnswerFrom), false},
+		{"an answer is awaited without a finding", withFindings("", "an"), false},
+	} {
+		if passes(c.Store, test.row) {
+			t.Errorf("%s: the audit passes, although it has the request", test.name)
+		}
+		if got := passes(alone.Store, test.row); got != test.passesAlone {
+			t.Errorf("%s: without the request, the audit passes: %t", test.name, got)
+		}
+	}
+
+	// The ward's summary was renewed before the police came into its database.
+	node := core.Unwrap(alone.Engine).Node
+	state, err := node.Registers.Refresh(t.Context(), "ward")
+	Must(t, err)
+	fresh, err := node.Summaries.Fresh(t.Context(), state, march(26, 9))
+	Must(t, err)
+	if !passes(c.Store, fresh[0]) {
+		t.Error("a summary that was written without the police fails the audit")
+	}
+}
+
+func TestAnIncompleteAccountStaysDueForRenewal(t *testing.T) {
+	s := storetest.NewFaulty(inMemory())
+	c := newCity(t, s, Ward)
+	parent, _ := lateWithLateRequest(c, "police", "dung")
+	complete := storedSummary(c, parent)
+
+	node := core.Unwrap(c.Engine).Node
+	state, err := node.Registers.Refresh(t.Context(), "ward")
+	Must(t, err)
+	s.Inject(storetest.Fault{District: "police"})
+	now := march(25, 12)
+	fresh, err := node.Summaries.Fresh(t.Context(), state, now)
+	Must(t, err)
+
+	if got, want := fresh[0].RefreshAt, now.Add(summary.RenewalInterval); !got.Equal(want) {
+		t.Errorf("without its request, the summary is renewed at %v, want %v", got, want)
+	}
+	if !complete.RefreshAt.IsZero() {
+		t.Errorf("with its request, the summary of an ended case is renewed at %v", complete.RefreshAt)
+	}
+}
+
+func TestAListHasTheCasesBehindAFigure(t *testing.T) {
+	c := newCity(t, inMemory(), Ward)
+	punctual, slowDesk, slowBoss, forgotten := c.Open("").Case, c.Open("").Case, c.Open("").Case, c.Open("").Case
+	c.MustDo(punctual, "pass", "an", march(2, 10))
+	c.MustDo(slowBoss, "pass", "an", march(2, 10))
+	c.MustDo(punctual, "sign", "chi", march(2, 11))
+	c.MustDo(slowDesk, "pass", "an", march(5, 10))
+	c.MustDo(slowDesk, "sign", "chi", march(5, 11))
+	c.MustDo(slowBoss, "sign", "chi", march(6, 10))
+
+	// The forgotten case misses its due date on 9 March, and counts in March however long it stays open.
+	Must(t, c.Advance(t.Context(), march(45, 10)))
+	for _, when := range []string{"without summaries", "with summaries"} {
+		for _, test := range []struct {
+			query engine.Query
+			want  []string
+		}{
+			{engine.Query{ExcessIn: "2026-03"}, []string{slowDesk, slowBoss, forgotten}},
+			{engine.Query{ExcessIn: "2026-Q1", Charged: "desk"}, []string{slowDesk, forgotten}},
+			{engine.Query{ExcessIn: "2026", Step: "sign"}, []string{slowBoss}},
+			{engine.Query{ExcessIn: "2026-03", Step: "sign", Charged: "desk"}, nil},
+			{engine.Query{ExcessIn: "2026-04"}, nil},
+		} {
+			got := c.CaseIDs(test.query)
+			if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(test.want))) {
+				t.Errorf("%s, %+v lists %q, want %q", when, test.query, got, test.want)
+			}
+		}
+		Must(t, c.RunOnce(t.Context()))
+	}
+
+	for _, query := range []engine.Query{{Step: "sign"}, {ExcessIn: "March"}, {ExcessIn: "2026", Charged: "nobody"}} {
+		if _, err := c.Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%+v: %v, want ErrInvalid", query, err)
+		}
+	}
+}
+
+func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
+	c := CityWith(t, engine.Config{Store: inMemory()}, ConfidentialPermit)
+	c.Open("")
+	runAt(c, march(20, 10))
+
+	if totals := wantRecount(c, "with a late case"); len(totals) > 0 {
+		t.Errorf("the totals are %v", totals)
+	}
+	if all, late := c.CaseIDs(engine.Query{}), c.CaseIDs(engine.Query{ExcessIn: "2026"}); len(all) != 1 || len(late) != 0 {
+		t.Errorf("of the cases %q, the figures have %q", all, late)
+	}
+}

@@ -1,0 +1,60 @@
+package replay
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// longestDay bounds the time from the counting of an open case to its daily renewal. A day has 25 hours when summer
+// time ends.
+const longestDay = 25 * time.Hour
+
+// figuresDifference compares the figures of a stored summary, whose other fields are right, with a recount. It returns
+// the zero text if they agree.
+func (ca *caseAudit) figuresDifference(got store.Summary, now time.Time, allowed leeway) (i18n.Text, error) {
+	instants := ca.summaryInstants(got.Seq, validUntil(&got, now))
+	switch {
+	case !got.CountedAt.IsZero():
+		// Figures of an earlier day are right only while they await their renewal. Otherwise a forger could stop the
+		// excess of a late case from growing.
+		isPossible := !got.CountedAt.Before(got.Changed) && !got.CountedAt.After(now.Add(ClockTolerance))
+		isRenewedDaily := !got.RefreshAt.IsZero() && got.RefreshAt.Sub(got.CountedAt) <= longestDay
+		if !isPossible || !isRenewedDaily {
+			return i18n.T("the figures of the case are dated wrongly, or would not be counted again"), nil
+		}
+		instants = []time.Time{got.CountedAt}
+	case got.Outcome == "":
+		// An open case that does not count yet begins to with an entry: its result, or a missed due date.
+		instants = append(instants, got.Changed)
+	}
+
+	for _, at := range instants {
+		_, past, err := ca.historyAt(got.Seq, at, allowed.blind)
+		if err != nil {
+			return i18n.Text{}, err
+		}
+
+		want := got
+		record.SetFigures(&want, past)
+		if allowed.admitsFigures(got, want, past) {
+			return i18n.Text{}, nil
+		}
+	}
+	return i18n.T("the figures of the case are not those of its account"), nil
+}
+
+// noteTotals adds the figures of the rebuilt summary to the totals of its district.
+func (ca *caseAudit) noteTotals() {
+	_ = ca.totals.AddSummary(1, &ca.summary) // rebuilt figures are not malformed
+
+	lacksJournal := slices.ContainsFunc(relativesOf(ca.history), func(r relative) bool {
+		return r.isForeign && r.history == nil
+	})
+	if lacksJournal || ca.isUnrecounted {
+		ca.unrecounted.add(ca, 1, maxCases)
+	}
+}

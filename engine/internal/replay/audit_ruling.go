@@ -1,0 +1,99 @@
+package replay
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// checkRuling checks the ruling of the next entry against the spans that the case had then, as the engine did. It
+// leaves the result in the request for the decision, and adds the ruling to those that the verdict must list.
+func (ca *caseAudit) checkRuling(entry *casefile.Entry, request *casefile.RulingRequest) error {
+	past, err := history.Of(ca.state, ca.m, ca.entries, entry.At, ca.former...)
+	if err != nil {
+		return ca.discrepancy(entry.Seq, journal.Unreadable(err))
+	}
+	if err := ca.Link(past); err != nil {
+		return ca.attribute(err, ca.id, entry.Seq)
+	}
+
+	// A wait for a request in another district counts as one for an outside body while that district is not in the
+	// database. No journal says whether it was there at the time, so either answer may have been the engine's.
+	var before *account.Account
+	for _, isElsewhere := range []bool{false, true} {
+		setElsewhere(past, isElsewhere)
+		before = account.Of(past)
+		request.Refusal = before.CheckRuling(entry.Actor, &request.Ruling)
+		if request.Refusal == nil {
+			break
+		}
+	}
+	if request.Refusal != nil {
+		return nil // the decision fails with it
+	}
+
+	ca.rulings = append(ca.rulings, checkedRuling{seq: entry.Seq, isOwn: before.IsOnOwnTime(entry.Actor, entry.Ruling)})
+	return nil
+}
+
+// checkedRuling is a ruling or a revocation whose author had the right to it.
+type checkedRuling struct {
+	seq   int64
+	isOwn bool // it is about the time of its author or of their unit
+}
+
+// rulingActs returns the rulings and the revocations. It needs the whole journal, which may erase a reason later.
+func (ca *caseAudit) rulingActs() []act {
+	var acts []act
+	for _, ruling := range ca.rulings {
+		entry := &ca.entries[ruling.seq-1]
+		what := ca.describeRuling(entry)
+		if ruling.isOwn {
+			what = i18n.T("%v, on the author's own time or that of their unit", what)
+		}
+		if ca.recordsErasure(entry.Reason) {
+			what = i18n.T("%v; its reason was erased", what)
+		}
+		acts = append(acts, evidenceAct(view.CheckRuling, entry, entry.Actor, what))
+	}
+	return acts
+}
+
+// setElsewhere says of all requests that a case has sent to other districts whether the database lacks them.
+func setElsewhere(h *history.History, isElsewhere bool) {
+	for _, id := range slices.Sorted(maps.Keys(h.Relatives)) {
+		relative := h.Relatives[id]
+		child := h.Case.Child(id)
+
+		switch {
+		case child != nil && child.District != h.Case.District:
+			relative.IsElsewhere = isElsewhere
+			h.Relatives[id] = relative
+		case child == nil && relative.History != nil: // the voided case, whose waits the replacement begins with
+			setElsewhere(relative.History, isElsewhere)
+		}
+	}
+}
+
+// describeRuling says what a Ruled entry did. It names the entry, so that each ruling of a case has a line of its own.
+func (ca *caseAudit) describeRuling(entry *casefile.Entry) i18n.Text {
+	ruling := entry.Ruling
+	if ruling.Revokes != 0 {
+		return i18n.T("revoked the ruling of entry %d (entry %d)", ruling.Revokes, entry.Seq)
+	}
+
+	period := i18n.T("the time from %s to %s", ca.minute(ruling.From), ca.minute(ruling.To))
+	if ruling.HeldBy != "" {
+		period = i18n.T("%v for which «%s» held the case", period, ruling.HeldBy)
+	}
+	if ruling.Charge != "" {
+		return i18n.T("charged %v to the unit «%s» (entry %d)", period, ruling.Charge, entry.Seq)
+	}
+	return i18n.T("excused %v (entry %d)", period, entry.Seq)
+}

@@ -1,0 +1,64 @@
+package replay_test
+
+import (
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// excuse has a head excuse a period of a case.
+func excuse(at time.Time, name, head string, from, to time.Time) step {
+	values := map[string]string{"from": from.Format(time.RFC3339), "to": to.Format(time.RFC3339), engine.Reason: "a storm"}
+	return command(at, name, head, auth.SignedIn, engine.Command{Event: engine.Rule, Values: values})
+}
+
+// forgeRuling is excuse by a program of the operator's own, which leaves out the check against the spans. Its entry is
+// the one that Decide gives, and has the right hash.
+func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
+	return step{"forge", at, func(w *ward) error {
+		cmd := &casefile.Command{
+			ID: uuid.NewString(), Event: casefile.EventRule, Actor: head, Channel: casefile.ChannelSignIn,
+			Inputs: []casefile.Input{{Name: engine.Reason, Text: "a storm", Commitment: casefile.Commitment{1}}},
+			Ruling: &casefile.RulingRequest{Ruling: casefile.Ruling{From: from, To: to}},
+		}
+		forger := node.New(node.Config{Store: w.store, LocalNow: func() time.Time { return at }, Skew: -1})
+		result, err := forger.Cases.Execute(w.Context(), txn.Request{Key: record.CaseKey("ward", id(name)), At: at}, cmd, nil)
+		if result.Refusal != nil {
+			return result.Refusal
+		}
+		return err
+	}}
+}
+
+// In the week, the case "late" lay at the desk until Monday at 11:00, and then with Chi. Both units are top units.
+var rulingActs = []attack{
+	{"a head excuses the time of a unit that is not theirs", func(s *scene) {
+		s.play(excuse(thursday.Add(time.Hour), "late", "chi", monday.Add(day), monday.Add(2*day)))
+		s.onBoth("", "by «chi»: excused the time from 03/03/2026 09:00 to 04/03/2026 09:00", "on the author's own time")
+
+		s.play(forgeRuling(thursday.Add(2*time.Hour), "late", "chi", monday, monday.Add(time.Hour)))
+		s.isCaught(nil, view.CheckRules, "the time of «Desk», on which only its head may rule")
+	}},
+	{"a head had the right at another time than that of the ruling", func(s *scene) {
+		deskUnderChi := strings.Replace(wardFile, "    head: an\n", "    head: an\n    parent: office\n", 1)
+		s.play(load(thursday.Add(time.Hour), "an", deskUnderChi),
+			excuse(thursday.Add(2*time.Hour), "late", "chi", monday, monday.Add(time.Hour)),
+			load(thursday.Add(3*time.Hour), "an", wardFile))
+		if listed := s.passes().Findings; len(listed) != 1 || strings.Contains(listed[0].Message.EN, "own time") {
+			s.Errorf("the audit lists %+v", listed)
+		}
+
+		s.play(forgeRuling(thursday.Add(4*time.Hour), "good", "chi", monday, monday.Add(time.Hour)),
+			load(thursday.Add(5*time.Hour), "an", deskUnderChi))
+		s.isCaught(nil, view.CheckRules, "the time of «Desk»")
+	}},
+}

@@ -1,0 +1,95 @@
+package replay_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// rebuildIndex builds the index summary_changed from another definition, and puts the text of the true one back.
+func rebuildIndex(definition string) string {
+	return `create temp table was as select sql from sqlite_schema where name = 'summary_changed';
+		drop index summary_changed;
+		create index summary_changed on summary ` + definition + `;
+		pragma writable_schema = on;
+		update sqlite_schema set sql = (select sql from was) where name = 'summary_changed'`
+}
+
+func TestForgedStorageIsCaught(t *testing.T) {
+	const integrity, schema = "fails SQLite's integrity check", "the schema of the database differs in "
+	for name, x := range map[string]struct {
+		open         func(*testing.T) *database
+		change, want string
+	}{
+		"the tables of a program":      {newSQLite, "create table fee (n); create index fee_n on fee (n); analyze", ""},
+		"an index built anew":          {newSQLite, "reindex", ""},
+		"an index that misplaces rows": {newSQLite, rebuildIndex("(district_id, iif(late, 0, changed_at), case_id)"), integrity},
+		"an index that lacks rows":     {newSQLite, rebuildIndex("(district_id, changed_at, case_id) where not late"), integrity},
+		"another index of that name": {
+			newSQLite, "drop index summary_changed; create index summary_changed on summary (seq)", schema + "«summary_changed»",
+		},
+		"a further index": {newSQLite, "create index extra on summary (seq)", schema + "«extra»"},
+		"a trigger": {
+			newSQLite, "create trigger hide before insert on SUMMARY begin select raise(ignore); end", schema + "«hide»",
+		},
+
+		"PostgreSQL, the tables of a program": {newPostgres, "create table public.fee (n int)", ""},
+		"PostgreSQL, a missing index":         {newPostgres, "drop index @summary_changed", schema + "«summary_changed»"},
+		"PostgreSQL, a view for a table": {
+			newPostgres,
+			"alter table @summary rename to kept; create view @summary as select * from @kept; grant all on @summary to public",
+			schema + "«summary»",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			db := x.open(t)
+			w := newWard(t, db.open(t))
+			w.play(week()...)
+			db.exec(t, x.change)
+
+			s := &scene{ward: w}
+			s.store = db.open(t) // as the auditor would, whose connections have read no earlier schema
+			if x.want == "" {
+				s.hasNoFindings()
+			} else {
+				s.isCaught(s.seals, view.CheckStorage, x.want)
+			}
+		})
+	}
+}
+
+// The case is received on Monday, and its first step is due on Tuesday. Nothing is written after Monday's copy, so that
+// copy matches Friday's seal.
+func TestAnOldCopyIsCountedAsOfTheNewestSeal(t *testing.T) {
+	w := newWard(t, inMemory())
+	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "shelved"), fireTimers(monday), witness(monday))
+
+	copied := monday.Add(time.Hour)
+	friday := monday.Add(4 * day)
+	w.now = copied
+	write := func(to *sqlite.Store) error {
+		_, err := backup.Write(t.Context(), w.engine, to, backup.Options{ForAudit: true})
+		return err
+	}
+	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
+	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
+		v := expect(t, auditOf(t, old, w.seals), "",
+			"Counted as of 02/03/2026 10:00. The database is dated 02/03/2026 10:00, and the newest seal was received on 02/03/2026 09:00.")
+		if !v.AsOf.Equal(copied) || v.Figures[0].Overdue != 0 {
+			t.Errorf("under an older seal: as of %v, %+v", v.AsOf, v.Figures)
+		}
+
+		again := w.seals["ward"][0]
+		again.Received = friday
+		w.seals["ward"] = append(w.seals["ward"], again)
+		v = expect(t, auditOf(t, old, w.seals), "",
+			"Counted as of 06/03/2026 09:00. The database is dated 02/03/2026 10:00, and the newest seal was received on 06/03/2026 09:00.")
+		if !v.AsOf.Equal(friday) || v.Figures[0].Overdue != 1 {
+			t.Errorf("under a newer seal: as of %v, %+v", v.AsOf, v.Figures)
+		}
+		return nil
+	}))
+}

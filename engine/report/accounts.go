@@ -1,0 +1,262 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+	"unique"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// periodSums adds up the accounts of the cases that count in the period of an overview.
+type periodSums struct {
+	// The samples of the three figures of a district, in the order of the overview's districts.
+	late, excused, refused [][]sample
+
+	steps   map[stepKey]account.Amounts
+	parties map[unique.Handle[account.Party]]*partySum
+}
+
+// partySum is what one party has in all steps and gaps together.
+type partySum struct {
+	party account.Party
+	account.Amounts
+	// district is that of the overview in whose cases the party first appeared.
+	district string
+	// steps has a sample for each step in which a unit had a part.
+	steps []sample
+}
+
+// addAccounts adds what comes from the accounts of the cases: the comparisons, the units, the time lost and the
+// bottlenecks.
+func (o *overview) addAccounts(ctx context.Context) error {
+	first, last, _ := o.doc.Period.Dates() // addResults has checked it
+	firstMonth, lastMonth := view.MonthOf(first), view.MonthOf(last)
+
+	// The trend of a period that has not begun starts earlier than its baseline.
+	since := min(monthBefore(first, baselineMonths), o.doc.Trend[0].Month)
+	figures, err := o.sumFigures(ctx, since, lastMonth)
+	if err != nil {
+		return err
+	}
+
+	var months []view.Period
+	for back := 0; monthBefore(last, back) >= firstMonth; back++ {
+		months = append(months, monthBefore(last, back))
+	}
+	sums := sumPeriod(figures, o.districts, months)
+
+	o.addComparisons(sums)
+	if err := o.addParties(ctx, slices.SortedFunc(maps.Values(sums.parties), compareParties)); err != nil {
+		return err
+	}
+	return o.addBottlenecks(ctx, sums.steps, figures)
+}
+
+// sumPeriod adds up the figures of some districts in some months.
+func sumPeriod(figures figureSums, districts []string, months []view.Period) *periodSums {
+	sums := &periodSums{
+		late:    make([][]sample, len(districts)),
+		excused: make([][]sample, len(districts)),
+		refused: make([][]sample, len(districts)),
+		steps:   map[stepKey]account.Amounts{},
+		parties: map[unique.Handle[account.Party]]*partySum{},
+	}
+
+	lines := map[figureKey]account.Amounts{}
+	for i, district := range districts {
+		clear(lines)
+		for _, month := range months {
+			for line := range figures.of(district, month) {
+				lines[line.Key] = lines[line.Key].Plus(line.Amounts)
+			}
+		}
+
+		for key, amounts := range lines {
+			switch {
+			case amounts == account.Amounts{}: // a recount has taken it back
+			case key.Party != nobody:
+				sums.addParty(district, key, amounts)
+			case key.Step.Value().step != "":
+				sums.steps[key.Step] = sums.steps[key.Step].Plus(amounts)
+			default:
+				sums.addCases(i, key.Step, amounts)
+			}
+		}
+	}
+	return sums
+}
+
+// addCases adds the cases of a procedure to the district with an index.
+func (s *periodSums) addCases(i int, kind stepKey, amounts account.Amounts) {
+	// If a summary is renewed between the read of the totals and the recount, its change may be added to totals that
+	// lack its case. A rate of no cases would not be a number.
+	cases := int(amounts.Count)
+	if cases <= 0 {
+		return
+	}
+
+	s.late[i] = append(s.late[i], sampleOf(kind, amounts))
+	s.excused[i] = append(s.excused[i], sample{kind: kind, cases: cases, observed: fromMillionths(amounts.Excused)})
+	s.refused[i] = append(s.refused[i], sample{kind: kind, cases: cases, observed: float64(amounts.Refused)})
+}
+
+// addParty adds what a party has in one step of a district's cases.
+func (s *periodSums) addParty(district string, key figureKey, amounts account.Amounts) {
+	sum := s.parties[key.Party]
+	if sum == nil {
+		sum = &partySum{party: key.Party.Value(), district: district}
+		s.parties[key.Party] = sum
+	}
+
+	sum.Amounts = sum.Plus(amounts)
+	if amounts.Count > 0 {
+		sum.steps = append(sum.steps, sampleOf(key.Step, amounts))
+	}
+}
+
+// sampleOf returns the sample of the cases or steps that were over their time.
+func sampleOf(kind stepKey, amounts account.Amounts) sample {
+	return sample{kind: kind, cases: int(amounts.Count), observed: fromMillionths(amounts.Over)}
+}
+
+// addComparisons judges the districts by each of their three figures.
+func (o *overview) addComparisons(sums *periodSums) {
+	var late, excused, refused []Comparison
+	funnels := &o.doc.Funnels
+	late, funnels.Late = compare(sums.late)
+	excused, funnels.Excused = compare(sums.excused)
+	refused, funnels.Refused = compare(sums.refused)
+
+	o.doc.Tau = funnels.Late.Tau
+	for i := range o.doc.Districts {
+		o.doc.Districts[i].Comparison = DistrictComparison{Comparison: late[i], Excused: excused[i], Refused: refused[i]}
+	}
+}
+
+// addParties adds the time that each party has lost, and the units with their comparisons.
+func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
+	o.doc.Lost = []view.Charge{}
+	o.doc.Units = []UnitCount{}
+	var samples [][]sample // of each unit
+
+	for _, sum := range sums {
+		var described view.Party
+		var err error
+		if sum.party.Unit == "" {
+			described, err = o.describeOtherParty(ctx, sum.party, sum.district)
+		} else {
+			described, err = o.addUnit(ctx, sum)
+			samples = append(samples, sum.steps)
+		}
+		if err != nil {
+			return err
+		}
+
+		if sum.Excess > 0 {
+			o.doc.Lost = append(o.doc.Lost, view.Charge{Party: described, Seconds: seconds(sum.Excess)})
+		}
+	}
+
+	var comparisons []Comparison
+	comparisons, o.doc.Funnels.Units = compare(samples)
+	for i := range o.doc.Units {
+		o.doc.Units[i].Comparison = comparisons[i]
+	}
+
+	slices.SortStableFunc(o.doc.Units, func(a, b UnitCount) int { return compareSteps(a.Steps, b.Steps) })
+	slices.SortStableFunc(o.doc.Lost, func(a, b view.Charge) int { return cmp.Compare(b.Seconds, a.Seconds) })
+	return nil
+}
+
+// compareParties gives parties an order that does not depend on the reader's language.
+func compareParties(x, y *partySum) int {
+	a, b := &x.party, &y.party
+	return cmp.Or(
+		cmp.Compare(a.Unit, b.Unit),
+		cmp.Compare(a.District, b.District),
+		cmp.Compare(a.Kind, b.Kind),
+		cmp.Compare(a.Agency.VI, b.Agency.VI),
+		cmp.Compare(a.Agency.EN, b.Agency.EN),
+	)
+}
+
+// addUnit adds a unit without its comparison, and returns it as a party. Both have its title at the end of the period.
+func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, error) {
+	party := sum.party
+	district, err := o.District(ctx, party.District)
+	if err != nil {
+		return view.Party{}, err
+	}
+	from, to := o.bounds(sum.district)
+	end := to.Add(calendar.Tick)
+	described := district.Party(party, end)
+
+	unit := UnitCount{
+		District:      party.District,
+		Unit:          party.Unit,
+		Title:         described.Title,
+		FormerTitles:  otherTitles(district, party.Unit, described.Title, from, end),
+		CurrentTitle:  changedTitle(district, party.Unit, described.Title),
+		Steps:         stepsOf(sum.Amounts),
+		DistrictTitle: o.described[sum.district].Title(),
+	}
+	// The unit of a predecessor is shown with that district's title, since merged districts may use the same names.
+	if party.District != sum.district {
+		unit.Title += ", " + district.Title()
+	}
+	o.doc.Units = append(o.doc.Units, unit)
+
+	described.Title = o.doc.UnitLabel(unit).In(o.Lang)
+	return described, nil
+}
+
+// describeOtherParty describes a party that is no unit of the overview's districts.
+func (o *overview) describeOtherParty(ctx context.Context, party account.Party, foundIn string) (view.Party, error) {
+	described := o.described[foundIn].Party(party, o.At)
+	if party.District == "" {
+		return described, nil
+	}
+
+	// It is the desk of another district, which need not be in the overview, nor answer.
+	titles, err := o.TitlesElsewhere(ctx, []string{party.District}, nil)
+	if err != nil {
+		return view.Party{}, err
+	}
+	described.Title += " (" + titles[party.District] + ")"
+	return described, nil
+}
+
+// otherTitles returns the titles that a unit had between two instants besides a given one, the earliest first. A unit
+// that takes another's title cannot then pass its figures on to it unnoticed.
+func otherTitles(d *presenter.District, id, title string, from, until time.Time) []string {
+	titles := []string{}
+	for _, inForce := range viewsDuring(d.Register.Timeline, store.TimeRange{From: from, Until: until}) {
+		unit := inForce.Unit(id)
+		if unit == nil {
+			continue
+		}
+		if then := unit.Title.In(d.Lang); then != title && !slices.Contains(titles, then) {
+			titles = append(titles, then)
+		}
+	}
+	return titles
+}
+
+// viewsDuring returns an organisation as it was at the start of a period, and after each change in it.
+func viewsDuring(org *organisation.Timeline, period store.TimeRange) []*organisation.View {
+	views := []*organisation.View{org.At(period.From)}
+	for at := org.NextChange(period.From); !at.IsZero() && at.Before(period.Until); at = org.NextChange(at) {
+		at = at.Add(calendar.Tick) // a record takes effect after its own instant
+		views = append(views, org.At(at))
+	}
+	return views
+}

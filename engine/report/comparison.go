@@ -1,0 +1,219 @@
+package report
+
+import (
+	"math"
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Places are compared by indirect standardisation, on a funnel plot: D. Spiegelhalter, "Funnel plots for comparing
+// institutional performance", Statistics in Medicine 24 (2005). The square root of a count of rare events is close to
+// normal with a variance of a quarter, whatever its mean, so the limits need nothing but square roots.
+const (
+	// minCompared is the fewest cases on which a verdict rests, both of a place and of those that it is compared with.
+	minCompared = 20
+	// minPlacesForTau is the fewest places from which their ordinary variation is estimated.
+	minPlacesForTau = 10
+
+	// By chance alone, a place lies this many standard deviations to one side once in 40 times, and once in 1,000.
+	unusualDeviations = 1.96
+	alarmDeviations   = 3.09
+)
+
+// Verdict says whether a figure differs from what was expected by more than chance would explain.
+type Verdict string
+
+// The verdicts. The first that applies decides.
+const (
+	TooFew     Verdict = "too_few"     // there are under 20 cases, or under 20 to compare them with
+	Worse      Verdict = "worse"       // the figure is so high that chance hardly explains it
+	Watch      Verdict = "watch"       // it is unusually high
+	Better     Verdict = "better"      // it is unusually low
+	AsExpected Verdict = "as_expected" // the difference means nothing
+)
+
+// Title returns the verdict in words.
+func (v Verdict) Title() i18n.Text {
+	switch v {
+	case Worse:
+		return i18n.T("verdict::worse")
+	case Watch:
+		return i18n.T("verdict::to watch")
+	case Better:
+		return i18n.T("verdict::better")
+	case AsExpected:
+		return i18n.T("verdict::as expected")
+	}
+	return i18n.T("verdict::too few to say")
+}
+
+// Comparison sets a figure of a district or a unit against what all in the overview would have had with the same work.
+type Comparison struct {
+	Cases int `json:"cases"` // the number of cases that are compared or, for a unit, of its steps
+	// Observed is how many of them the figure counts. A case or a step may count as a fraction.
+	Observed float64 `json:"observed"`
+	// Expected is the sum, over its procedures or steps, of its cases times the rate of all together.
+	Expected float64 `json:"expected"`
+	Verdict  Verdict `json:"verdict"` // whether the difference is more than chance
+}
+
+// isHigh reports whether the figure is unusually high, or higher still.
+func (c Comparison) isHigh() bool { return c.Verdict == Worse || c.Verdict == Watch }
+
+// DistrictComparison compares the late cases of a district, each less its shares that are excused, outside or another
+// district's. It also compares two figures by which a district could make that one look better.
+type DistrictComparison struct {
+	Comparison
+	Excused Comparison `json:"excused"` // the shares of late cases that are excused or belong to outside bodies
+	Refused Comparison `json:"refused"` // the cases that were refused or withdrawn
+}
+
+// Funnel has the limits within which places differ by chance. They narrow, relative to the expected number, as that
+// number grows.
+type Funnel struct {
+	// Tau measures the ordinary variation between places, which widens the limits. It is 0 for fewer than ten places.
+	Tau float64
+}
+
+// Funnels are those of the figures of an overview.
+type Funnels struct {
+	// Late, Excused and Refused belong to the figures of a [DistrictComparison].
+	Late, Excused, Refused Funnel
+	// Units belongs to the comparison of units.
+	Units Funnel
+}
+
+// Limits are the observed numbers at which the verdict changes.
+type Limits struct {
+	// Better is the number below which a figure is better. It is 0 if too little is expected for any to be.
+	Better float64
+	// Watch and Worse are the numbers above which a figure has those verdicts.
+	Watch, Worse float64
+}
+
+// Limits returns the limits for an expected number.
+func (f Funnel) Limits(expected float64) Limits {
+	root := math.Sqrt(expected)
+	spread := math.Sqrt(0.25 + expected*f.Tau*f.Tau)
+
+	// A place must be below the lower limit with one more case, because the approximation is poor near zero.
+	lowRoot := max(root-unusualDeviations*spread, 0)
+	return Limits{
+		Better: max(square(lowRoot)-1, 0),
+		Watch:  square(root + unusualDeviations*spread),
+		Worse:  square(root + alarmDeviations*spread),
+	}
+}
+
+// judge returns the verdict on a figure that rests on enough cases.
+func (f Funnel) judge(observed, expected float64) Verdict {
+	switch limits := f.Limits(expected); {
+	case observed > limits.Worse:
+		return Worse
+	case observed > limits.Watch:
+		return Watch
+	case observed < limits.Better:
+		return Better
+	}
+	return AsExpected
+}
+
+func square(x float64) float64 { return x * x }
+
+// sample is the work of one kind that a place has done. The kind is a procedure or, for a unit, a step.
+type sample struct {
+	kind     stepKey
+	cases    int
+	observed float64
+}
+
+// compare judges some places against each other. A place has at most one sample of each kind, and no empty one. The
+// comparisons are in the order of the places.
+func compare(places [][]sample) ([]Comparison, Funnel) {
+	pooled := map[stepKey]sample{}
+	for _, samples := range places {
+		for _, s := range samples {
+			all := pooled[s.kind]
+			all.cases += s.cases
+			all.observed += s.observed
+			pooled[s.kind] = all
+		}
+	}
+
+	comparisons := make([]Comparison, len(places))
+	for i, samples := range places {
+		comparisons[i] = standardise(samples, pooled)
+	}
+
+	funnel := Funnel{Tau: estimateTau(comparisons)}
+	for i := range comparisons {
+		if c := &comparisons[i]; c.Verdict != TooFew {
+			c.Verdict = funnel.judge(c.Observed, c.Expected)
+		}
+	}
+	return comparisons, funnel
+}
+
+// standardise returns the comparison of a place, given the samples of all places together. It sets no verdict but
+// TooFew.
+func standardise(samples []sample, pooled map[stepKey]sample) (c Comparison) {
+	casesOfOthers := 0
+	for _, s := range samples {
+		all := pooled[s.kind]
+		c.Cases += s.cases
+		c.Observed += s.observed
+		c.Expected += float64(s.cases) * all.observed / float64(all.cases)
+		casesOfOthers += all.cases - s.cases
+	}
+
+	// The samples come in no order, which would otherwise show in the last digits of the sums.
+	c.Observed = roundToMillionths(c.Observed)
+	c.Expected = roundToMillionths(c.Expected)
+
+	if c.Cases < minCompared || casesOfOthers < minCompared {
+		c.Verdict = TooFew
+	}
+	return c
+}
+
+func roundToMillionths(x float64) float64 { return math.Round(x*1e6) / 1e6 }
+
+// estimateTau measures how much more the places that get a verdict vary than chance explains.
+func estimateTau(comparisons []Comparison) float64 {
+	var scores []float64
+	var weights, squaredWeights float64
+	for _, c := range comparisons {
+		if c.Verdict == TooFew || c.Expected == 0 {
+			continue
+		}
+		scores = append(scores, 2*(math.Sqrt(c.Observed)-math.Sqrt(c.Expected)))
+		weights += 4 * c.Expected
+		squaredWeights += square(4 * c.Expected)
+	}
+	n := len(scores)
+	if n < minPlacesForTau {
+		return 0
+	}
+
+	// The tenth at either end is drawn in. Otherwise the places that stand out would widen the limits, and hide in them.
+	slices.Sort(scores)
+	lowest, highest := scores[n/10], scores[n-1-n/10]
+	var squaredScores float64
+	for _, score := range scores {
+		squaredScores += square(min(max(score, lowest), highest))
+	}
+
+	beyondChance := max(squaredScores-float64(n-1), 0)
+	return math.Sqrt(beyondChance / (weights - squaredWeights/weights))
+}
+
+// judgeTrend compares a period with the rate of the time before it.
+func judgeTrend(period, before sample) Verdict {
+	if period.cases < minCompared || before.cases < minCompared {
+		return TooFew
+	}
+
+	expected := float64(period.cases) * before.observed / float64(before.cases)
+	return Funnel{}.judge(period.observed, expected)
+}

@@ -1,0 +1,115 @@
+package engine
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// rulingValues are the keys in Command.Values that [Rule] takes besides the Reason.
+var rulingValues = []string{
+	casefile.RulingFrom, casefile.RulingTo, casefile.RulingHeldBy, casefile.RulingCharge, casefile.RulingRevoke,
+}
+
+// isRulingValue reports whether a key in Command.Values is one of rulingValues.
+func isRulingValue(name string) bool { return slices.Contains(rulingValues, name) }
+
+// parseRuling converts the values of [Rule]. One that cannot be read is no error here: the decision refuses it.
+func parseRuling(values map[string]string, zone calendar.Zone) *casefile.RulingRequest {
+	request := &casefile.RulingRequest{}
+	valueOf := func(name string) string { return strings.TrimSpace(values[name]) }
+	timeOf := func(name string) time.Time {
+		at, ok := calendar.ParseInstant(valueOf(name), zone)
+		if !ok && valueOf(name) != "" {
+			request.Unreadable = name
+		}
+		return at.Truncate(time.Second) // an account counts whole seconds
+	}
+
+	request.From = timeOf(casefile.RulingFrom)
+	request.To = timeOf(casefile.RulingTo)
+	request.HeldBy = valueOf(casefile.RulingHeldBy)
+	request.Charge = valueOf(casefile.RulingCharge)
+
+	if text := valueOf(casefile.RulingRevoke); text != "" {
+		seq, err := strconv.ParseInt(text, 10, 64)
+		if err != nil || seq < 1 {
+			request.Unreadable = casefile.RulingRevoke
+		} else {
+			request.Revokes = seq
+		}
+	}
+	return request
+}
+
+// checkRuling checks a ruling against the spans of the case that tx has loaded, and leaves the result in the command
+// for the decision. It does nothing for any other command.
+//
+// It must precede every attempt to commit. A commit fails if the journal or the register has grown since the case was
+// loaded, so no ruling is stored under other spans or other heads than those that were checked.
+func checkRuling(ctx context.Context, tx *txn.Txn, cmd *casefile.Command) error {
+	if cmd.Ruling == nil {
+		return nil
+	}
+
+	h, err := tx.History(ctx)
+	if err != nil {
+		return err
+	}
+	cmd.Ruling.Refusal = account.Of(h).CheckRuling(cmd.Actor, &cmd.Ruling.Ruling)
+	return nil
+}
+
+// nameWhoMayRule says whose time it is, and which head may rule on it, in the refusal of an officer who may rule on no
+// time at all. The decision cannot say that, because it does not see the spans. Any other refusal stays as it is.
+func nameWhoMayRule(cmd *casefile.Command, refusal *casefile.Refusal) {
+	lacksRight := func(r *casefile.Refusal) bool { return r != nil && r.Code == casefile.CodeNotYours }
+	if cmd.Ruling == nil || !lacksRight(refusal) || !lacksRight(cmd.Ruling.Refusal) {
+		return
+	}
+
+	// A substitute must learn that a ruling is made only in person, and an applicant nothing of the account.
+	if cmd.For == "" && cmd.Actor != casefile.Applicant {
+		refusal.Reason = cmd.Ruling.Refusal.Reason
+	}
+}
+
+// rulingEffects says whose excess an entry has changed, if it is a ruling or a revocation. The entry is durable
+// already, so a failure only leaves the effects out.
+func (c call) rulingEffects(ctx context.Context, after *presenter.Case, entry *casefile.Entry) []view.Effect {
+	if entry.Ruling == nil {
+		return nil
+	}
+
+	// Reading the journal brings a case up to date, but the rest of the answer needs it as the command left it.
+	current := *after
+	if err := c.Read.AddJournal(ctx, &current); err != nil {
+		return nil
+	}
+	return current.RulingEffects(entry)
+}
+
+// addRulingPreview adds its effect to the option of a ruling, once the form is complete and the ruling is possible.
+func addRulingPreview(req *request, subject *presenter.Case, options []view.Option) {
+	isMissing := func(field view.FormField) bool { return field.Need == casefile.Required && !field.Given }
+	for i := range options {
+		if option := &options[i]; option.Possible && !slices.ContainsFunc(option.Fields, isMissing) {
+			request := parseRuling(req.cmd.Values, subject.Calendar().Zone())
+			option.Preview = subject.RulingPreview(&request.Ruling)
+		}
+	}
+}
+
+// isPossibleRuling reports whether an option is [Rule], and the caller may choose it.
+func isPossibleRuling(option view.Option) bool {
+	return option.Event == Rule && option.Builtin && option.Possible
+}

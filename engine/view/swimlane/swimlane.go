@@ -1,0 +1,73 @@
+// Package swimlane describes the picture of a case, without sizes or positions. A view.CaseDetail has one, and package
+// render draws it as SVG.
+package swimlane
+
+import "time"
+
+// Timeline is the picture of one case: a lane for each party of its account, with a bar for each of its spans.
+// Its parts refer to lanes and segments by index.
+type Timeline struct {
+	// Heading names the largest shares of the lateness, or says that no time was lost.
+	Heading string
+	// Lanes are in the order in which the case first reached them, followed by the offices that were asked.
+	Lanes []Lane
+	// Segments are the path of the case, the earliest first. They do not overlap.
+	Segments []Segment
+	// Requests are the periods that other offices took to answer, the earliest first. They may overlap.
+	Requests []Segment
+	// Loops are the parts of the path in which the case was passed back and forth. They do not overlap.
+	Loops []Loop
+	// IsInDays reports that the picture is made of daily lists, which do not tell the hour.
+	IsInDays bool
+	// Due is the applicant's due date, or zero. IsOverdue reports that it was missed.
+	Due       time.Time
+	IsOverdue bool
+	// Result, if set, is when the result was ready. ResultText compares it with Due: "10 hours early".
+	Result     time.Time
+	ResultText string
+	// Now is the time of the drawing, or zero if no office owes work any more.
+	Now time.Time
+	// ViewedAt, if set, is an earlier time that the user is looking at. Everything after it is faded.
+	ViewedAt time.Time
+	// EntryURL, if set, makes each bar a link. The number of the bar's entry is appended to it.
+	EntryURL string
+}
+
+// Lane is a party, with the working time that it used. Several officers of one unit have lanes of their own if the case
+// came back to one of them, or the unit has an excess. Otherwise their time and charges are in the lane of their unit.
+type Lane struct {
+	Title string
+	Short string // the name on a phone; Title if empty
+	// Used is the time of the lane's bars, and Excess the sum of the party's charges. A unit whose officers have their
+	// own lanes may have a charge and no bar.
+	Used, Excess time.Duration
+	IsAsked      bool // the lane has requests to an office, which did not hold the case
+}
+
+// SegmentKind is the status of the case during a segment.
+type SegmentKind uint8
+
+// The kinds of segment.
+const (
+	SegmentHeld    SegmentKind = iota // the time was that of the lane's party
+	SegmentListed                     // a daily list of another system showed the case with the unit
+	SegmentWaiting                    // the unit waited for requests or a program
+	SegmentPaused                     // the case was suspended, or waited for the applicant or a date
+)
+
+// Segment is a period that the case spent in one lane and one step.
+type Segment struct {
+	Lane     int
+	From, To time.Time
+	Kind     SegmentKind
+	Title    string    // the step, what the case waited for, or the status of a request
+	Entry    int64     // the journal entry with which it began, or 0
+	OverAt   time.Time // since when the step was over its time, if the lane is charged for that; may precede From
+	Returned bool      // it began when the case was sent back
+}
+
+// Loop lasts from the handover that began the segment First to the one that began the segment Last.
+type Loop struct {
+	First, Last int
+	Returns     int
+}
