@@ -57,7 +57,7 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 	isMatched := make([]bool, len(found))
 	for i := range labels {
 		label := &labels[i]
-		if label.Indicator != id {
+		if !isLabelFor(label, id) {
 			continue
 		}
 
@@ -70,6 +70,7 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 		}
 
 		switch {
+		case countsFor(label, found) != id: // the other indicator of the label counts it
 		case label.Control:
 			score.Controls++
 		case label.Ambiguous != "":
@@ -97,6 +98,22 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 	v.scores = append(v.scores, score)
 }
 
+// isLabelFor reports whether an indicator is that of a label, or its alternative.
+func isLabelFor(label *city.Label, id string) bool {
+	return id == label.Indicator || id == label.Alternative
+}
+
+// countsFor returns the one indicator in whose score a label counts: its alternative if that found it, and otherwise
+// its own. So no indicator is credited with the finding of another, and what neither finds is one miss.
+func countsFor(label *city.Label, found []caseFinding) string {
+	for i := range found {
+		if found[i].Indicator == label.Alternative && matches(label, &found[i]) {
+			return label.Alternative
+		}
+	}
+	return label.Indicator
+}
+
 // isCoincidence reports whether every case that a finding about an office cites has an ambiguous label for it. Their
 // scripts were drawn independently, but no journal can tell that from a habit.
 func isCoincidence(f *caseFinding, labels []city.Label) bool {
@@ -109,13 +126,13 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 	return len(f.Cases) > 0
 }
 
-// matches reports whether a finding is about the misconduct of a label, which a control never has. They must have the
-// same indicator and case, their periods must overlap, and the finding must blame one of the label's units, or nobody
-// if the label has none. For an ambiguous label it does not matter who is blamed.
+// matches reports whether a finding is about the misconduct of a label, which a control never has. The label must be
+// for the finding's indicator and case, their periods must overlap, and the finding must blame one of the label's
+// units. If the label names none, the finding must blame nobody, unless the label is ambiguous.
 func matches(label *city.Label, found *caseFinding) bool {
 	// A label or finding about an office has no case, so its district identifies it.
 	isSameCase := label.Case == found.Case && (label.Case != "" || label.District == found.District)
-	if label.Control || label.Indicator != found.Indicator || !isSameCase {
+	if label.Control || !isLabelFor(label, found.Indicator) || !isSameCase {
 		return false
 	}
 
@@ -138,9 +155,13 @@ func matches(label *city.Label, found *caseFinding) bool {
 		}
 		blamesNobody = false
 	}
-	// An ambiguous label often names no unit, and must excuse the finding whomever that blames. Any other label without
-	// units is for something that no single unit did, such as a closure by the operator, so blaming one is wrong.
-	return label.Ambiguous != "" || (blamesNobody && len(label.Units) == 0)
+	if len(label.Units) > 0 {
+		return false
+	}
+
+	// An ambiguous label without units excuses the finding whomever that blames. Any other label without units is for
+	// something that no single unit did, such as a closure by the operator, so blaming one is wrong.
+	return label.Ambiguous != "" || blamesNobody
 }
 
 // add adds the scores of another city, for the same indicators.

@@ -59,6 +59,65 @@ func TestScoreOfLabelsWithoutUnits(t *testing.T) {
 	}
 }
 
+// delayFinding returns a finding in case "a" that blames some units.
+func delayFinding(indicator string, units ...string) caseFinding {
+	found := view.Finding{Indicator: indicator, From: city.Start, To: city.Start, At: city.Start}
+	for _, unit := range units {
+		found.Parties = append(found.Parties, finding.Party{Part: finding.Held, Unit: unit})
+	}
+	return caseFinding{Case: "a", Finding: found}
+}
+
+// Either indicator satisfies a label with an alternative. It counts once, and is missed if neither finds it.
+func TestScoreOfALabelWithAnAlternative(t *testing.T) {
+	labels := []city.Label{{
+		Case: "a", Indicator: "idle", Alternative: "overdue", Units: []string{"desk"}, From: city.Start, To: city.Start,
+	}}
+
+	type counts struct{ right, wrong, missed int }
+	for _, c := range []struct {
+		name          string
+		found         []caseFinding
+		idle, overdue counts
+	}{
+		{"as idle", []caseFinding{delayFinding("idle", "desk")}, counts{right: 1}, counts{}},
+		{"as overdue", []caseFinding{delayFinding("overdue", "desk")}, counts{}, counts{right: 1}},
+		{"as neither", nil, counts{missed: 1}, counts{}},
+		{"as a loop", []caseFinding{delayFinding("ping-pong", "desk")}, counts{missed: 1}, counts{}},
+		{"against another unit", []caseFinding{delayFinding("overdue", "signer")}, counts{missed: 1}, counts{wrong: 1}},
+	} {
+		card := scoreFindings([]string{"idle", "overdue"}, labels, c.found)
+		for i, want := range []counts{c.idle, c.overdue} {
+			s := card.scores[i]
+			if got := (counts{s.TruePositives, s.FalsePositives, s.FalseNegatives}); got != want {
+				t.Errorf("%s: %s has %+v, want %+v", c.name, s.Indicator, got, want)
+			}
+		}
+	}
+}
+
+// An ambiguous label that names a unit excuses only a finding against that unit.
+func TestScoreOfAnAmbiguousLabelWithAUnit(t *testing.T) {
+	labels := []city.Label{{
+		Case: "a", Indicator: "overdue", Units: []string{"desk"}, From: city.Start, To: city.Start, Ambiguous: "close",
+	}}
+
+	for _, c := range []struct {
+		blamed []string
+		wrong  int
+	}{
+		{[]string{"desk"}, 0},
+		{[]string{"signer"}, 1},
+		{nil, 1},
+	} {
+		found := []caseFinding{delayFinding("overdue", c.blamed...)}
+		s := scoreFindings([]string{"overdue"}, labels, found).scores[0]
+		if s.FalsePositives != c.wrong || s.Planted != 0 || s.Ambiguous != 1 {
+			t.Errorf("blaming %v: %+v", c.blamed, s)
+		}
+	}
+}
+
 // A finding of an unplanned habit is wrong if it cites even one case without an ambiguous label.
 func TestScoreOfACoincidence(t *testing.T) {
 	friday := city.Start.AddDate(0, 0, 4)

@@ -213,6 +213,8 @@ func workAtOnce(p *process) {
 func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	var units []string
 	since := p.activeSince
+	defer func() { p.labelUnfinishedRun(since, units) }()
+
 	for _, unit := range to {
 		p.mustWait(d)
 		units = append(units, p.latest.Holder.Unit)
@@ -220,6 +222,14 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	}
 	p.labelSince(indicator, since, units...)
 	p.returns++ // the new holder does not return it
+}
+
+// labelUnfinishedRun labels the units that had forwarded a case without work when the end of the simulation cut their
+// script off. What was to become a loop is until then a case that was passed on.
+func (p *process) labelUnfinishedRun(since time.Time, units []string) {
+	if p.exited && len(units) >= p.city.intParameter("passed-on", "units", 2) {
+		p.labelSince("passed-on", since, units...)
+	}
 }
 
 // findPeers runs the case until at least n other units of the holder's level may hold it, and returns them in random
@@ -294,9 +304,19 @@ func bounceBetweenDivisions(p *process) {
 	}
 	p.require(len(ours) > 0 && len(theirs) > 1) // two units a side, with the holder, or just a pair of units would loop
 	ours = append(ours, here.ID)
+
+	var senders []string
 	since := p.activeSince
-	for i := range 2*p.city.intParameter("ping-pong", "returns", 2) + 1 {
+	forwardsInLoop := 2 * p.city.intParameter("ping-pong", "returns", 2)
+	defer func() {
+		if len(senders) < forwardsInLoop {
+			p.labelUnfinishedRun(since, senders)
+		}
+	}()
+
+	for i := range forwardsInLoop + 1 {
 		p.mustWait(afterReading)
+		senders = append(senders, p.latest.Holder.Unit)
 		if i%2 == 0 {
 			p.forward(theirs[i/2%len(theirs)])
 		} else {

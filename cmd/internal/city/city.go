@@ -30,6 +30,9 @@ import (
 // districts have leave and closures.
 var Start = time.Date(2026, 11, 29, 17, 0, 0, 0, time.UTC)
 
+// setUpAt is when the districts adopt their procedures: 09:00 on the Friday before Start.
+var setUpAt = Start.AddDate(0, 0, -3).Add(9 * time.Hour)
+
 // DemoRate is the Rate of the sample cities that the program shows.
 const DemoRate = 25
 
@@ -157,7 +160,7 @@ func (c *City) openEngine(ctx context.Context) (err error) {
 	}
 
 	// A virtual clock starts in 1970, and histories and audits show when a district was set up.
-	return c.Engine.Advance(ctx, Start.AddDate(0, 0, -3).Add(9*time.Hour))
+	return c.Engine.Advance(ctx, setUpAt)
 }
 
 // publishProcedures publishes the procedures that some district files name. It returns the parsed files, in order.
@@ -315,6 +318,7 @@ func (c *City) finish() error {
 		c.err = c.labelLateCases()
 	}
 	if c.err == nil {
+		c.labelOvertakenCases()
 		c.err = c.Engine.RunOnce(c.ctx) // brings the summaries up to date for reports
 	}
 	return c.err

@@ -61,33 +61,33 @@ func mergeDelays(labels []Label) []Label {
 			merged = append(merged, label)
 			continue
 		}
-
-		// If a share is close to its threshold, the episode may be reported under either indicator.
-		if known := &merged[i]; isOverdueInDoubt(known, &label) {
-			known.Ambiguous = nearThreshold
-			label.Ambiguous = nearThreshold
-			merged = append(merged, label)
-			continue
-		}
-
-		// An episode is overdue if any part of it is, and ambiguous only if all parts are.
-		episode := &merged[i]
-		episode.From = calendar.Sooner(episode.From, label.From)
-		episode.To = calendar.Later(episode.To, label.To)
-		if label.Indicator == "overdue" {
-			episode.Indicator = label.Indicator
-		}
-		if label.Ambiguous == "" {
-			episode.Ambiguous = ""
-		}
+		merged[i].absorb(&label)
 	}
 	return merged
 }
 
-// isOverdueInDoubt reports whether a label of idleness is followed by an ambiguous one of overdue.
-func isOverdueInDoubt(earlier, later *Label) bool {
-	return earlier.Indicator == "idle" && later.Indicator == "overdue" && later.Ambiguous != ""
+// absorb adds another part to an episode of delay. The episode is ambiguous only if all its parts are.
+func (l *Label) absorb(part *Label) {
+	isSurelyOverdue := l.isSurelyOverdue() || part.isSurelyOverdue()
+	switch {
+	case isSurelyOverdue:
+		l.Indicator = "overdue"
+		l.Alternative = ""
+	case l.Indicator != part.Indicator:
+		// The unit was idle, and its share is close to a threshold. The engine reports the episode as overdue if the
+		// share reaches it, and otherwise as idle.
+		l.Indicator = "idle"
+		l.Alternative = "overdue"
+	}
+
+	l.From = calendar.Sooner(l.From, part.From)
+	l.To = calendar.Later(l.To, part.To)
+	if part.Ambiguous == "" {
+		l.Ambiguous = ""
+	}
 }
+
+func (l *Label) isSurelyOverdue() bool { return l.Indicator == "overdue" && l.Ambiguous == "" }
 
 // liesInside reports whether a delay began during a loop that its unit took part in.
 func (l Label) liesInside(loop Label) bool {

@@ -115,6 +115,16 @@ func (d *district) leaveOf(officer string, now time.Time) *organisation.Leave {
 	return nil
 }
 
+// absencesOf returns the periods of an officer's leave.
+func (d *district) absencesOf(officer string) (periods []calendar.Pause) {
+	for _, leave := range d.file.Leave {
+		if leave.Officer == officer {
+			periods = append(periods, calendar.Pause{From: d.cal.Midnight(leave.From), To: d.cal.Midnight(leave.To + 1)})
+		}
+	}
+	return periods
+}
+
 // markVacant records that nobody works in a unit during a period.
 func (d *district) markVacant(unit string, from, to time.Time) {
 	if d.vacancies == nil {

@@ -1,7 +1,8 @@
 // Package city is a discrete-event simulation of some districts at work: people apply, officers take cases on, go on
 // leave and are replaced, and offices consult each other. It sends commands to the engine on a virtual clock, and
-// follows each case by the entries in the store. It holds no rules of its own: it asks package casefile what is allowed,
-// and treats a refusal as an ordinary answer. It does not score detectors either; motcua-lab does.
+// follows each case by the entries in the store. It asks package casefile what is allowed, and treats a refusal as an
+// ordinary answer. To label misconduct, it has its own version of the rules of the indicators, including those that
+// divide lateness into shares. It does not score detectors; motcua-lab does.
 //
 // Each case is a process: a coroutine that runs a script and sleeps between actions. The routine script is honest and
 // punctual. Some cases play a scenario instead, either a misconduct that an indicator should find, or its control,

@@ -275,5 +275,9 @@ func staySilent(p *process) {
 	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 2)
 	p.require(p.latest.Outcome != "" && p.latest.Outcome != procedure.Cancelled)
-	p.labelSince("overdue", since, unit)
+
+	// A closure that was declared while the script slept may have lifted the expiry.
+	if missed, _ := p.missedLimits(); len(missed) > 0 {
+		p.labelSince("overdue", since, unit)
+	}
 }

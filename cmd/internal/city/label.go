@@ -10,11 +10,15 @@ import (
 )
 
 // Label is the ground truth of a simulation: a misconduct that an indicator should find, or a control that it should
-// not. The scripts write labels; no detector is involved.
+// not. The scripts write most labels as they act. Overdue, and easy-first that nobody planned, are also worked out
+// at the end, from what happened to the cases. No label depends on a finding.
 type Label struct {
 	District  string `json:"district"`
 	Case      string `json:"case"`
 	Indicator string `json:"indicator"`
+	// Alternative is a second indicator that may report the misconduct instead, or "". One of the two must, unless the
+	// label is ambiguous.
+	Alternative string `json:"alternative,omitempty"`
 	// Units are the responsible units. There are none if nobody is at fault.
 	Units []string  `json:"units,omitempty"`
 	From  time.Time `json:"from"`
@@ -39,14 +43,15 @@ const (
 	noOpportunity    = "there was no full occasion"
 )
 
-// A value within these margins of a threshold is ambiguous: margin in working minutes, percentMargin in percent of a
-// clock's time.
+// A value within these margins of a threshold is ambiguous: margin in working minutes, percentMargin in percentage
+// points of a clock's time or of the shares in a case's lateness.
 const (
 	margin        = 60
 	percentMargin = 2
 )
 
-// Labels returns the labels so far.
+// Labels returns the labels, with one for each episode of delay. Those of overdue and easy-first are complete only when
+// [City.Run] has reached the end of the simulation.
 func (c *City) Labels() []Label { return mergeDelays(c.labels) }
 
 // labelSince labels misconduct of the units from an instant until now.

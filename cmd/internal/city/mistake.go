@@ -222,11 +222,11 @@ func (p *process) workUntilLeft(percent int) {
 	p.mainPathOnly = false
 }
 
-// enterDaysLate enters an application that has lain at the desk for two working days. One from before the city's start
-// belongs to the backlog, which must give no finding.
+// enterDaysLate enters an application that has lain at the desk for two working days. One from before the procedure
+// was adopted belongs to the backlog, which must give no finding.
 func enterDaysLate(p *process) {
 	stated := p.stateReceipt(2)
-	p.label(Label{Indicator: "due-moved", From: stated, Units: p.desks(), Control: stated.Before(Start)})
+	p.label(Label{Indicator: "due-moved", From: stated, Units: p.desks(), Control: stated.Before(setUpAt)})
 }
 
 // enterNextDay enters a dossier that came on the working day before.

@@ -45,6 +45,7 @@ func (p *process) catchUp() error {
 			return err
 		}
 		p.noteStay(&entry)
+		p.noteQueueTime(&entry)
 
 		// The fold keeps the state of the case, but the labels also need to know when these two things happened.
 		switch entry.Kind {

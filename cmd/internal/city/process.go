@@ -21,7 +21,8 @@ type process struct {
 
 	file          casefile.Case // the fold of the entries that were read
 	stays         []stay        // through which they took the case
-	reminders     []time.Time   // the instants of the leaders' reminders among them
+	queueTimes    []queueTime   // for which it lay in a unit between them
+	reminders     []time.Time   // the instants of the leaders' reminders among the entries
 	reorganisedAt time.Time     // when a change of the district last gave the case another holder
 
 	latest       observation // as last observed

@@ -183,7 +183,7 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 
 		switch {
 		case kind == waitForRequests:
-			t.excess = min(p.excessOfRequests(t), t.used)
+			t.excess = min(p.excessOfRequests(t, steps[i+1:]), t.used)
 		case t.allowed != noLimit:
 			t.excess = max(t.used-t.allowed, 0)
 		}
@@ -213,17 +213,28 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	return max(rest, 0)
 }
 
-// excessOfRequests returns the largest excess that a request of a wait had by the end of that wait.
-func (p *process) excessOfRequests(wait *stepTime) (largest time.Duration) {
-	from, to := wait.stays[0].from, wait.stays[len(wait.stays)-1].to
+// excessOfRequests returns the largest excess that a request of a wait had by the end of that wait. A request belongs
+// only to the last wait during which it was open.
+func (p *process) excessOfRequests(wait *stepTime, later []*stepTime) (largest time.Duration) {
+	end := wait.stays[len(wait.stays)-1].to
 	for _, child := range p.file.Children {
 		request := p.city.findProcess(child.ID)
-		if request == nil || (!child.Open() && !child.EndedAt.After(from)) {
+		if request == nil {
+			continue
+		}
+
+		// A request that was made after a wait passes this test too, but had no excess by the end of that wait.
+		outlastsStartOf := func(t *stepTime) bool {
+			first := t.stays[0]
+			hadEnded := !child.Open() && !child.EndedAt.After(first.from)
+			return first.step.kind == waitForRequests && !hadEnded
+		}
+		if !outlastsStartOf(wait) || slices.ContainsFunc(later, outlastsStartOf) {
 			continue
 		}
 
 		var excess time.Duration
-		for _, t := range request.stepTimes(to) {
+		for _, t := range request.stepTimes(end) {
 			excess += t.excess
 		}
 		largest = max(largest, excess)
@@ -255,7 +266,7 @@ func (p *process) divideExcess(t *stepTime, shares map[party]time.Duration) {
 		}
 
 		if officer := s.holder.Officer; officer != "" {
-			away := calendar.MergePauses(slices.Concat(vacancies, p.timeline.Absences(officer, s.from, s.to)))
+			away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(officer)))
 			held[holding{party{s.holder.Unit, officer}, s.visit}] += runningTime(p.cal, s.from, s.to, away)
 		}
 	}
@@ -279,12 +290,19 @@ func portion(amount, part, whole time.Duration) time.Duration {
 	return (amount / time.Second) * (part / time.Second) / max(whole/time.Second, 1) * time.Second
 }
 
-// vacanciesOf returns the periods of a stay in which nobody could do its work.
-func (p *process) vacanciesOf(s stay) []calendar.Pause {
+// vacanciesOf returns the periods of a stay in which a disruption left its unit without anybody at work.
+func (p *process) vacanciesOf(s stay) (periods []calendar.Pause) {
 	if s.holder.Role == "" { // it is a wait or a gap
 		return nil
 	}
-	return p.timeline.Vacancies(s.holder.Unit, s.holder.Role, s.from, s.to, s.askers...)
+
+	for _, vacancy := range p.vacancies[s.holder.Unit] {
+		from, to := calendar.Later(vacancy.From, s.from), calendar.Sooner(vacancy.To, s.to)
+		if from.Before(to) {
+			periods = append(periods, calendar.Pause{From: from, To: to})
+		}
+	}
+	return periods
 }
 
 // unitAbove returns the unit whose share a vacancy in a stay is.
@@ -301,11 +319,16 @@ func (p *process) overAt(t *stepTime) time.Time {
 	left := t.used - t.excess
 	for _, s := range t.stays {
 		used := p.cal.Between(s.from, s.to)
-		if used > left {
-			at, _ := p.addWorkingMinutes(s.from, int(left/time.Minute)) // the calendar covers the stay
-			return at
+		if used <= left {
+			left -= used
+			continue
 		}
-		left -= used
+
+		if left < time.Minute { // addWorkingMinutes would add a whole minute, which may lie on the next working day
+			return s.from
+		}
+		at, _ := p.addWorkingMinutes(s.from, int(left/time.Minute)) // the calendar covers the stay
+		return at
 	}
 	return t.stays[len(t.stays)-1].to
 }

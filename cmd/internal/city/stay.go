@@ -12,13 +12,17 @@ import (
 
 // stay is a period in which a case remained with one holder, in one step. The labels of lateness are worked out from
 // stays, and not from the engine's account, because the scores would otherwise compare that account with itself.
+// Vacancies and leave come from the simulation's own records too.
+//
+// The labels do share some inputs with the account, so the scores cannot reveal a fault in these: the calendar, the
+// tree of units, the case as package casefile folds it (holder, timers and gaps), its EligibleOfficers, and
+// [casefile.PublishedTime].
 type stay struct {
 	from, to time.Time // to is zero while the stay lasts
 	step     step
 	visit    time.Time // when the visit to the step began
 	// holder names an officer also if the unit has only one for the work.
 	holder casefile.Holder
-	askers []string
 	// limit is the working time that the visit was given, or noLimit.
 	limit time.Duration
 }
@@ -95,7 +99,6 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 		next.step.began = next.visit
 	case "":
 		next.holder = file.Holder
-		next.askers = file.Askers
 		if eligible := file.EligibleOfficers(p.timeline.At(at)); len(eligible) == 1 {
 			next.holder.Officer = cmp.Or(file.Holder.Officer, eligible[0])
 		}
