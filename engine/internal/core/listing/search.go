@@ -55,7 +55,8 @@ func (b *builder) collectByText(ctx context.Context, district string) error {
 	if err := b.collectProjected(ctx, district, ids); err != nil {
 		return err
 	}
-	b.directBudget -= len(b.loaded) - loadedBefore
+	// The cases with the key can overdraw the budget, and a store takes no negative limit.
+	b.directBudget = max(0, b.directBudget-(len(b.loaded)-loadedBefore))
 	return nil
 }
 
