@@ -399,6 +399,9 @@ func randomSummaries(rnd *rand.Rand) []store.Summary {
 		if row.Outcome != "" || rnd.IntN(3) == 0 {
 			row.Settled = hour(7)
 			row.SettledLate = rnd.IntN(2) == 0
+		} else {
+			row.Settled = time.Time{}
+			row.SettledLate = false
 		}
 		page = append(page, row)
 	}
