@@ -511,6 +511,7 @@ func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase
 
 	// A case that was linked by name alone does not follow the earlier one, so only its snapshot shows the link.
 	if earlier.isNamesake {
+		// A case whose last entry is older than the earlier case cannot be linked to it, so it need not be read.
 		mayBeLinked := func(row *store.Row) bool { return !row.At.Before(earlier.Opened) }
 		others, err := m.readSound(ctx, similar, mayBeLinked)
 		if err != nil {

@@ -50,6 +50,7 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 		doc, err = call.caseDetail(ctx, found.Key)
 	}
 	if err != nil {
+		// If the case is damaged, the error gets its number, provided that the caller may learn it.
 		return view.CaseDetail{}, call.Rights.NameDamaged(ctx, err)
 	}
 
@@ -107,6 +108,8 @@ func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetai
 	if err != nil {
 		return doc, err
 	}
+	// The account says whose time the case took, and a ruling changes that. The rulings that could be made or revoked
+	// are only offered to a caller who may rule now. An applicant's response has no account.
 	if doc.Account != nil && slices.ContainsFunc(doc.Next, isPossibleRuling) {
 		described.OfferRulings(doc.Account, c.Who.Actor())
 	}
@@ -131,7 +134,8 @@ func (c call) addOfficeDetail(
 		return err
 	}
 
-	// A requested document may be impossible to get, if procedures need each other's results in a cycle.
+	// A requested document may be impossible to get, if procedures need each other's results in a cycle. Lacks still
+	// lists what an ended case was never given, but such a case no longer waits for it.
 	awaitsDocuments := len(described.Lacks()) > 0 && !described.File.Ended()
 	if awaitsDocuments {
 		cycles, err := c.Districts.FindCycles(ctx, described.Organisation(), described.Machine)
@@ -212,7 +216,8 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 		return c.Districts.DistrictTitle(ctx, parent.District).In(described.Lang), nil
 	}
 
-	// The title is only a label on the child, so damage to the parent's journal must not fail the child's response.
+	// The title is only a label on the child, so a parent whose journal is damaged or lost must not fail the child's
+	// response.
 	journal, err := c.Node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
 	if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrNotFound) {
 		return "", nil
@@ -534,7 +539,7 @@ func (c call) rejectedSince(ctx context.Context, key store.Key) (*time.Time, err
 // addPartsWithWords is Read.AddParts for the applicant, who is also told what the officers have written for them in
 // the descendants of the case. It reads as the operator, because the applicant has no right to a descendant itself.
 func (c call) addPartsWithWords(ctx context.Context, described *presenter.Case) (err error) {
-	if len(described.File.Children) == 0 {
+	if len(described.File.Children) == 0 { // it has no parts, so a second call as the operator is not needed
 		return nil
 	}
 
@@ -554,6 +559,8 @@ func (c call) addPartsWithWords(ctx context.Context, described *presenter.Case) 
 		return nil
 	}
 	for _, part := range described.Parts {
+		// Personal values are read only where the applicant will be shown an officer's words: in a part that lacks
+		// documents, or that has a refusal.
 		if !part.HasWordsForApplicant() {
 			continue
 		}

@@ -92,7 +92,7 @@ func (c call) completePage(ctx context.Context, query *Query, page []listing.Ite
 func (c call) loadForCompletion(ctx context.Context, query *Query, items []listing.Item) error {
 	var keys []store.Key
 	for _, item := range items {
-		if item.Own == nil {
+		if item.Own == nil { // an external case has no journal
 			continue
 		}
 		needsParent := showsApplicants(query) && item.Own.File.Parent.Case != ""
@@ -230,7 +230,7 @@ type DateFilters struct {
 	ChangedFrom, ChangedUntil string
 }
 
-// Apply parses the bounds into q. Those without an offset are in the local time at.
+// Apply parses the bounds into q. Those without an offset are read in the given zone.
 func (s DateFilters) Apply(q *Query, at calendar.Zone) (err error) {
 	// parse reads a time as it is, and a date as its midnight plus days and nudge. It does nothing after an error.
 	parse := func(text string, days calendar.Date, nudge time.Duration) (bound time.Time) {

@@ -184,7 +184,8 @@ func (c call) hideStaffing(ctx context.Context, doc *view.CaseDetail, described 
 		return nil
 	}
 
-	// An account shows who was on leave, which posts were vacant, and who is a unit's only officer.
+	// An account shows who was on leave, which posts were vacant, and who is a unit's only officer. A pending correction
+	// names the heads who may confirm it. IsDeferred only qualifies Vacant, so it is cleared with it.
 	doc.Account = nil
 	doc.Timeline = described.TimelineWithoutStaff(&doc.Case)
 	doc.Pending = nil

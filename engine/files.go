@@ -355,7 +355,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside
 
 	// The digest shows an edit of the file or its calendar, whatever their line endings. It is stored under the
 	// revision, with a question mark until the load is complete.
-	calendarText, _ := own.Beside(own.parsed.Calendar)
+	calendarText, _ := own.Beside(own.parsed.Calendar) // it never fails, and gives nil for a calendar outside the files
 	sum := sha256.Sum256(bytes.ReplaceAll(slices.Concat(own.Text, calendarText), []byte("\r\n"), []byte("\n")))
 	digest := hex.EncodeToString(sum[:])
 	unfinished := digest + "?"

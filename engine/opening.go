@@ -261,7 +261,8 @@ func (x executor) openAsReplacement(ctx context.Context, req *request, voided *c
 	}
 	district := req.key.District
 	if len(holders) > 1 {
-		// The replacement exists already. The opening goes to its district, and becomes a replay or a conflict.
+		// The replacement exists already, as the holder after the voided case itself. The opening goes to its district,
+		// and becomes a replay or a conflict.
 		district = holders[1].District
 	}
 
@@ -299,6 +300,6 @@ func (x executor) hasOpenedReplacement(ctx context.Context, req *request, found 
 	retry := *req
 	retry.opening = new(*req.opening)
 	retry.opening.Follows = found.Follows
-	digest, _ := retry.digest(private)
+	digest, _ := retry.digest(private) // the other result is a count of salted values, not an error
 	return digest == entry.Digest, nil
 }

@@ -66,6 +66,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	}
 	doc.Zone = subject.Calendar().Zone()
 	doc.Version = subject.Machine.Version
+	// The caller is shown what a ruling on the case's time would change, before they make it.
 	if casefile.IsRuling(subject.Machine, subject.File, o.Event) {
 		addRulingPreview(req, subject, doc.Options)
 	}
@@ -261,6 +262,7 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 	}
 
 	// The form of an answer needs the case's findings, which the call above did not have, so it is built separately.
+	// If the program has switched answers off, the option must not be added back here.
 	wantsAnswerOption := event == "" || event == AnswerFinding
 	if mayLookUp && wantsAnswerOption && !slices.Contains(req.disabled, AnswerFinding) {
 		options, err = req.addAnswerOption(subject, x.Read.OpenQuestions(subject), options)
@@ -274,16 +276,21 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 // forms returns the options of a case, given what the request has filled in so far.
 func (r *request) forms(subject *presenter.Case) ([]casefile.Option, error) {
 	state := subject.Register
+	// The values are read under the calendar that the case's due dates were computed with. The empty case of an opening
+	// has none yet, and gets the one in force.
 	cal := cmp.Or(state.Calendar(subject.File.Calendar), subject.Calendar())
 	cmd, err := r.prepare(subject.File, subject.Machine, cal)
 	if err != nil {
 		return nil, err
 	}
 
+	// Whether the actor may make a ruling depends on the case's spans of time. Forms cannot see those, because only the
+	// history shows them, so the command brings the result of that check along.
 	if request := cmd.Ruling; request != nil {
 		request.Refusal = subject.Account().CheckRuling(cmd.Actor, &request.Ruling)
 	}
 
+	// As for a real command, a change of the register that was recorded at this very instant must count already.
 	now := directory.AfterLastRecord(state, r.now)
 	options, err := casefile.Forms(subject.Machine, state, state.Timeline, subject.File, cmd, now)
 	if err != nil {

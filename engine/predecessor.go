@@ -77,6 +77,8 @@ func (x executor) follow(ctx context.Context, req *request, earlier txn.StoredCa
 		return err
 	}
 	if !isAllowed {
+		// A retry is let through, because its first attempt may have been accepted under another version of the
+		// procedure. It must get that answer again.
 		return x.unlessRetry(ctx, req, errMayNotFollow())
 	}
 	if !earlier.Voided {

@@ -29,6 +29,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if c.request().Who.IsApplicant() {
 		c = c.admitOutsiders()
 	}
+	// A desk that took the case in for another district may get the code too, although it has no post there.
 	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return doc, err

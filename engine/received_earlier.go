@@ -164,6 +164,7 @@ func (r *request) splitOffReceipt(machine *procedure.Machine) *request {
 		receipt.cmd.For = ""
 	}
 
+	// An opening refuses a value that it does not need. The map is cloned because it may be the caller's.
 	needsReason := slices.ContainsFunc(machine.Open.Needs, func(need procedure.Need) bool { return need.Name == Reason })
 	if !needsReason {
 		r.cmd.Values = maps.Clone(r.cmd.Values)
@@ -242,7 +243,7 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 // stated or pending is confirmed, and if it is declined.
 func (x executor) findReceiptVersions(ctx context.Context, req *request, file *casefile.Case) (err error) {
 	state := x.registerIfVersionChanged(ctx, file.District, file.Procedure)
-	if state == nil {
+	if state == nil { // the district has had only one version, or its register cannot be read
 		return nil
 	}
 
@@ -254,7 +255,7 @@ func (x executor) findReceiptVersions(ctx context.Context, req *request, file *c
 	case req.cmd.Event == ReceivedEarlier: // prepare reports a time that cannot be read
 		stated, _ = calendar.ParseInstant(req.cmd.Values[Stated], state.LatestCalendar().Zone())
 	}
-	if stated.IsZero() {
+	if stated.IsZero() { // no earlier receipt is pending, and the command states none that can be read
 		return nil
 	}
 

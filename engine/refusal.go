@@ -17,6 +17,8 @@ import (
 
 // requestError explains an error of the node in terms of the request.
 func (x executor) requestError(ctx context.Context, req *request, err error) error {
+	// The caller's own function, Command.InTx, has failed. This test comes first, so that an error of that function is
+	// not taken for a conflict or a missing case below.
 	if failure, ok := errors.AsType[*store.ProgramError](err); ok {
 		return programError(failure)
 	}

@@ -436,6 +436,7 @@ func (r *request) amount(clock string, cal *calendar.Calendar) (casefile.Amount,
 // here: the decision refuses it.
 func (r *request) input(machine *procedure.Machine, cal *calendar.Calendar, name string) (casefile.Input, error) {
 	input := casefile.Input{Name: name, Text: r.cmd.Values[name]}
+	// The field is nil for a built-in value such as Reason, and for an unknown name. Neither has a type to convert to.
 	field := machine.Field(name)
 	if field != nil {
 		// A value of the right type may still be unusable: a mistyped telephone number, or a local time that the zone

@@ -62,6 +62,7 @@ func (r *request) contentHash() [32]byte {
 
 	// A file counts by its content and its name, so a retry that has uploaded it again is the same command.
 	for _, name := range slices.Sorted(maps.Keys(cmd.Documents)) {
+		// A malformed document needs no error here: prepare rejects it before a digest is stored.
 		files, _ := parseAttachment(cmd.Documents[name])
 		documentStart := out.Begin(11)
 		out.Item(1, name)

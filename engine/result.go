@@ -21,6 +21,7 @@ func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, erro
 	if err != nil {
 		return view.Answer{}, err
 	}
+	// An external case is known only from the lists of an official system, and has no journal to describe.
 	if result.isExternal {
 		return call.describeExternal(ctx, &result)
 	}
@@ -67,6 +68,7 @@ func (c call) addChangesSince(ctx context.Context, then *presenter.Case, doc *vi
 		return
 	}
 	key := record.CaseKey(then.File.District, then.File.ID)
+	// The command was accepted, so a failure to read the case must not make its retry seem to have failed.
 	current, err := c.LoadCase(ctx, key)
 	if err != nil {
 		return
@@ -127,6 +129,7 @@ func (x executor) foldAfter(ctx context.Context, result *Result) (txn.StoredCase
 		last = entry.Seq
 	}
 
+	// The fields of a Result are exported, so they may name a case or an entry that does not exist.
 	folded, err := x.Node.Cases.Fold(ctx, key, last)
 	if err != nil {
 		return txn.StoredCase{}, errmap.NotFound(err, errmap.NoCase(result.Case))

@@ -28,6 +28,8 @@ func parseRuling(values map[string]string, zone calendar.Zone) *casefile.RulingR
 	request := &casefile.RulingRequest{}
 	valueOf := func(name string) string { return strings.TrimSpace(values[name]) }
 	timeOf := func(name string) time.Time {
+		// An empty value is absent, not unreadable. A revocation takes no period, and the decision asks for a time that
+		// a ruling lacks.
 		at, ok := calendar.ParseInstant(valueOf(name), zone)
 		if !ok && valueOf(name) != "" {
 			request.Unreadable = name
@@ -41,6 +43,7 @@ func parseRuling(values map[string]string, zone calendar.Zone) *casefile.RulingR
 	request.Charge = valueOf(casefile.RulingCharge)
 
 	if text := valueOf(casefile.RulingRevoke); text != "" {
+		// Entries are numbered from 1, and a Revokes of 0 would mean that the command is no revocation.
 		seq, err := strconv.ParseInt(text, 10, 64)
 		if err != nil || seq < 1 {
 			request.Unreadable = casefile.RulingRevoke

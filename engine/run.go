@@ -110,6 +110,8 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 			}
 		}
 
+		// Only a timer after now is a stop. Jumping to any other would not move the clock, and the loop might never
+		// end.
 		timer, err := e.nextHandledTimer(ctx)
 		if err != nil {
 			return err

@@ -123,6 +123,8 @@ func (c call) addRoot(ctx context.Context, subject *presenter.Case) (code string
 		return c.receiptCode(ctx, own)
 	}
 
+	// RootOf returns the case itself if it has no parent. It also stops at a confidential child of an ordinary case,
+	// because the look-up of that parent does not show the child.
 	root, err := c.Read.RootOf(ctx, own)
 	if err != nil {
 		return "", err

@@ -86,6 +86,7 @@ func (x *act) findDecision(ctx context.Context) error {
 	}
 	x.req.Decision = decision
 
+	// Each file has its own copy of the decision's text, and the copies may differ in case, punctuation or diacritics.
 	for _, listed := range published {
 		if i18n.Fold(listed.Decision) != i18n.Fold(decision) {
 			continue

@@ -86,6 +86,7 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) ([]vi
 		case isNotification:
 			i := alerts.add(ctx, rejectedNotifications, letter.District, "notifications", letter.Since, letter.Reason)
 			if len(recipients[i]) < maxNamed {
+				// The letter of a notification to an applicant has no officer, so the number of the case names them.
 				recipients[i] = append(recipients[i], cmp.Or(letter.Officer, letter.Number))
 			}
 		case subscriptions[letter.Subscription] != nil:

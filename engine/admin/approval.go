@@ -164,6 +164,8 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 		doc.Epochs = append(doc.Epochs, unapproved...)
 		doc.Messages += messages
 		waiting = append(waiting, state)
+		// LastSignOut is the epoch that awaits approval. It passes over a later promotion of a standby after which
+		// nothing was seen to be missing, so such a promotion does not make the caller's base stale.
 		io.WriteString(base, state.LastSignOut().ID)
 	}
 

@@ -65,6 +65,7 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 		return Coverage{}, errmap.Wrap(err)
 	}
 
+	// Without any district, every version would be run by 0 of 0, and every procedure would be listed as common.
 	isRunByAll := func(v VersionCoverage) bool { return len(covered) > 0 && v.Districts == len(covered) }
 	for _, versions := range groupByProcedure(published) {
 		coverage, err := call.coverageOf(ctx, versions, covered, withdrawals)
@@ -299,6 +300,7 @@ func (c *call) scheduledAdoptions(
 		return list, nil
 	}
 
+	// If some districts do not answer, the plans of the others are still returned, and the report shows those.
 	plans, err := c.Today.Districts.UncheckedPlans(ctx, "")
 	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)

@@ -92,7 +92,7 @@ func describeUnattended(d *presenter.District, adj *scheduler.Adjustment) Unatte
 		why = i18n.T("nobody in %s can do this step any more", d.UnitTitle(adj.To.Unit))
 	case leave.Substitute == "":
 		why = i18n.T("%s is away, and nobody stands in", nameOf(leave.Officer))
-	case adj.Blocked != nil:
+	case adj.Blocked != nil: // the absent officer could make this move, and nobody who is present can
 		why = i18n.T("%s is away, and %s cannot do «%s» in this case: choose another substitute",
 			nameOf(leave.Officer), nameOf(leave.Substitute), adj.Blocked.Title)
 	default: // the case stays with the absent officer, so the dry run shows who will work on it meanwhile
@@ -100,7 +100,7 @@ func describeUnattended(d *presenter.District, adj *scheduler.Adjustment) Unatte
 	}
 
 	doc := UnattendedCase{Case: adj.Case, Number: adj.Number, Holder: d.Holder(adj.To)}
-	if due := adj.Due; !due.IsZero() {
+	if due := adj.Due; !due.IsZero() { // zero if no running timer gives the case a due date
 		doc.Due = &due
 		why = i18n.T("%v; still due %s", why, d.FormatDue(due))
 	}

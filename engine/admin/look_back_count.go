@@ -123,6 +123,7 @@ func countLimit(l *LookBackLimit, runs []casefile.RecountedRun, nameOf func(*cas
 func (l *lookBackCounter) addRemovedMoves(c *presenter.Case) {
 	used := map[[2]string]bool{} // by state and event
 	state := ""
+	// A move that was undone no longer stands, so it is not counted as one that the case has made.
 	for _, entry := range casefile.WithoutTakenBack(c.Entries) {
 		// These are the kinds of entries that a move of the procedure writes, whether or not it changes the state.
 		isMove := entry.Kind == casefile.Moved || entry.Kind == casefile.Stayed || entry.Kind == casefile.Suspended

@@ -85,6 +85,8 @@ func (r *rollout) defaultVersion(ctx context.Context) (int, error) {
 // any district is checked, because a district can bind only the roles of published procedures. A dry run only compiles
 // the file. It returns the error missing if the version is not there either.
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
+	// r.Version is 0 if the caller has named no version and the catalogue offers no default. The shipped file then
+	// says which version is meant.
 	version := cmp.Or(r.Version, districts.DeclaredVersion(r.Procedure, r.Config.Procedures))
 	file, err := r.Districts.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
 	if err != nil {

@@ -87,6 +87,8 @@ func (c Client) fileWithStaff(ctx context.Context, staff Staff) (engine.File, er
 	}
 	file.Units = units
 	file.Leave = staff.Leave
+	// Without the caller's base, the file keeps that of the export above. Loading it then cannot silently undo a change
+	// that was made in between.
 	file.Base = cmp.Or(staff.Base, file.Base)
 	if len(staff.Roles) > 0 { // the procedures need their roles bound, so an empty list cannot mean to remove them
 		file.Roles = staff.Roles

@@ -319,7 +319,8 @@ func (r *rollout) completeAdoption(ctx context.Context, tgt *target) (err error)
 	tgt.IsEverywhere = r.isEverywhere // so that a repeated call can finish an interrupted rollout; see goesEverywhere
 	if r.isList() {
 		// The scheduled adoptions of one list share this text. If one is held up on its date, the others then wait for
-		// it, so that the district does not get half of a decision.
+		// it, so that the district does not get half of a decision. A list of files has no decision to be named by, so
+		// its first procedure stands for it.
 		tgt.Act = cmp.Or(r.req.Decision, r.rollouts[0].Procedure)
 	}
 	if r.req.Calendar != nil {
@@ -456,6 +457,8 @@ func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	candidates = r.withdrawn.Without(r.Procedure, candidates)
 	withdrawnHere := t.state.Timeline.Withdrawn(r.Procedure)
 	for _, version := range slices.Backward(candidates) {
+		// A decision or a list may withdraw several versions, from r.lowest on, and the district must return to none of
+		// them. For a procedure that is named alone, r.lowest is 0.
 		isEarlier := version != 0 && version < cmp.Or(r.lowest, r.Version)
 		if isEarlier && !slices.Contains(withdrawnHere, version) {
 			return version, nil
@@ -580,7 +583,7 @@ func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
 			return err
 		}
 	}
-	if len(immediate) > 0 {
+	if len(immediate) > 0 { // unlike ReplacePlans, RecordAdoptions cannot take an empty list
 		if lin.adjusted, err = x.Districts.RecordAdoptions(ctx, lin.district, immediate, lin.by); err != nil {
 			return err
 		}

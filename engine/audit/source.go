@@ -154,6 +154,7 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	end := s.end(district).Log
 	all := make([]replay.StoredCase, len(rows))
 	for i := range loaded {
+		// One damaged case fails the whole read. The audit then halves the page until it can name that case.
 		if loaded[i].Damage != nil {
 			return nil, loaded[i].Damage
 		}

@@ -89,6 +89,8 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 		return c.restartedRuns(question)
 	}
 
+	// The count takes N from the question, because limit has lost the extension. A plain "same day" may have an N of
+	// 0, which means 1.
 	end, err := c.count(limit, max(question.Limit.N, 1), question.Start, pauses, true)
 	if err != nil {
 		return nil, err

@@ -27,7 +27,7 @@ import (
 //	38 officer          39 answer (seq)          40 extra document {} *
 //	41 no take-back     45 service               46 reader {} *
 //	50 migration {}     51 issued file {} *      52 held by
-//	53 taken from       54 silence
+//	53 taken from       54 silence               55 ruling {}
 //
 // {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
 // signed. Enumerations are written by name, never by number. The codec's methods list the

@@ -302,6 +302,8 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 
 	tooEarly := d.checkWaitBeforeInput(mv, now)
 	badInput := d.addMoveFields(option, d.draft(now, Moved))
+	// If the move can end a wait for the applicant, an officer may state when they came, so that the office's time
+	// counts from then and not from when the move is entered.
 	if d.takesStatedSupply(mv) {
 		option.Fields = append(option.Fields, d.supplyField(now))
 	}
@@ -380,6 +382,8 @@ func (d *decider) addMoveFields(option *Option, draft *Entry) error {
 	if err := d.chooseBranch(mv, draft, draft.At); err != nil {
 		return err
 	}
+	// buildForm has added the needs of the move itself. A field that only a parent case may give is refused from
+	// anybody else, so the form does not ask for it.
 	for _, need := range d.plan.branch.Needs {
 		if !hasNeed(mv.Needs, need.Name) && !d.isForParent(need.Name) {
 			option.Fields = append(option.Fields, d.needField(mv, need, draft.At))
@@ -501,6 +505,8 @@ func (d *decider) unitField(name string, title i18n.Text, kind FieldKind, bound 
 // needField returns the field for one need. mv is nil for a built-in event.
 func (d *decider) needField(mv *procedure.Move, need procedure.Need, now time.Time) Field {
 	field := Field{Name: need.Name, Need: Required, Filled: d.hasInput(need.Name)}
+	// While the case waits for extra documents, a required document is spared if the case has it and it was not
+	// requested. The applicant need not bring it again.
 	if need.Optional || d.isSpared(need.Name) {
 		field.Need = Optional
 	}
@@ -518,6 +524,7 @@ func (d *decider) needField(mv *procedure.Move, need procedure.Need, now time.Ti
 		field.Kind = DocumentField
 		field.Title = d.titleOf(need.Name)
 	default:
+		// checkInput refuses past dates in a move that suspends the case or apologises for a delay, so the form says so.
 		onlyFuture := mv != nil && needsFutureDates(mv)
 		d.describeValue(&field, declared, onlyFuture, now)
 	}

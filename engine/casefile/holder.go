@@ -60,6 +60,7 @@ func (d *decider) withUnitDetails(h Holder) Holder {
 // assignHolder plans who holds the case in the planned state. named is the unit that the command names, or "".
 func (d *decider) assignHolder(named string) error {
 	to := d.plan.to
+	// Nobody holds an ended case, so a named unit is refused rather than silently ignored.
 	if to.Final() {
 		d.plan.holder = Holder{}
 		if named != "" {
@@ -67,6 +68,8 @@ func (d *decider) assignHolder(named string) error {
 		}
 		return nil
 	}
+	// An opinion that another district has asked for goes to the unit that it has named. The bindings below do not
+	// apply to it, because a role of the same name may mean something else here.
 	if d.isAskedFromElsewhere() {
 		return d.assignAskedUnit(named)
 	}

@@ -108,6 +108,8 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 		}
 	}
 
+	// The date of an apology is the new one promised to the applicant, and that of a suspension may say when the case
+	// resumes, so both must lie ahead. Other moves may record dates that have passed.
 	if needsFutureDates(mv) {
 		if err := d.checkFutureDates(e); err != nil {
 			return err

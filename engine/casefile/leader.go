@@ -105,6 +105,7 @@ func (c *Case) applyExclusion(e *Entry) {
 // addOpenAnswer records that the answer in an entry awaits review, with everybody who may not review it.
 func (c *Case) addOpenAnswer(e *Entry) {
 	author := cmp.Or(e.For, e.Actor)
+	// An explanation fulfils a leader's request, so its author no longer owes one. An answer to a finding does not.
 	if e.Kind == Explained {
 		c.endPrompts(Asked, author)
 	}

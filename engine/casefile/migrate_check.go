@@ -13,18 +13,24 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	// see mayExclude. Those roles must not change.
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
 	isAwaited := func(child Child) bool { return child.Open() && !child.IsDropped }
-	// A suspension, an awaited child and a pending correction were each begun under the old version's rules, and would
-	// have to be finished under the new ones. They are obstacles only until they are over.
 	switch {
 	case to.Confidential != d.m.Confidential || hasOtherOpeners:
 		return "other_readers", textOtherReaders
+
+	// A suspension, an awaited child and a pending correction were each begun under the old version's rules, and would
+	// have to be finished under the new ones. They are obstacles only until they are over. Nobody waits for a dropped
+	// child, whose request was cancelled.
 	case d.c.Suspended():
 		return "suspended", textIsSuspended
 	case slices.ContainsFunc(d.c.Children, isAwaited):
 		return "open_child", textOpenChild
 	case d.c.Pending != nil:
 		return "pending", textAwaitsHead
-	case d.c.Supplied: // the wait for the applicant is over, and the move that follows it has yet to be made
+
+	// The requested documents have arrived, and endWait has set the clocks as in the state to which the old version's
+	// move leads. The case is halfway through that move, and must finish it first. The code is the one that
+	// checkNothingFollows gives for a wait that would end at once.
+	case d.c.Supplied:
 		return "moves_at_once", textWaitIsOver
 	}
 

@@ -71,6 +71,8 @@ func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([
 		}
 
 		end := cmp.Or(run.end, now)
+		// Under p.Versions, each run is judged by the version that gave it its limit. A run has no version if the
+		// premises name none, or if runOverVisits has added it.
 		counter.m = cmp.Or(run.version, counter.m)
 		due, err := counter.judge(run, end)
 		if err != nil {
@@ -209,6 +211,7 @@ func (r *recounter) run(t *Timer) *recordedRun {
 // step notes what an entry does to the runs, and applies it to the case.
 func (r *recounter) step(e *Entry) error {
 	e = r.withoutIgnoredEffects(e)
+	// From a migration on, the limits are those of the next version. Versions[0] is the version of the opening.
 	if e.Migration != nil && r.followsVersions() {
 		nth := slices.IndexFunc(r.migrations, func(migration *Entry) bool { return migration.Seq == e.Seq })
 		r.m = r.Versions[nth+1]
@@ -298,6 +301,8 @@ func (r *recounter) noteChange(e *Entry, change *TimerChange) {
 
 // noteStart adds the run that a change starts, and ends the timer's previous run, which may be nil.
 func (r *recounter) noteStart(e *Entry, change *TimerChange, previous *recordedRun) {
+	// The journal records no stop for a visit that another one follows, so this start is what ends it. A run that was
+	// stopped has its end already.
 	if previous != nil && previous.end.IsZero() {
 		previous.end = e.EffectiveAt()
 	}
@@ -457,6 +462,7 @@ func (r *recounter) runOverVisits(index int) {
 			if !startsAtOpening && !slices.Contains(clock.Starts, visit.State) {
 				continue
 			}
+			// The journal may lack this clock, so the run gets the extensions of the clocks that it does have.
 			run = &recordedRun{
 				RecountedRun: RecountedRun{Timer: clock.Name},
 				timer:        Timer{Started: visit.timer.Started},

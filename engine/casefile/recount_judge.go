@@ -27,6 +27,8 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	}
 	limit := run.recorded
 	isWait := run.isWait
+	// With a tried version, that version says what the limit is and whether the state is a wait. state is nil for the
+	// run of a clock, which is never a wait.
 	if r.m != nil {
 		state := r.m.State(run.State)
 		limit = run.tried
@@ -126,7 +128,8 @@ func (r *recounter) resolveShare(step *recordedRun) error {
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
 
 	// Find the last run of the total that had started by then, with only the pauses that were over when the step got
-	// its time. If there is no such run, total stays inactive and allowedOf gives the published time.
+	// its time. An unknown run is passed over, because its limit cannot be counted. If no run is found, total stays
+	// inactive and allowedOf gives the published time.
 	var total Timer
 	for _, run := range r.runs {
 		if run.Timer == r.m.Clocks[0].Name && run.seq <= step.seq && !run.IsUnknown {

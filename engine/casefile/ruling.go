@@ -212,6 +212,8 @@ func (d *decider) termFields(given *Ruling, now time.Time) []Field {
 	}
 
 	charge := field(name, RulingCharge, labelCharge, given.Charge != "")
+	// Only the units on whose time the actor may rule are offered. The actor Engine asks for anybody's form, as for a
+	// reader who has no part in the case, and so gets all units.
 	for _, unit := range d.view.Units() {
 		if d.cmd.Actor == Engine || MayRuleOn(d.view, d.cmd.Actor, &unit) {
 			charge.Choices = append(charge.Choices, Choice{Value: unit.ID, Title: unit.Title})

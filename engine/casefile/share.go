@@ -19,7 +19,8 @@ func (d *decider) allowedOf(limit procedure.Limit, total *Timer, start time.Time
 	minutes := limit.PublishedMinutes(total.Limit)
 	switch {
 	case !total.Active || total.Due.IsZero():
-		// There is no due date to keep, so the published time applies.
+		// The total has not started, has stopped, or has no due date, as in a pause. There is then no date to keep, so
+		// the published time applies.
 	case limit.IsRest:
 		// If earlier steps have used the total up, the published time stays. What is left would make this step's holder
 		// overdue at once for the delay of others.

@@ -80,7 +80,8 @@ func (s *Status) addTimer(t *Timer) {
 		return
 	}
 
-	// A clock that expired before its pause is still late. A visit is paused here only because its wait is over.
+	// A clock that expired before its pause is still late. The caller has excluded a suspension, so a visit is paused
+	// only by endWait, once the last document has come. Its date was the applicant's, and binds nobody any more.
 	isExpiredClock := t.Expired && t.Name != procedure.VisitClock
 	if t.Paused() && !isExpiredClock {
 		return

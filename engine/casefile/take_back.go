@@ -137,6 +137,7 @@ func (d *decider) checkRestorable(before *Case, now time.Time) error {
 	isReorganised := d.reorganisedHolder() != before.Holder
 	d.c = current
 
+	// The unit has been dissolved, or the officer has lost the role. That refuses whatever nextAlarm has answered.
 	if isReorganised {
 		return d.refuse(CodeFinal, textReorganised)
 	}

@@ -37,6 +37,7 @@ func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) error
 
 		cursor.seen = rec.Position
 		r.addChildren(entry.ChildRequests)
+		// The runner knows the case: openCase has added it or, for a child, the earlier entry that requested it.
 		c := r.caseByID(rec.Case.String())
 		c.isOpened = true
 
@@ -292,7 +293,7 @@ func (r *runner) describeDeadline(word func(string, ...any), entry *casefile.Ent
 	if deadline.Lifts > 0 {
 		word("lifts %d", deadline.Lifts)
 	}
-	if entry.Kind == casefile.RefusedByPolicy {
+	if entry.Kind == casefile.RefusedByPolicy { // it cites the earlier returns that the loop policy has counted
 		word("citing %v", entry.Cites)
 	}
 

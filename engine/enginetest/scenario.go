@@ -158,6 +158,7 @@ func (r *runner) loadDistrict(ctx context.Context, name string, text []byte) err
 		}
 	}
 
+	// A district that is loaded again keeps its cursor. A second one would print its entries twice.
 	if !slices.ContainsFunc(r.logs, func(l logCursor) bool { return l.district == loaded.District }) {
 		r.logs = append(r.logs, logCursor{district: loaded.District})
 	}

@@ -80,6 +80,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		return doc, err
 	}
 
+	// After a merger, a list stays in the log of the district that loaded it, so the merged districts are searched too.
 	for _, log := range logs {
 		items, err := kv.List.Items(ctx, call.Store, log)
 		if err != nil {
@@ -94,7 +95,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList
 		if err != nil {
 			return doc, errmap.Wrap(items[i].Unreadable(err))
 		}
-		list.Cases = append([]externallist.Case{}, list.Cases...) // never nil
+		list.Cases = append([]externallist.Case{}, list.Cases...) // so that an empty list encodes as [], not as null
 		return StoredList{District: log, System: list.System, Digest: items[i].Name, List: list.List}, nil
 	}
 
@@ -183,7 +184,7 @@ func (c *call) refuseFutureLists(ctx context.Context, d *presenter.District, lis
 			continue
 		}
 		label := "«" + list.Day.String() + "»"
-		if list.File != "" {
+		if list.File != "" { // a list that a program has built need not name a file
 			label += " («" + list.File + "»)"
 		}
 		future = append(future, label)

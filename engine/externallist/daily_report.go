@@ -273,7 +273,8 @@ const stalledDays = 3
 
 // classify sorts every case into the categories of the daily report.
 func (m *DailyReport) classify() {
-	// Empty lists encode as JSON arrays, not as null.
+	// Empty lists must encode as JSON arrays, not as null. NextIsSecond and Index are not in the JSON, and only follow
+	// the same convention.
 	m.Overdue = []Owed{}
 	m.DueToday = []Owed{}
 	m.DueTomorrow = []Owed{}

@@ -130,6 +130,7 @@ func (m *DailyReport) checkFiles(first, second *List) {
 		}
 	}
 
+	// Rows that leave nothing in doubt were filed under the kind "", which is left out here.
 	for _, kind := range []DoubtKind{DoubtDue, DoubtHolder} {
 		codes := disputed[kind]
 		if len(codes) == 0 {

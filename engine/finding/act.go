@@ -19,7 +19,7 @@ func (s *search) actor(e *history.Entry) Party {
 	if correction := e.Correction; correction != nil {
 		officer = correction.By
 		onBehalfOf = correction.For
-		at = s.requestOf(e).At
+		at = s.requestOf(e).At // the officer may have changed units by the time that a head confirms it
 	}
 
 	// An officer who acts for a colleague does so in that colleague's unit. Nobody holds a case before its opening.

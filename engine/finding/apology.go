@@ -139,6 +139,9 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *casefile.Timer
 // charged with the gap.
 func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry) (Party, bool) {
 	timer := e.Before.Clock(clock)
+	// The deadline is zero if apologyDeadline finds that none is owed, as for a very short limit. An apology in the
+	// voided case that this one replaces counts for it too. Without that case's journal, the account cannot tell whose
+	// time it was, so nobody is named.
 	if deadline.IsZero() || s.hasApologisedBeforeVoid(timer) || s.lacksVoidedCase() {
 		return Party{}, false
 	}
@@ -154,19 +157,24 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 		return Party{}, false
 	}
 
+	// The account has no span at a deadline before its start, or after the case was settled. Nobody owed work then.
 	a := s.account()
 	last := a.SpanBefore(deadline)
 	if last == nil {
 		return Party{}, false
 	}
 
-	// A gap with a Wait is time in which the holder would have owed no work, and so no apology.
+	// A span without a visit is a gap. One with a Wait is time in which the holder would have owed no work, and so no
+	// apology. Here and below, IsOwn rules out time that is excused, or charged outside the district or through a request.
 	if last.Visit == nil {
 		return partyOf(last.Party), a.IsOwn(last.Party) && last.Wait == ""
 	}
 	if owing, hadTime := s.longestAbleToApologise(deadline); hadTime {
 		return partyOf(owing), a.IsOwn(owing)
 	}
+
+	// The holding unit answers only if its step offered an apology, and no ruling has excused that time or decided
+	// whose it is.
 	return Party{Part: Held, Unit: last.Holder.Unit}, offersApology(last) && last.Reason != account.Ruled
 }
 
@@ -177,7 +185,7 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest account.Par
 
 	var able account.Charges
 	for _, span := range s.account().Spans {
-		if span.Wait == "" && offersApology(&span) {
+		if span.Wait == "" && offersApology(&span) { // the time of a wait or a suspension is not the holder's to work in
 			able.Add(span.Party, s.Calendar.Between(calendar.Later(span.From, midnight), calendar.Sooner(span.To, deadline)))
 		}
 	}

@@ -70,7 +70,9 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		}
 		return i18n.Join(hours, ", ")
 	case "from":
-		if f.Seq == 0 { // the start of a period that an office is judged on, which is never a due
+		// A finding about an office cites no single journal, so it has no Seq. Its From is the start of a period, and
+		// not a due date, so midnight is written as 00:00 and not as 24:00 of the day before.
+		if f.Seq == 0 {
 			return i18n.Verbatim(names.Zone().Format(f.From, instantLayout))
 		}
 		return dueText(f.From, names.Zone())

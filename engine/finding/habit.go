@@ -149,7 +149,8 @@ func (d *crowdedSeries) observe(scan *officeScan) {
 	d.series.dropReopened(scan)
 
 	// Only an officer can time a result to meet a limit. A result at another district's desk counts here, unlike in
-	// closingBatch, because the finding names no unit or officer.
+	// closingBatch, because the finding names no unit or officer. clock is nil if no clock runs with a due date, so that
+	// there is no limit to meet.
 	clock := lastClock(scan.entry.Before)
 	if !scan.entry.Settles || !scan.entry.ByOfficer() || clock == nil {
 		return
@@ -220,7 +221,7 @@ func (d *easyFirst) observe(s *officeScan) {
 
 	queue := d.queues[from]
 	place := slices.IndexFunc(queue, func(q *queuedCase) bool { return q.history == s.history })
-	isQueued := place >= 0
+	isQueued := place >= 0 // false before the case's first arrival in the scan, or if being settled took it out
 	switch {
 	case isQueued && from != to:
 		if advances(e) {

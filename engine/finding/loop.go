@@ -189,7 +189,7 @@ func (d pingPong) rallies(s *search, level history.Level) []evidence {
 
 		end := len(periods) - 1
 		returner, sender := &periods[end-1], &periods[end]
-		if last.sentOut {
+		if last.sentOut { // the last handover was not a return, so it is its receiver who has been returning the case
 			returner, sender = sender, returner
 		}
 		if level == history.Officers && returner.Unit != sender.Unit { // that is reported for their units
@@ -200,6 +200,7 @@ func (d pingPong) rallies(s *search, level history.Level) []evidence {
 		if withDesigned {
 			earlier = &designedRallies
 		}
+		// The cache lacks the handovers at which this function returned early or was not called, so it is filled up first.
 		for i := len(*earlier); i < end; i++ {
 			*earlier = append(*earlier, d.rallyAt(level, periods[:i+1], withDesigned))
 		}
@@ -317,7 +318,7 @@ func (c chain) countReturns() (count, first int) {
 				first = previous
 			}
 			count++
-		case i == end:
+		case i == end: // the last handover is no return: it reverses no earlier one, or does not send the case back
 			return 0, 0
 		}
 		previous = i
@@ -459,7 +460,8 @@ func (c chain) findCycle(passers []int, withDesigned bool) (size, closings int) 
 		return 0, 0
 	}
 
-	// Follow the cycle back for as long as it repeats, and the case has made no progress since.
+	// Follow the cycle back for as long as it repeats, and the case has made no progress since. A loop with progress is
+	// by design, so with withDesigned progress does not end it.
 	for closings+size < len(passers) && unit(closings) == unit(closings+size) {
 		receiver := &c[passers[closings+size]+1]
 		if !withDesigned && c[end].ProgressSeq > receiver.Seq {

@@ -209,7 +209,7 @@ func (t *tarjan) search(start UnitIndex) {
 			node.edge++
 			if target := t.nodes[to]; target == nil {
 				path = append(path, t.discover(to))
-			} else if target.onStack {
+			} else if target.onStack { // a node that has left the stack is in another component, and cannot lead back
 				node.low = min(node.low, target.index)
 			}
 			continue
@@ -221,6 +221,7 @@ func (t *tarjan) search(start UnitIndex) {
 			parent := path[len(path)-1]
 			parent.low = min(parent.low, node.low)
 		}
+		// A node that reaches no earlier one on the stack is the root of a component.
 		if node.low == node.index {
 			t.popComponent(node)
 		}

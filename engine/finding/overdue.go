@@ -56,6 +56,7 @@ func (d overdue) find(s *search) {
 		d.report(s, unit)
 	}
 
+	// Shares can grow without any entry for as long as work is owed, so the caller is told when to judge the case again.
 	if s.wantsNext && s.Settled.IsZero() {
 		nextMidnight := s.Calendar.Midnight(s.Calendar.DateOf(s.Until) + 1) // see lateUnit.grewOn
 		s.next = calendar.Sooner(s.next, nextMidnight)
@@ -216,6 +217,7 @@ func (d overdue) report(s *search, unit *lateUnit) {
 	missed := &a.Missed[0]
 	proof := s.proofOf(missed)
 
+	// A delay that arose in a loop for which the unit answers belongs to that loop's finding.
 	var began time.Time
 	isExplained := true
 	for _, row := range unit.rows {
@@ -306,8 +308,9 @@ func (overdue) condition(s *search, unit *lateUnit) (condition i18n.Text) {
 	case hasOneCause && first.Reason == account.Vacant:
 		condition = overdueVacant
 	case s.Case.Parent.Case != "" && unit.hadCaseAt(s.account().Missed[0].Due):
+		// The case is a request, and the unit that held it at the deadline is the one that left it unanswered.
 		condition = overdueRequest
-	case unit.shares.Total() == 0:
+	case unit.shares.Total() == 0: // the case is late by no working time, as on the evening of its due date
 		condition = overdueAtLimit
 	case len(unit.shares) > 1: // their sum alone would be read as the time of the officer who is named first
 		condition = i18n.T("%v, who have {shares} respectively", overdueOverLimit)
@@ -362,6 +365,8 @@ func timeToNextNaming(a *account.Account, holdingUnit string) time.Duration {
 		toTime := (share - namedTime).Abs()
 		toFraction := (share*namedFraction - total).Abs() / time.Duration(namedFraction+len(a.Missed))
 
+		// A share is named if it is long or large. To stop being named it must cross every threshold that it has reached,
+		// whereas crossing either one is enough to become named.
 		isLong := share >= namedTime
 		isLarge := share*namedFraction >= total
 		switch {
@@ -378,7 +383,7 @@ func timeToNextNaming(a *account.Account, holdingUnit string) time.Duration {
 	// The only share that can shrink is the remainder of the holding unit. Once its officer exceeds the allowance, their
 	// part grows by every second, but the unit's part grows by less if other units have time in the step.
 	isStepShared := false
-	if visit := a.Spans[len(a.Spans)-1].Visit; visit != nil && visit.Row != nil {
+	if visit := a.Spans[len(a.Spans)-1].Visit; visit != nil && visit.Row != nil { // not in a gap, nor merely waiting
 		_, usable := visit.Row.Weights()
 		isStepShared = len(usable) > 1
 	}

@@ -60,7 +60,7 @@ func (s *search) longSpan(
 
 	pauses = joinPauses(pauses, s.account().Periods(from, period.end, isUnusable))
 	first, last := s.doublingExpiries(limit, from, &period, pauses)
-	if first.IsZero() {
+	if first.IsZero() { // without the vacant and ruled time, the span is too short after all
 		return Finding{}, false
 	}
 

@@ -257,6 +257,7 @@ func (d clockStopped) findVoid(s *search, e *history.Entry) {
 	request := s.requestOf(e)
 	for i := range request.Before.Clocks {
 		clock := &request.Before.Clocks[i]
+		// A clock that had stopped before the request is not stopped by the void, which therefore evades nothing there.
 		if clock.Active && d.isTooLateToVoid(request.DayCalendar, clock, request.At) {
 			s.report(e, Finding{
 				Condition:     voidedLate,

@@ -173,6 +173,7 @@ func (s *Sum) enqueue(h *History) {
 		queue.Overdue++
 	}
 
+	// The limit of a wait is the time that somebody else has, so only a step of work can be late for the unit.
 	isStepLate := isWorkState(c) && h.WasLateAt(&c.Visit, s.To)
 	if isOverdue || isStepLate {
 		queue.Late++

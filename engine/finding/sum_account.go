@@ -37,10 +37,12 @@ func (s *Sum) addAccountOf(c countedCase) {
 	a := account.Of(c.History)
 	day := a.CountsOn()
 	isBeforePeriod := !s.From.IsZero() && day < c.Calendar.DateOf(s.From)
+	// The day is 0 for a case that is neither late nor settled, and so counts in no period yet.
 	if day == 0 || isBeforePeriod || day > c.Calendar.DateOf(s.To) {
 		return
 	}
 
+	// The figures of the whole case, of a step, and of parties such as an outside body name no unit.
 	for _, figure := range a.Figures() {
 		if party := figure.Party; party.Unit != "" {
 			work := s.unit(unitKey{party.District, party.Unit})
@@ -53,6 +55,8 @@ func (s *Sum) addAccountOf(c countedCase) {
 		return
 	}
 
+	// A wait for an outside body stays one whatever a ruling says about its time. Of the other rows, a gap is no step,
+	// and one without an allowance, such as a wait for requests, has no limit to be judged by.
 	for _, row := range a.Rows {
 		first := row.Spans[0]
 		switch {

@@ -242,6 +242,7 @@ func (s *Survey) finishEnded(at time.Time) error {
 	}
 	s.ended = s.ended[surveyPage:]
 
+	// A case that may still change stays in s.open, until a later ending or Finish takes it.
 	var ids []string
 	for _, ended := range oldest {
 		if h := s.open[ended.id]; h != nil && s.hasEndedForGood(h, ended.seq) {

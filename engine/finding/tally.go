@@ -78,6 +78,7 @@ func (t *Tally) add(row *Row) {
 	if row.IsRemaining && row.age >= 0 {
 		t.Ages = append(t.Ages, row.age)
 	}
+	// These two are measured up to the result, which an open or an abandoned case does not have.
 	if !row.IsRemaining && !row.isAbandoned {
 		t.Requests[min(row.requests, 2)]++
 		t.Worked += row.worked
@@ -150,6 +151,7 @@ func judge(h *History, by dueKind, now time.Time) verdict {
 	var lastEnd time.Time // of the clocks that have a limit
 	for i := range h.Case.Clocks {
 		clock := &h.Case.Clocks[i]
+		// The history may reach beyond now, as for a past period. A clock that stopped later was still running then.
 		end := now
 		if !clock.Active && clock.Stopped.Before(now) {
 			end = clock.Stopped

@@ -60,6 +60,8 @@ func (s *Survey) addAccount(h *History) {
 
 		// The history ends with the period, and so do the spans.
 		inPeriod := h.Calendar.Between(calendar.Later(span.From, s.From), span.To)
+		// The holder on record does not show all of the owner's time: a unit's only officer in a role needs no claim, and a
+		// vacancy is the time of the unit above. The unruled party shows that time even if a ruling has excused it.
 		isWithOwner := s.Owner.matches(span.Holder.Unit, span.Holder.Officer) || isOwner(span.Unruled.Party)
 		isUnitsTime := span.Party.WithoutOfficer().Kind == account.UnitParty
 		switch {

@@ -67,6 +67,7 @@ func (w *Walk) Break() {
 // Enter records that a unit holds the case. If that unit is the current holder already, nothing changes and the result
 // is false.
 func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
+	// Before the first visit of a sequence, w.current is left over from the previous one, or is zero.
 	if w.visits > 0 && w.current == u {
 		return Visit{}, false
 	}
@@ -103,6 +104,7 @@ func (w *Walk) visit(u UnitIndex, previous int) Visit {
 	}
 	w.current = u
 
+	// An A-B-A continues the alternation. Any other visit begins a new one, together with the visit before it, if any.
 	visit.PingPong = visit.Distance == 2
 	if visit.PingPong {
 		w.alternation++

@@ -47,6 +47,7 @@ type applicant struct {
 
 // applicantOf compares a case, which must have its history, with what its applicant was last told.
 func (nf *notifier) applicantOf(ctx context.Context, d *presenter.Case) (*applicant, error) {
+	// The case is copied, so that the personal values that may be added below do not end up in the caller's case.
 	a := &applicant{Case: new(*d), progress: d.Progress()}
 	a.status = statusOf(d, &a.progress)
 

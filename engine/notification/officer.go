@@ -531,7 +531,8 @@ func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*
 // staysLateUnder reports whether a case has been overdue for so long that an officer must be told of it, as a head or
 // as a head's substitute.
 func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool {
-	// An official list may name no holder, and then there is no unit whose head could be told.
+	// An official list may name no holder, and then there is no unit whose head could be told. The days are counted
+	// from the case's due date, so it must have one that has passed.
 	if c.Holder == nil || !c.IsLateAt(now) {
 		return false
 	}

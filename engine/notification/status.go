@@ -201,7 +201,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		owed.replaces = view.TopicResult
 	case told.Ending != "": // they were told that the case was voided
 		owed.replaces = view.TopicStatus
-	case told.isInProgress() && current.isInProgress():
+	case told.isInProgress() && current.isInProgress(): // follows was false, so the date is new to them
 		owed.topic = view.TopicNewDate
 	}
 	return owed

@@ -180,7 +180,7 @@ func (n *workNotification) sentencesAbout(p *view.Printer, item workItem) []stri
 // delay, because in the morning working time would make a night's delay look like none.
 func (n *workNotification) dueSentences(p *view.Printer, c *view.Case) []string {
 	deadline := c.Deadline(n.now)
-	if deadline.IsZero() {
+	if deadline.IsZero() { // no running limit has a due date, as in a case that has ended
 		return nil
 	}
 

@@ -205,6 +205,8 @@ func isSlug(name, sep string) bool {
 func (c *compiler) checkNames() {
 	def := c.def
 
+	// The reserved names are keywords that may stand where a declared name does: visit in extends, reason and lacks in
+	// needs, and the keywords of by. A declared name that equalled one could not be told from it.
 	statesAndClocks := &namespace{compiler: c}
 	for _, state := range def.States {
 		statesAndClocks.declare("states."+state.Name, state.Name)

@@ -44,6 +44,7 @@ func (c *compiler) checkKnown(flow *graph) {
 		}
 	}
 
+	// The opening belongs to no state, and nothing is known before it. Only a faulty definition has none.
 	if c.m.Open != nil {
 		check := knownCheck{c: c, g: flow, state: noState}
 		check.checkMove(c.m.Open, nil)

@@ -70,6 +70,7 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 	if state.WaitsFor != "" {
 		checkOneOf(c, path+".waits_for", state.WaitsFor, waitTargets)
 	}
+	// The key agency names the outside body that the time of the wait is charged to, so it needs such a wait.
 	if !state.Agency.IsZero() && state.WaitsFor != WaitsForAgency {
 		c.fault("C04", path+".agency", "agency", "waits_for: agency")
 	}

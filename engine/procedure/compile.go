@@ -214,6 +214,7 @@ func (c *compiler) buildClock(def ClockDef) *Clock {
 // buildState compiles a state. It also runs the checks that need all moves of the state, including those of everywhere.
 func (c *compiler) buildState(def *StateDef) *State {
 	path := "states." + def.Name
+	// Only a final state must have a title. An open state without one is called by its duty.
 	state := &State{
 		Name:           def.Name,
 		Title:          cmp.Or(def.Title, def.Duty),

@@ -69,6 +69,7 @@ func (gc *guardCheck) checkDecimals(e ast.Expr) bool {
 		return false
 	}
 
+	// A guard may not read a personal value, because the journal has only its commitment. That is checked here, since
 	// walk does not visit the operands of such a comparison.
 	for _, arg := range args {
 		if field := gc.fieldRead(arg); field != nil && field.Personal {

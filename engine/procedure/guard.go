@@ -161,7 +161,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 		c.fault("C19", path)
 		return
 	}
-	if c.guards.env == nil {
+	if c.guards.env == nil { // it is built for the first guard, because many procedures have none
 		c.guards.env = newCELEnv(c.guards.def)
 	}
 

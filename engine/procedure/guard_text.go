@@ -60,7 +60,7 @@ func guardTitles(def *Definition, children func(string) *Definition) map[string]
 	}
 
 	for _, state := range def.States {
-		titles["visits."+state.Name] = cmp.Or(state.Title, state.Duty)
+		titles["visits."+state.Name] = cmp.Or(state.Title, state.Duty) // an open state need not have a title
 		for _, child := range state.Opens {
 			if childDef := def.definitionOf(&child, children); childDef != nil {
 				titles["children."+child.Name] = childDef.Title
@@ -192,7 +192,8 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 		return d.fail()
 	}
 
-	// In clocks.K.overdue, it is clocks.K that has a title.
+	// In clocks.K.overdue, it is clocks.K that has a title. The second test tells it from a declared name, such as
+	// data.overdue.
 	selection := e.AsSelect()
 	if selection.FieldName() == "overdue" && selection.Operand().Kind() == ast.SelectKind {
 		selection = selection.Operand().AsSelect()

@@ -81,6 +81,8 @@ func sumPeriod(figures figureSums, districts []string, months []view.Period) *pe
 		}
 
 		for key, amounts := range lines {
+			// There are three kinds of lines, which [account.Figure] describes: those of a party, those of a step with
+			// all its parties together, and those of whole cases, which have neither a party nor a step.
 			switch {
 			case amounts == account.Amounts{}: // a recount has taken it back
 			case key.Party != nobody:
@@ -151,6 +153,8 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	for _, sum := range sums {
 		var described view.Party
 		var err error
+		// An outside body, an excused cause or another district's desk can be charged with time too. It is no unit, so
+		// it is left out of the list of units and of their comparison.
 		if sum.party.Unit == "" {
 			described, err = o.describeOtherParty(ctx, sum.party, sum.district)
 		} else {

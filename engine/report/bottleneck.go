@@ -132,7 +132,7 @@ func (o *overview) monthsOfSteps(steps []stepKey, figures figureSums) map[view.P
 	return byMonth
 }
 
-// describeStep adds the titles of a bottleneck. They are its names if no version of the procedure has the step.
+// describeStep adds the titles of a bottleneck. They are its names if versionWithStep finds no version with the step.
 func (o *overview) describeStep(ctx context.Context, b *Bottleneck) error {
 	b.ProcedureTitle = b.Procedure
 	b.Title = b.Step
@@ -149,14 +149,14 @@ func (o *overview) describeStep(ctx context.Context, b *Bottleneck) error {
 	b.ProcedureTitle = machine.Title.In(o.Lang)
 	b.Title = state.Title.In(o.Lang)
 	b.Agency = state.Agency.In(o.Lang)
-	if limits := state.Within.Limits; len(limits) == 1 {
+	if limits := state.Within.Limits; len(limits) == 1 { // of several limits, the one that applies depends on the case
 		b.Allowance = limits[0].Limit.Text().In(o.Lang)
 	}
 	return nil
 }
 
 // versionWithStep returns the latest version of a procedure that has a step, but none later than the districts run. It
-// returns an ErrNotFound if there is none.
+// returns an ErrNotFound if there is none, or if it first comes to a version that the store lacks.
 func (o *overview) versionWithStep(ctx context.Context, name, step string) (*procedure.Machine, error) {
 	version := 0 // if no district runs the procedure any more, this asks for its highest version
 	for _, district := range o.described {
@@ -172,6 +172,8 @@ func (o *overview) versionWithStep(ctx context.Context, name, step string) (*pro
 			return published.Machine, nil
 		}
 
+		// The figures may come from cases of an older version, whose step has since been dropped. The search must stop
+		// before version 0, which would ask for the highest version again.
 		version = published.Machine.Version - 1
 		if version == 0 {
 			return nil, errs.ErrNotFound

@@ -47,6 +47,8 @@ func reviewCase(c *presenter.Case, from, to time.Time) (caseReview, error) {
 		if aroseInPeriod || keepsEarlierFindings {
 			review.found = append(review.found, f)
 		}
+		// Praise rests on a unit's times. Passing the buck, stopping a clock or moving a due date can make those look
+		// good, so a finding of these two families rules it out.
 		if aroseInPeriod && (f.Family == finding.BuckPassing || f.Family == finding.Figures) {
 			for _, party := range f.Answerable() {
 				review.blamed = append(review.blamed, party.Unit)
@@ -76,7 +78,7 @@ func foundUntil(c *presenter.Case, end time.Time) ([]finding.Finding, error) {
 	past.CorrectInHindsight(history.HindsightAfter(c.Entries, end))
 
 	found := finding.Find(c.Register, past, false)
-	if c.Replacement != finding.NotReplaced {
+	if c.Replacement != finding.NotReplaced { // a voided case's replacement takes over its time, and so its lateness
 		found = finding.Replaced(found)
 	}
 

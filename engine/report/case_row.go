@@ -85,6 +85,8 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 	listed := external.Last()
 	result, hasEnded := externallist.ResultOf(external.Seen)
 
+	// The due date of a result is the one at the end of the case, since a later change alters no result. An open case
+	// has no result, and shows the due date of its last list.
 	row := CaseRow{
 		Number:    summary.Number,
 		Procedure: summary.Title,

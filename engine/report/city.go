@@ -237,6 +237,7 @@ func (v City) Definitions() []i18n.Text {
 		i18n.T("Steps and time over: a case received here counts in the period in which it first missed a due date, even if it is still open, and otherwise in the period in which it ended. Time over is working time beyond the limit of a step. A step that several units overran counts for each in proportion."),
 		i18n.T("Expected: what a district or a unit would have had at the rate of all in this report, with its own procedures or steps. A verdict needs 20 cases, and 20 of others to compare them with. «As expected» means that chance explains the difference."),
 	}
+	// A single district is compared with no other, and its overdue cases are counted afresh, so it needs neither text.
 	if len(v.Districts) > 1 {
 		all = append(all,
 			i18n.T("Late in the district: the late cases, less their shares that are excused, or belong to an outside body or another district. Excused shares and refusals are compared too, because they could hide lateness."),

@@ -184,6 +184,8 @@ func estimateTau(comparisons []Comparison) float64 {
 	var scores []float64
 	var weights, squaredWeights float64
 	for _, c := range comparisons {
+		// Nothing is expected of a place if nobody has the figure in its kinds of work. It cannot vary then, and its
+		// score of 0 would make the places look more alike than they are.
 		if c.Verdict == TooFew || c.Expected == 0 {
 			continue
 		}

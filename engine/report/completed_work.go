@@ -116,6 +116,8 @@ func partsOf(visit *account.Visit) []officerPart {
 		parts[i].at = calendar.Later(parts[i].at, holding.Until.Add(-calendar.Tick))
 	}
 
+	// Whoever ended the visit has a part in it, even without having held the case. A visit that is still running has no
+	// end, and one that the applicant, a program, a parent case or the engine ended was finished by no officer.
 	if end := visit.End; end != nil && end.ByOfficer() {
 		i := indexOf(end.Actor)
 		if i == len(parts) {
@@ -179,7 +181,8 @@ func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
 	work.Held = part.held.Seconds()
 	work.Excess = part.excess.Seconds()
 
-	// The limit of a wait is for whoever is waited for, and not for the officer who records its end.
+	// A visit has no row if all of it is waiting, or comes after the result. The limit of a wait is for whoever is
+	// waited for, and not for the officer who records its end.
 	if row := visit.Row; row != nil && row.HasAllowance && row.Spans[0].Wait == "" {
 		work.Allowed = new(row.Allowed.Seconds())
 		work.StepExcess = row.Excess.Seconds()
@@ -241,7 +244,7 @@ func sumWork(all []datedWork) WorkLog {
 	for i := range all {
 		work := &all[i].CompletedWork
 		doc.Items = append(doc.Items, *work)
-		if work.Step != nil {
+		if work.Step != nil { // receiving a case is work too, but no step
 			doc.Steps++
 		}
 

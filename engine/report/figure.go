@@ -137,7 +137,7 @@ func (o *overview) changeOfOverdue(ctx context.Context, log string) (store.Total
 		}
 		overdue = append(overdue, summary.Case)
 	}
-	if len(overdue) == 0 {
+	if len(overdue) == 0 { // Fresh without ids would count every case of the log
 		return nil, nil
 	}
 
@@ -173,7 +173,7 @@ type cachedFigures struct {
 func (o *overview) storedFigures(
 	ctx context.Context, logs []string, months store.MonthRange,
 ) (map[string]map[view.Period][]figureLine, error) {
-	if len(logs) == 0 {
+	if len(logs) == 0 { // as when every log was recounted, so that no stored totals are needed
 		return nil, nil
 	}
 

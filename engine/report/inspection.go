@@ -124,6 +124,8 @@ func (c *call) resolveInspection(ctx context.Context, d *presenter.District, que
 		for _, indicator := range d.CaseIndicators() {
 			known.Add(indicator.ID, false, indicator.Title)
 		}
+		// An unknown indicator becomes an ErrInvalid, as an unknown unit does in ResolveFilters. Both are only filters,
+		// and ErrNotFound would say that the report itself does not exist.
 		query.Finding, err = known.Find(errs.NounFinding, query.Finding)
 		return errmap.AsInvalid(err)
 

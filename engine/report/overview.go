@@ -292,6 +292,8 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 
 	var all []presenter.ExternalCase
 	collect := func(_ *presenter.Case, external *presenter.ExternalCase) bool {
+		// The settlement is zero for a case that is open, or whose end does not count as a result. A late result is
+		// also kept with its key, because addReviews lists it among the delays.
 		settlement := external.Settlement()
 		if !settlement.At.IsZero() {
 			o.external[district] = append(o.external[district], resultOf(settlement))

@@ -78,6 +78,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 		return Report{}, err
 	}
 
+	// The two empty filters are the state and the officer, by which a report cannot be restricted.
 	err = call.Find.ResolveFilters(ctx, call.Within, &query.Procedure, new(""), &query.Unit, new(""))
 	if err != nil {
 		return Report{}, err

@@ -62,7 +62,8 @@ func (o *overview) addResults(ctx context.Context) error {
 		results := slices.Concat(ownResults[district], o.external[district])
 
 		figures.External.Punctuality = sumResults(o.external[district], firstMonth, lastMonth)
-		figures.Punctuality = sumResults(results, firstMonth, lastMonth) // until now, it had the results of all time
+		// So far the figures hold the results of all time, which those of the period replace.
+		figures.Punctuality = sumResults(results, firstMonth, lastMonth)
 		addToTrend(o.doc.Trend, results)
 	}
 	return nil

@@ -78,6 +78,8 @@ func (o *overview) bounds(district string) (from, to time.Time) {
 // asks for findings, it reads them only to confirm the praise of a unit.
 func (o *overview) addFindings(ctx context.Context) error {
 	singleOut(&o.doc, o.blamed)
+	// An overview of one district praises units, which a finding can rule out. One of several praises whole districts,
+	// whatever the findings.
 	praisesUnits := len(o.districts) == 1 && len(o.doc.Praised) > 0
 	if !o.query.Findings && !praisesUnits {
 		return nil

@@ -62,6 +62,7 @@ func (c *call) survey(
 	if base.From, base.To, err = period(query, district.Calendar().Zone(), c.At); err != nil {
 		return nil, err
 	}
+	// The survey collects the handovers between units, of which the network is made, only if it has a Traffic.
 	if query.Network {
 		base.Traffic = &finding.Traffic{}
 	}
@@ -109,7 +110,9 @@ func (c *call) newSurvey(ctx context.Context, d *presenter.District, base *findi
 	return s, nil
 }
 
-// entriesAhead is [finding.Survey.ReadAhead]. It reads the store once.
+// entriesAhead is [finding.Survey.ReadAhead]: it returns, for each history, the entries of its journal that it does not
+// have yet, such as a ruling after the case ended. It reads the store once. It does not check for damaged cases, which
+// readLog has left out.
 func (c *call) entriesAhead(ctx context.Context, page []*finding.History) ([][]*casefile.Entry, error) {
 	keyOf := func(h *finding.History) store.Key { return record.CaseKey(h.Case.District, h.Case.ID) }
 	stored, err := c.Store.Load(ctx, mapSlice(page, keyOf))

@@ -67,6 +67,7 @@ func (s *survey) report() DistrictReport {
 	} else {
 		doc.Owner = s.OfficerAt(s.Owner.Officer, s.To)
 	}
+	// Traffic is collected only if the query asks for the network.
 	if s.Traffic != nil {
 		doc.Network = newNetwork(s.Traffic)
 	}

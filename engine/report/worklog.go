@@ -192,6 +192,7 @@ func (c *call) casesOpenDuring(ctx context.Context, district string, period stor
 	// isOpen has the cases that had begun by the end of the period. It is false for those that had ended, and got their
 	// last entry, before it.
 	isOpen := map[uuid.UUID]bool{}
+	// withLater includes a replacement that was opened after the period, but has taken over time that lies in it.
 	query := logQuery{district: district, from: period.From, to: period.Until, withLater: true}
 	err := c.readLog(ctx, query, func(id uuid.UUID, entry *casefile.Entry) error {
 		_, hasBegun := isOpen[id]

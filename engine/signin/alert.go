@@ -110,6 +110,7 @@ func (g *grant) serviceName() string {
 // explain adds the cause and the remedy to the alert about a token. It reports false if the token is of no use here
 // anyway, or its district cannot be read.
 func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) bool {
+	// One district that cannot be read must not suppress the alerts of the others, so the error is dropped.
 	roster, err := a.roster(ctx, token.district)
 	if err != nil {
 		return false

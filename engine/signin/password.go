@@ -271,6 +271,7 @@ func (a *Access) checkCode(
 	}
 	defer a.usedNow.Delete(key)
 
+	// loadGrant returns ErrUnauthenticated if it finds no unexpired record, which here means that the code is unused.
 	switch _, err := a.loadGrant(ctx, kv.Seen, who.District, usedCode.name); {
 	case err == nil:
 		return "right password, used code", nil

@@ -96,6 +96,8 @@ func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
 		return i18n.Text{}
 	}
 
+	// After is the day of the last list before the present holder got the case. The exact day of the handover is
+	// unknown, so "yesterday" is said only if that list is from yesterday.
 	received := i18n.T("received since %s", ShortDate(inherited.After))
 	if inherited.After == m.Today()-1 {
 		received = i18n.T("received yesterday")

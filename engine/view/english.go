@@ -12,7 +12,7 @@ var textType = reflect.TypeFor[i18n.Text]()
 // IsBilingual reports whether the JSON of a type can have an [i18n.Text], and so both languages.
 func IsBilingual(t reflect.Type) bool { return holdsText(t, map[reflect.Type]bool{}) }
 
-// holdsText does the work of IsBilingual. It skips the struct and container types in seen, and adds those it visits.
+// holdsText does the work of IsBilingual. It skips the types in seen, and adds those it visits.
 func holdsText(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if t == textType {
 		return true

@@ -72,7 +72,7 @@ func (e Epoch) Message() i18n.Text {
 		return i18n.T("the district moved to another database at %s, and can only be read here", at)
 	case e.IsReopened():
 		return i18n.T("the move was called off, and the district is open here again; whatever was done in another database from %s to %s is lost", since, at)
-	case !e.IsLoss():
+	case !e.IsLoss(): // besides leaving, the only cause that loses nothing is joining
 		return i18n.T("the district arrived from another database at %s", at)
 	}
 

@@ -73,6 +73,7 @@ func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary 
 		for _, title := range c.Lacks {
 			body.Line("- %s", title)
 		}
+		// The wait for the applicant may have no due date.
 		if c.AwaitedBy != nil {
 			summary += body.Say(" by ") + due(c.AwaitedBy)
 			body.Line("%s", body.Say("Please supply what is missing by %s.", due(c.AwaitedBy)))
@@ -93,7 +94,7 @@ func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary 
 		body.Line("%s", body.Say("This replaces the date on your receipt (%s).", due(c.PromisedBefore)))
 		return body.Say("has a new date: ") + due(c.Promised)
 
-	case c.Outcome != nil:
+	case c.Outcome != nil: // the case has ended; one whose result waits to be collected is still open
 		body.Line("%s", body.Say("The case is closed: %s.", c.StateTitle))
 		return body.Say("is closed: ") + c.StateTitle
 

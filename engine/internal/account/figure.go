@@ -95,6 +95,7 @@ func (a *Account) isCompared() bool {
 func (a *Account) caseAmounts() Amounts {
 	amounts := Amounts{Count: 1}
 
+	// A refusal that waits to be collected has no outcome yet, but the case counts from the day on which it was settled.
 	c := a.history.Case
 	awaitsCollectionOfRefusal := !c.Ended() && !a.history.Settled.IsZero() && a.history.Refusal() != nil
 	if c.Outcome == procedure.Refused || c.Outcome == procedure.Withdrawn || awaitsCollectionOfRefusal {

@@ -176,6 +176,7 @@ func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
 
 	// No unit has made a mistake if the applicant, a timeout or the parent ended the case. But an office whose silence
 	// ended a request has caused the gap, and could otherwise undo its lateness by having the request reopened.
+	// Apply accepts no reopening without TakesBack, so that test merely guards the index.
 	gap.Wait = reopening.Gap.Wait
 	gap.Unruled = Attribution{Reason: Waiting}
 	if reopening.TakesBack > 0 && gap.Wait != casefile.WaitParent {

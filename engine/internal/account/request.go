@@ -100,6 +100,7 @@ func (r *recorder) attributeWait(span *Span) Attribution {
 
 // addRequests gives each request its wait and its account.
 func (a *Account) addRequests() {
+	// The account of a request stops when its parent's wait does, so the journal may have requests that were made later.
 	a.Requests = slices.DeleteFunc(a.Requests, func(r *Request) bool { return r.From.After(a.until) })
 
 	for _, request := range a.Requests {
@@ -115,11 +116,12 @@ func (a *Account) addRequests() {
 		if child.History != nil {
 			request.Account = until(child.History, end)
 		}
-		if request.Wait == nil {
+		if request.Wait == nil { // the case never waited for it, so no excess depends on it, even if it cannot be read
 			continue
 		}
 
 		request.Wait.Requests = append(request.Wait.Requests, request)
+		// The wait for a child that is elsewhere counts as an outside body's, so its journal is not missed.
 		isUnread := child.History == nil && !child.IsElsewhere
 		a.IsIncomplete = a.IsIncomplete || isUnread || (request.Account != nil && request.Account.IsIncomplete)
 	}

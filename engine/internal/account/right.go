@@ -34,7 +34,7 @@ func (a *Account) CheckRuling(author string, ruling *casefile.Ruling) *casefile.
 	if ruling.Revokes != 0 { // earlier rulings may apply again
 		parties = append(parties, a.After(ruling).partiesUnder(terms)...)
 	}
-	if terms.Charge != "" {
+	if terms.Charge != "" { // the time is not excused but given to a unit, which must be within the author's reach too
 		parties = append(parties, Party{Kind: UnitParty, Unit: terms.Charge})
 	}
 

@@ -134,7 +134,7 @@ func (a *Account) setAllowance(row *Row, earlier []*Row) {
 	}
 
 	// Work that has no limit of its own must still be done by the applicant's due date. Otherwise a case could be
-	// shelved in such a step at nobody's cost.
+	// shelved in such a step at nobody's cost. Without such a date there is no total, and so no rest to give.
 	isUnlimitedWork := !row.HasAllowance && last.Wait == ""
 	row.getsRest = last.Visit.total != nil && (last.Visit.isRest || isUnlimitedWork)
 	if row.getsRest {
@@ -161,7 +161,8 @@ func (a *Account) restOfTotal(last *Span, earlier []*Row) time.Duration {
 		rest -= min(used, row.Used-row.Excess)
 	}
 
-	// A wait such as a public posting is in no row, but it is a step, and may have used some of the total.
+	// A wait such as a public posting is in no row, but it is a step, and may have used some of the total. If it has a
+	// limit, its spans together are taken off only up to that, like those of a row. A gap has no visit, and is no step.
 	waited := map[*Visit]time.Duration{}
 	for i := 0; &a.Spans[i] != last; i++ {
 		span := &a.Spans[i]
@@ -210,6 +211,7 @@ func (r *Row) Weights() (unusable, usable Charges) {
 // chargeOfficers moves to each officer what they held, in one visit, beyond the whole allowance. The unit's part always
 // covers that. The remainder stays with the unit, whose head decides who gets a case and when.
 func (r *Row) chargeOfficers() {
+	// Collect the holdings, and each visit once. They are recorded even if a ruling covers the time, or there is no limit.
 	var visits []*Visit
 	for _, span := range r.Spans {
 		if span.Unruled.Reason != Held {
@@ -220,7 +222,7 @@ func (r *Row) chargeOfficers() {
 		}
 		span.Visit.addHeld(span)
 	}
-	if !r.HasAllowance {
+	if !r.HasAllowance { // nothing can be exceeded, although Allowed is zero
 		return
 	}
 
@@ -261,7 +263,7 @@ func (a *Account) startOfExcess(row *Row) time.Time {
 			left -= span.Time
 			continue
 		}
-		if left < time.Minute {
+		if left < time.Minute { // the calendar cannot count less than a minute
 			return span.From
 		}
 

@@ -47,10 +47,11 @@ func (a *Account) addShares() {
 			charges.Add(charge.Party, charge.Time)
 		}
 	}
+	// Lateness that no excess explains is the procedure's, as when the limits of its steps do not fit into the total.
 	charges.Add(Party{Kind: ProcedureParty}, max(a.Lateness-charges.Total(), 0))
 
 	total := charges.Total()
-	if total == 0 {
+	if total == 0 { // the case is late by no working time, so there is nothing to divide
 		a.Shares = []Share{{Charge: Charge{Party: a.nextToBeCharged()}, Fraction: Whole}}
 		return
 	}
@@ -103,6 +104,7 @@ func (a *Account) addMissed(timer casefile.Timer) {
 	// which both were late counts once.
 	var countedUntil time.Time
 	for _, limit := range limits {
+		// The account of a request may end before its history does. A limit that ran out only afterwards is not missed.
 		limit.Stopped = calendar.Sooner(limit.Stopped, a.until)
 		if limit.Due.IsZero() || !limit.Stopped.After(limit.Due) {
 			continue
@@ -132,10 +134,13 @@ func (a *Account) CountsTowardsLateness(row *Row) bool {
 // on the evening of its due date, or if a timeout ended it then. It is still somebody's lateness.
 func (a *Account) nextToBeCharged() Party {
 	span := a.SpanBefore(a.Missed[0].Due)
+	// Only a party to a step can be at its limit. If the due date fell outside the spans, in a gap or in nobody's time,
+	// the procedure gets the share, as it does for any lateness that no excess explains.
 	if span == nil || span.Visit == nil || span.Party == (Party{}) {
 		return Party{Kind: ProcedureParty}
 	}
 
+	// The same holds if the step has no limit or still had time left, because another second would have been no excess.
 	row := span.Visit.Row
 	if !row.HasAllowance || row.Used < row.Allowed {
 		return Party{Kind: ProcedureParty}

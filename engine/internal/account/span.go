@@ -154,6 +154,8 @@ func withoutEmpty(spans []Span) []Span {
 			}
 		}
 
+		// An empty gap or wait is no step that a unit has done, so nothing of it is kept. The span that stands for an empty
+		// stay shows how the stay ended, but names the entry that began it.
 		last := spans[n-1]
 		if len(kept) == keptBefore && last.Visit != nil && last.Wait == "" {
 			last.Entry = spans[0].Entry

@@ -119,6 +119,7 @@ var unnamedAgency = i18n.T("another agency")
 
 // attribute returns the reason and the party of a span in which the case stood as c.
 func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefile.Case) Attribution {
+	// A suspension is nobody's time, whoever holds the case and whatever it was waiting for.
 	if c.Suspended() {
 		return Attribution{Reason: Waiting}
 	}
@@ -132,7 +133,7 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 		return r.attributeWait(&span.Span)
 	case c.Wait != "":
 		return Attribution{Reason: Waiting}
-	case span.IsVacant:
+	case span.IsVacant: // nobody in the unit could do the work, and it was for the unit above to arrange cover
 		unit.Unit = unitAbove(r.history.Register.Organisation().At(span.sample), unit.Unit).ID
 		return Attribution{Reason: Vacant, Party: unit}
 	case span.officer == "":

@@ -75,11 +75,13 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	visit.Machine = m
 	visit.State = m.State(c.State)
 	visit.isRest = getsRest(visit.State)
+	// The clock may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
 	}
 
-	// A pause defers the due date, and the visit then keeps the allowance that it had before.
+	// A pause defers the due date, and the visit then keeps the allowance that it had before. Once the documents are
+	// supplied, the timer still has the applicant's limit, which is no allowance for the holder.
 	if !c.Visit.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = allowanceOf(r.history, m, c)
 	}
@@ -113,6 +115,7 @@ func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (du
 	}
 	allowed = running(cal, timer.Started, due, timer.Pauses)
 
+	// A step that gets the rest of the total has no published time of its own; setAllowance works out what it is allowed.
 	published, _ := casefile.PublishedTime(m, c)
 	publishedTime := time.Duration(published.N) * time.Minute
 	if getsRest(m.State(c.State)) || publishedTime <= allowed {

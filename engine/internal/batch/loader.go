@@ -43,6 +43,7 @@ func loadCases(ctx context.Context, s store.Cases, jobs []*job[store.Key, store.
 	if err != nil {
 		return err
 	}
+	// The answers are matched to the keys by position, so a faulty store could otherwise give a caller the wrong case.
 	if len(loaded) != len(keys) {
 		return fmt.Errorf("%w: %d answers for %d cases", store.ErrUnavailable, len(loaded), len(keys))
 	}

@@ -155,7 +155,8 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 			return err
 		}
 
-		// The findings of a punctual case do not depend on its requests, so most deliveries read no other case.
+		// The findings of a punctual case do not depend on its requests, so most deliveries read no other case. A
+		// replacement is linked even if it is punctual, because its account begins with the time of the voided case.
 		if h.Case.HasMissedLimit() || !h.Case.Predecessor.Receipt.IsZero() {
 			if err := e.Node.Cases.Link(ctx, h); err != nil {
 				return err

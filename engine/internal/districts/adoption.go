@@ -283,6 +283,7 @@ func (svc *Service) applyAdoptions(ctx context.Context, plans []Plan) (applied b
 		if plan.Adoption.IsOvertaken(state) { // it will not be recorded, so it must not hold up the others of its act
 			continue
 		}
+		// A failure of the store counts like an obstacle, so the adoption stays scheduled.
 		if err := svc.checkStillFits(ctx, state, plan.Adoption); err != nil {
 			firstObstacle = cmp.Or(firstObstacle, err)
 			waiting[groupOf(plan)] = true

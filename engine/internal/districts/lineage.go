@@ -138,7 +138,7 @@ func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID
 			return keys[i].District, nil
 		}
 	}
-	return district, nil
+	return district, nil // the caller finds out that the case does not exist when it reads that log
 }
 
 // LineageOf returns the id and the organisation of the lineage to which a district belongs. That id is the district

@@ -43,6 +43,7 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 		return nil, err
 	}
 
+	// A district that has no register has no recorded title, and is shown by its id.
 	fresh := &cachedNames{readAt: now, Names: presenter.Names{
 		District:  cmp.Or(title, i18n.Verbatim(district)),
 		Officers:  map[string]organisation.Person{},

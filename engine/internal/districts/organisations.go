@@ -83,7 +83,7 @@ func (o *organisations) allContinued(file *organisation.File) []string {
 			continue
 		}
 		all = append(all, name)
-		if org := o.find(name); org != nil {
+		if org := o.find(name); org != nil { // nil if the file names an unknown district, or after a failed read
 			queue = append(queue, org.Continues()...)
 		}
 	}

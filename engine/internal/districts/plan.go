@@ -106,6 +106,7 @@ func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by stri
 		add(plan, kv.Plan.Deletion(plan.ID))
 	}
 
+	// A new plan may be due before the engine would next look for plans. A removal makes nothing due sooner.
 	if len(plans) > 0 {
 		defer svc.plans.recheck() // also after an error, because some plans may have been stored
 	}

@@ -51,6 +51,7 @@ func (svc *Service) planRegister(ctx context.Context, plan *Plan) (*register.Sta
 	if err != nil {
 		return nil, err
 	}
+	// If no register has the plan, the result is the empty one, and genuinePlans attributes the plan to the operator.
 	return cmp.Or(scheduling, named), nil
 }
 

@@ -43,7 +43,7 @@ func Wrap(err error) error {
 		return err
 	case isUntrusted:
 		return errUntrustedClock(untrusted)
-	case errors.Is(err, register.ErrLeft):
+	case errors.Is(err, register.ErrLeft): // a retry cannot help, so the user is sent to the district's new server
 		return errLeft(err)
 	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
@@ -56,18 +56,20 @@ func Wrap(err error) error {
 	case errors.Is(err, store.ErrNotFound):
 		return errs.New(errs.ErrNotFound, "not found in this database").
 			WithCause(err)
+	// Damage to one case is told apart from damage elsewhere, such as in a register, so that a caller can deal with
+	// that case alone. Its number is left out, because the user's right to learn it is not known here.
 	case isDamage && damage.Case != uuid.Nil:
 		return DamagedCase("", err)
-	case errors.Is(err, store.ErrCorrupt), isBroken:
+	case errors.Is(err, store.ErrCorrupt), isBroken: // a journal whose entries do not follow one another is damaged too
 		return errs.New(errs.ErrCorrupt, "the stored data cannot be read").
 			WithHint("audit the journals to find the damage").WithCause(err)
-	case errors.Is(err, store.ErrFull):
+	case errors.Is(err, store.ErrFull): // a series of case numbers covers one day, so only the next day has more
 		return errs.New(errs.ErrConflict, "today's case numbers are used up").
 			WithHint("open the case tomorrow").WithCause(err)
 	case errors.Is(err, store.ErrNoSpace):
 		return errs.New(errs.ErrUnavailable, "the database's disk is full").
 			WithHint("tell the operator, and then send the same command again with the same id").WithCause(err)
-	case errors.Is(err, store.ErrNotVirtual):
+	case errors.Is(err, store.ErrNotVirtual): // the caller has tried to set the time of a real clock
 		return NotVirtualError()
 	case errors.Is(err, store.ErrInvalid):
 		return errs.New(errs.ErrInvalid, "the database rejected the data").

@@ -117,7 +117,9 @@ func (h *History) classify(entry *Entry) {
 		entry.IsProgress = true
 	case casefile.Forwarded:
 		entry.Route = h.routeOfForward(entry.At)
-	case casefile.Reorganised, casefile.Recomputed: // both record a change of the register, which may change the holder
+	// Both record a change of the register, which may change the holder. No officer has passed the case on, so the
+	// route must not count as a detour.
+	case casefile.Reorganised, casefile.Recomputed:
 		entry.Route = Relieved
 	case casefile.Stayed:
 		// A move within a state counts as work even without facts, unless it changes a timer: granting more time is

@@ -86,13 +86,15 @@ func (h *History) Expiry(e *Entry) *Entry {
 	recounted := *e
 	recounted.Entry = new(*e.Entry) // the journal's own entry must not change
 	recounted.Deadline.Due = due
-	// A limit expires one tick after its due date. The old effective time is cleared, or EffectiveAt would prefer it.
+	// A limit expires one tick after its due date. An expiry that fell due before the case's previous entry was dated
+	// with that entry instead, which may be later still. The old effective time is cleared, or EffectiveAt would
+	// prefer it.
 	recounted.At = calendar.Later(e.At, due.Add(calendar.Tick))
 	recounted.Effective = time.Time{}
 
 	// If the run had stopped before the new due date, the holder of that time does not answer for it, and the entry
 	// keeps its own holder. Otherwise Seq moves too, so that a caller who searches the earlier entries, such as for an
-	// apology, finds those between the old due date and the new one.
+	// apology, finds those between the old due date and the new one. atDue is nil only if e lies beyond this history.
 	if atDue, nextSeq := h.caseAt(due, e.Seq); atDue != nil && isRunning(atDue, &e.Deadline) {
 		recounted.Seq = nextSeq
 		recounted.Before = atDue
@@ -143,6 +145,7 @@ func HindsightAfter(entries []casefile.Entry, until time.Time) (later []*casefil
 // Until, without adding their entries. later are those of the case, in order; see [AppliesInHindsight]. First due dates
 // stay as they were. Nothing can be appended afterwards.
 func (h *History) CorrectInHindsight(later []*casefile.Entry) {
+	// A relative has no history to correct if Link was not called, or if it is unreadable or had not been opened yet.
 	for _, ref := range h.Case.Sources() {
 		if relative := h.Relatives[ref.Case]; relative.History != nil {
 			relative.CorrectInHindsight(HindsightAfter(relative.journal.Entries, h.Until))

@@ -108,11 +108,14 @@ func loadRelatives(load Loader, histories []*History) (map[casefile.CaseRef]Jour
 
 // link sets Relatives from their journals, and returns the histories that it has built.
 func (h *History) link(journals map[casefile.CaseRef]Journal) (built []*History) {
+	// The history may have been linked before, as when a page has failed and its cases are then tried one by one.
 	h.Relatives = nil
 	for _, ref := range h.Case.Sources() {
 		journal := journals[ref]
 		isOpenedLater := len(journal.Entries) > 0 && journal.Entries[0].At.After(h.Until)
 		isMissing := journal.IsAbsent || isOpenedLater
+		// A missing request to another district is normal, and its wait counts as one for an outside body. One that is
+		// missing in the case's own district makes the account incomplete instead, if the case has waited for it.
 		isElsewhere := isMissing && ref.District != h.Case.District
 		relative := Relative{Number: journal.Number, IsElsewhere: isElsewhere, journal: journal}
 

@@ -218,6 +218,7 @@ func (r *Reader) advance() {
 		return
 	}
 
+	// The tag 0 is reserved to mean that there is no field. A tag may equal the last one, because a list repeats it.
 	tag, tagBytes := uvarint(r.b[r.at:])
 	if tagBytes == 0 || tag == 0 || tag < r.last {
 		r.fail("byte %d: the tag is invalid or out of order", r.at)

@@ -25,6 +25,7 @@ func (d *District) Party(p account.Party, at time.Time) view.Party {
 	case account.OfficerParty:
 		doc.Title = d.OfficerAt(p.Officer, at) + " (" + d.UnitTitleAt(p.Unit, at) + ")"
 	case account.UnitParty:
+		// A party without a unit is the desk of another district, charged with time that it left off the record.
 		doc.Title = d.say("The desk that received the case")
 		if p.Unit != "" {
 			doc.Title = d.UnitTitleAt(p.Unit, at)

@@ -206,8 +206,10 @@ func (w accountWriter) whyUnit(row *account.Row, party account.Party) string {
 	timeFor := map[string]time.Duration{}
 	for _, span := range row.Spans {
 		switch {
-		case span.Party.WithoutOfficer() != party || span.Time == 0:
+		case span.Party.WithoutOfficer() != party || span.Time == 0: // a span without working time explains no excess
 		case span.Reason == account.Held:
+			// An officer's time has no reason to give. What can explain the unit's part is that several visits or
+			// officers added up, which is checked below.
 			held = append(held, span)
 		default:
 			reason := w.reasonText(span)
@@ -227,7 +229,7 @@ func (w accountWriter) whyUnit(row *account.Row, party account.Party) string {
 	if !w.hidesOfficers && slices.ContainsFunc(held, isOtherOfficer) {
 		parts = append(parts, w.say("the case passed between its officers"))
 	}
-	if len(parts) == 0 {
+	if len(parts) == 0 { // as when one officer held the case in one visit, or the officers are hidden
 		return w.say("its part of the excess, by the time that it had the case")
 	}
 	return strings.Join(parts, "; ")
@@ -259,6 +261,8 @@ func (w accountWriter) notes() (notes []string) {
 	var shared time.Duration
 	for _, share := range w.shown.Shares {
 		shared += share.Time
+		// A case that is late by no working time, as on the evening of its due date, may give the procedure a share of
+		// zero. There is then no unexplained time to report.
 		if share.Party.Kind == account.ProcedureParty && share.Time > 0 {
 			notes = append(notes,
 				w.say("No excess explains %s of it: the limits of the steps, with any extensions, do not fit the total.", w.hours(share.Time)))

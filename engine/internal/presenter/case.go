@@ -175,6 +175,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 		doc.StepTarget = timeOrNull(file.Visit.Target)
 	}
 
+	// There may be no such timer while no clock is active, and one that is paused has no due date.
 	if result := file.ResultTimer(); result != nil {
 		doc.ResultDue = timeOrNull(result.Due)
 		doc.ResultOverdue = result.Expired

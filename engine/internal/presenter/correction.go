@@ -169,7 +169,7 @@ func (c *Case) Doubt() string {
 
 	pending := deref(file.Pending)
 	heads := c.confirmers(c.Now)
-	anyHead := c.say("a head")
+	anyHead := c.say("a head") // stands in if no request is pending, or nobody can confirm it at present
 
 	// The case may have its version only because of an earlier receipt that no head has confirmed. The sentence tells
 	// the reader what can still be done: a head can answer a pending request, and an open case can be entered again.

@@ -101,7 +101,7 @@ func (c *Case) Entry(entry *casefile.Entry) view.Entry {
 	if title := c.Labels.Events[entry.Event]; title != casefile.BuiltinTitle(entry.Event) {
 		doc.EventTitle = title.In(c.Lang)
 	}
-	if !entry.Holder.IsZero() {
+	if !entry.Holder.IsZero() { // nobody holds a case that has ended
 		doc.Holder = new(c.holderAt(entry.Holder, entry.At))
 		doc.Holder.RoleTitle = c.Labels.Roles[entry.Holder.Role].In(c.Lang)
 	}

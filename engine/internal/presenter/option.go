@@ -100,6 +100,7 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 	if o.Move != nil {
 		c.classify(&doc, o.Move)
 	}
+	// The officers and rulings to choose from are found in History. Without it, the form does not get them.
 	if casefile.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {
 		c.addRulingChoices(&doc)
 	}
@@ -205,10 +206,11 @@ func issuesRefusal(move *procedure.Move) bool {
 	})
 }
 
-// actorTitle returns the title for an element of Option.By. A role may have the name of one of
-// the actors of built-in commands, of which only a resumption is made by roles.
+// actorTitle returns the title for an element of Option.By.
 func (c *Case) actorTitle(option *casefile.Option, by string) string {
 	switch role := c.Machine.Role(by); {
+	// By lists roles only for a move or a resumption. For any other built-in command it names one of the actors below,
+	// even if the procedure has a role of the same name, such as "head".
 	case role != nil && (option.Move != nil || option.Event == casefile.EventResume):
 		return role.Title.In(c.Lang)
 	case by == procedure.ByApplicant:

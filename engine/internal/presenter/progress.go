@@ -57,6 +57,7 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 	for i := range doc.Lacks {
 		doc.Lacks[i] = c.withoutNames(doc.Lacks[i])
 	}
+	// Uploads, if there are any, are the documents of Lacks in the same order, and need the same blanking.
 	for i := range doc.Uploads {
 		doc.Uploads[i].Title = doc.Lacks[i]
 	}

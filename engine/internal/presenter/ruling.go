@@ -172,7 +172,8 @@ func proposeRuling(a *account.Account, row *account.Row, author string) *casefil
 	}
 
 	for _, ruling := range proposals {
-		// A form takes whole minutes. Both ends are rounded inwards, so that the period reaches into no other step.
+		// A form takes whole minutes. Both ends are rounded inwards, so that the period reaches into no other step. A
+		// very short period may vanish in that, and the next proposal is then tried.
 		ruling.From = ruling.From.Add(time.Minute - time.Second).Truncate(time.Minute)
 		ruling.To = ruling.To.Truncate(time.Minute)
 		if ruling.From.Before(ruling.To) && a.CheckRuling(author, &ruling) == nil {

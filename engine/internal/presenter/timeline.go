@@ -145,7 +145,7 @@ func (b *timelineBuilder) addPath() {
 		}
 
 		segment := b.newSegment(span, key)
-		if segment.Kind == swimlane.SegmentHeld {
+		if segment.Kind == swimlane.SegmentHeld { // a wait is drawn in the holder's lane, but is nobody's time
 			b.Lanes[segment.Lane].Used += span.Time
 		}
 
@@ -159,6 +159,7 @@ func (b *timelineBuilder) addPath() {
 // keyOfSpan returns the lane of a span's party or, if the span is nobody's, that of the holder who waited.
 func (b *timelineBuilder) keyOfSpan(span *account.Span) laneKey {
 	party := span.Party
+	// A ruling says who is charged, whereas the picture without staff shows only who had the case.
 	if b.hidesStaff {
 		party = span.Unruled.Party
 	}
@@ -195,16 +196,17 @@ func (b *timelineBuilder) newSegment(span *account.Span, key laneKey) swimlane.S
 	if span.Reason == account.Waiting {
 		segment.Title = b.c.waitTitle(span)
 	}
-	if b.hidesStaff {
+	if b.hidesStaff { // the rest would reveal leave, vacancies and charges
 		return segment
 	}
 
+	// These reasons take the time from the party who would normally answer for it, so the title says why.
 	switch span.Reason {
 	case account.Ruled, account.Vacant, account.Leave:
 		segment.Title += " (" + b.c.reasonText(span) + ")"
 	}
 
-	// A step may be over its time without the party of this lane being charged for that.
+	// A step may be over its time without the party of this lane being charged for that. A span of waiting has no row.
 	row := rowOf(b.shown, span)
 	isOfLane := func(charge account.Charge) bool { return b.keyOf(charge.Party) == key }
 	if row != nil && row.OverAt.Before(span.To) && slices.ContainsFunc(row.Charges, isOfLane) {
@@ -268,12 +270,16 @@ func appendSegment(all []swimlane.Segment, segment swimlane.Segment, mayContinue
 // addRequest draws the spans of a request in the lanes of the offices that had it, or else one bar for all its time.
 func (b *timelineBuilder) addRequest(request *account.Request) {
 	var segments []swimlane.Segment
+	// The spans of a request show its excess, and put a vacancy in the lane of the unit above. The picture without
+	// staff must reveal neither.
 	if b.c.showsStepsOf(request) && !b.hidesStaff {
 		segments = b.requestSegments(request)
 	}
 
 	if len(segments) == 0 {
 		lane := b.laneOf(laneKey{title: b.c.askedOffice(request), isAsked: true}, request.From)
+		// An open request has no end, which Sooner ignores. Its bar stops once the case is settled, or else with the
+		// history. A request that was made after the settlement gets a bar of no length.
 		end := calendar.Sooner(calendar.Sooner(request.To, b.c.History.Settled), b.c.History.Until)
 		end = calendar.Later(request.From, end)
 		segments = append(segments, swimlane.Segment{Lane: lane, From: request.From, To: end})
@@ -299,6 +305,8 @@ func (b *timelineBuilder) requestSegments(request *account.Request) (segments []
 		}
 
 		party := span.Party.WithoutOfficer()
+		// Another district's excess is charged as a whole to the unit that was asked, so its time goes in that lane.
+		// A wait for the request's own requests has no party, and also stays with that unit.
 		if request.InOtherDistrict || span.Reason == account.Asked {
 			party = request.AskedUnit()
 		}

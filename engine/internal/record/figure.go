@@ -76,6 +76,7 @@ func UnitsByMonth(totals store.Totals) map[string][]UnitTotal {
 	byMonth := map[string]map[string]store.Amounts{}
 	for key, amounts := range totals {
 		unit := Party(key.Party).Unit
+		// The lines of whole cases and steps have no party, and some parties, such as outside bodies, have no unit.
 		if unit == "" {
 			continue
 		}

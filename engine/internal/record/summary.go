@@ -72,13 +72,14 @@ func SetFigures(summary *store.Summary, h *history.History) {
 	summary.Figures = ""
 	summary.CountsIn = ""
 	summary.CountedAt = time.Time{}
+	// A confidential or uncounted case adds nothing to the shared totals, which are summed from these fields.
 	if !summary.Group().IsShared() {
 		return
 	}
 
 	a := account.Of(h)
 	day := a.CountsOn()
-	if day == 0 {
+	if day == 0 { // the case has no result and has missed no due date, so it counts in no month yet
 		return
 	}
 
@@ -87,6 +88,8 @@ func SetFigures(summary *store.Summary, h *history.History) {
 		return
 	}
 	summary.CountsIn = day.String()[:len("2006-01")]
+	// The figures of an open case can change with time alone, as its excess grows, so the summary says as of when they
+	// were counted. Those of an ended case need no date.
 	if isOpen := summary.Outcome == ""; isOpen {
 		summary.CountedAt = h.Until
 	}

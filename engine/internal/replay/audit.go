@@ -237,6 +237,7 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 	a.verdict.Dated = a.dated
 	a.verdict.Zone = a.zone
 	a.verdict.Fingerprint = hex.EncodeToString(fingerprint)
+	// The cover says what the seals prove. They prove nothing if the audit has failed, or if none of them has counted.
 	if a.verdict.OK && a.cover.Count > 0 {
 		a.verdict.Seals = &a.cover
 	}

@@ -135,7 +135,8 @@ func (ca *caseAudit) liftingActs() []act {
 
 		rec := ca.calendarRecordOf(run.Entry)
 		what := i18n.T("corrected the calendar")
-		// changes has only the calendars that changed an open day; see changedDates. Any other keeps the general text.
+		// rec is the last calendar that the entry knew, which need not be the one that moved the due date. If rec
+		// changed no open day, as when it only adds a year, it is not in changes and keeps the general text.
 		if i := slices.IndexFunc(changes, func(change calendarChange) bool { return change.record == rec }); i >= 0 {
 			what = changes[i].text
 		}
@@ -172,7 +173,7 @@ func (ca *caseAudit) calendarActs() []act {
 	from := cmp.Or(ca.c.Predecessor.Receipt, ca.c.Arrived)
 	// The last entry may be later than now, because the clock of its writer may be ahead of the auditor's.
 	to := calendar.Later(ca.now, ca.c.At)
-	if ca.c.Ended() {
+	if ca.c.Ended() { // its last visit stopped when it ended, and later dates cannot have given it more time
 		to = ca.c.Visit.Stopped
 	}
 
@@ -411,13 +412,14 @@ func (ca *caseAudit) refilingActs() []act {
 	earlier := &ca.predecessor
 	opening := &ca.entries[0]
 	// auditPredecessor sets ca.predecessor only for a case that follows another. Without an earlier due date there is
-	// nothing to recount by.
+	// nothing to recount by. IsRefiled tells a restart of the same application from a new one: the earlier case must
+	// have been voided, or cut short by an officer, shortly before this one was opened.
 	if earlier.Due.IsZero() || !earlier.IsRefiled(ca.state.Calendar(opening.Calendar), opening.At) {
 		return nil
 	}
 
 	what := textRefiled
-	if wasVoided := !earlier.Receipt.IsZero(); wasVoided {
+	if wasVoided := !earlier.Receipt.IsZero(); wasVoided { // only a voided case passes its time of receipt on
 		what = textEnteredAgain
 	}
 	undo := func(premises *casefile.Premises) {

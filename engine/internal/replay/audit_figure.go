@@ -19,8 +19,9 @@ func (ca *caseAudit) figuresDifference(got store.Summary, now time.Time, allowed
 	instants := ca.summaryInstants(got.Seq, validUntil(&got, now))
 	switch {
 	case !got.CountedAt.IsZero():
-		// Figures of an earlier day are right only while they await their renewal. Otherwise a forger could stop the
-		// excess of a late case from growing.
+		// Only an open case has CountedAt, and its figures are recounted as of that instant. Figures of an earlier day
+		// are right only while they await their renewal. Otherwise a forger could stop the excess of a late case from
+		// growing.
 		isPossible := !got.CountedAt.Before(got.Changed) && !got.CountedAt.After(now.Add(ClockTolerance))
 		isRenewedDaily := !got.RefreshAt.IsZero() && got.RefreshAt.Sub(got.CountedAt) <= longestDay
 		if !isPossible || !isRenewedDaily {
@@ -28,7 +29,8 @@ func (ca *caseAudit) figuresDifference(got store.Summary, now time.Time, allowed
 		}
 		instants = []time.Time{got.CountedAt}
 	case got.Outcome == "":
-		// An open case that does not count yet begins to with an entry: its result, or a missed due date.
+		// An open case without CountedAt claims to have no figures yet. It begins to count with an entry, which is its
+		// result or a missed due date, so the claim passes if it was true at the last entry that the summary has.
 		instants = append(instants, got.Changed)
 	}
 

@@ -186,10 +186,13 @@ func (ca *caseAudit) mayHaveSeenOtherwise(r relative, got *store.Summary, now ti
 func (r *relative) hasChangedSince(at, now time.Time) bool {
 	// An entry is dated before it is stored, and by the clock of another node.
 	seenUntil := at.Add(-ClockTolerance)
+	// A new calendar in the relative's district can change its account, even if its journal has no new entry.
 	if r.history.Register.CalendarAt(seenUntil) != r.history.Register.CalendarAt(now) {
 		return true
 	}
 
+	// The parent has recorded the end of this request, so the request's entries up to that end were stored by then,
+	// however recent they are. Only later ones can be new.
 	if r.asked != nil && !r.asked.Open() {
 		if !r.history.Case.Ended() { // it was reopened, or a restore has lost its answer
 			return true
@@ -265,6 +268,8 @@ func withoutRequests(summary store.Summary, a *account.Account) store.Summary {
 	affected := a.StepsAffectedByRequests()
 	figures = slices.DeleteFunc(figures, func(f store.Figure) bool { return slices.Contains(affected, f.Step) })
 	for i := range figures {
+		// The line without a step or a party is that of the case as a whole. If the case is late, Over and Excused
+		// there are shares of the blame, which the requests can shift. In a punctual case they are 0 regardless.
 		isLineOfCase := figures[i].Step == "" && figures[i].Party == ""
 		if isLineOfCase && a.IsLate() {
 			figures[i].Over = 0
@@ -273,6 +278,8 @@ func withoutRequests(summary store.Summary, a *account.Account) store.Summary {
 	}
 
 	summary.Figures = store.FiguresOf(figures)
+	// record.SetFigures gives no month or date to a summary without figures. One whose figures have all been removed
+	// here must compare equal to such a summary.
 	if summary.Figures == "" {
 		summary.CountsIn = ""
 		summary.CountedAt = time.Time{}

@@ -122,6 +122,8 @@ func (ca *caseAudit) auditSummary() error {
 	}
 
 	got := ca.stored.Summary
+	// A case may lack a summary while the cursor has passed none of its entries. The time of opening never changes, so
+	// even a summary that lags, or is of an older release, must have the right one.
 	hasSummary := got.Case == ca.row.Case
 	ca.isListed = hasSummary && got.Opened.Equal(ca.c.Opened)
 	if !hasSummary && passed == 0 {
@@ -190,6 +192,7 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 			return err
 		}
 		if remaining.IsZero() {
+			// If the leeway involves another district, the figures are not confirmed, and the verdict says so.
 			ca.isUnrecounted = allowed.isForeign
 			return nil
 		}
@@ -353,6 +356,8 @@ func (ca *caseAudit) noteFigures() {
 
 	ca.noteTotals()
 
+	// reportCases lists the late cases that the stored summaries have long omitted. It compares these two times to
+	// tell such an omission from summaries that have simply not been written since.
 	stored := &ca.stored.Summary
 	ca.countedUntil = calendar.Later(ca.countedUntil, stored.Changed)
 	if ca.isLatenessUncounted() {

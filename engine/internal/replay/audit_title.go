@@ -33,11 +33,12 @@ func (a *audit) reportTitles() {
 		org := a.state.Timeline.At(rec.At.Add(calendar.Tick))
 		unit := org.Unit(rec.Key)
 
-		// After a merger the units are those of the new district, whose own register is examined for their titles.
+		// unit is nil if the record has removed it. After a merger the units are those of the new district, whose own
+		// register is examined for their titles.
 		if unit == nil || org.ContinuedBy() != "" {
 			continue
 		}
-		if before != nil && before.Title == unit.Title {
+		if before != nil && before.Title == unit.Title { // the record changed something else, such as its officers
 			continue
 		}
 

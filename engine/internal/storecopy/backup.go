@@ -223,6 +223,8 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 		totalEntries += end.Log
 	}
 	for _, end := range ends {
+		// An entry may be dated after the time that was read above, as when it was written since. The copy must not be
+		// dated before what it contains.
 		c.result.At = calendar.Later(c.result.At, end.Last)
 		log := c.logOf(end.Name)
 		copied := log.District
@@ -273,6 +275,7 @@ func (c *copier) copyRegister(ctx context.Context, log *copiedLog, after int64) 
 
 		log.sum.register.Write(rec.Bytes)
 		records = append(records, rec)
+		// prepareChange needs the time of the last epoch, because a store refuses a change that does not name it.
 		if rec.Kind == store.EpochKind {
 			log.epoch = rec.At
 		}

@@ -206,7 +206,7 @@ func (c *copier) compareDistrict(
 	ctx context.Context, existing store.District, wanted []store.District,
 ) (isRestored bool, err error) {
 	i := slices.IndexFunc(wanted, func(district store.District) bool { return district.Name == existing.Name })
-	if i < 0 {
+	if i < 0 { // the backup lacks this district, as when a whole backup is restored into a store that is not empty
 		return false, &OccupiedError{District: existing.Name, IsOther: true}
 	}
 
@@ -370,7 +370,7 @@ func eachEntry(
 func (c *copier) resume(ctx context.Context, existing store.District, state *register.State) error {
 	log := c.logOf(existing.Name)
 	log.District = existing
-	log.epoch = state.Epoch().At
+	log.epoch = state.Epoch().At // a store refuses a change that does not name the district's last epoch
 	c.result.Entries += existing.Log
 
 	for row, err := range store.All(ctx, c.to.Store, store.Query{District: existing.Name}) {

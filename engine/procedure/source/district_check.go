@@ -199,7 +199,8 @@ func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *pr
 	for _, role := range machine.Roles {
 		at, units := c.boundUnits(entry, role.Name)
 		if units == nil {
-			// An earlier fault in the entry or in the binding may be why the role has no units.
+			// An earlier fault in the entry or in the binding may be why the role has no units. If there is no binding,
+			// at is the entry's own path, where the faults of this loop must not count.
 			bindingHasFault := at != path && c.hasFault(at, at)
 			if !entryHasFault && !bindingHasFault {
 				c.reportUnbound(path, role.Name)

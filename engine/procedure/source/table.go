@@ -130,7 +130,8 @@ func (t *Table) readDecider(root *node) {
 	step := root.get("steps").get(t.Steps[i].Name)
 	owner := step.get("owner").String()
 
-	// The expansion also has titles for the roles that the file leaves undeclared.
+	// The expansion also has titles for the roles that the file leaves undeclared. The fallbacks below are for an
+	// outside body, whose role the expansion does not keep, and for a file with errors, which is not expanded.
 	var roleTitle string
 	for _, role := range Read(t.text).Definition.Roles {
 		if role.Name == owner {

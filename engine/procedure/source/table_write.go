@@ -130,7 +130,7 @@ func (t *Table) putSteps(root *node, classify func(string) string) {
 	formerOwners := ownersOf(old)
 	asRead := slices.Clone(old.pairs)
 	rows := t.takeRows(old)
-	removed := old.pairs
+	removed := old.pairs // takeRows has taken out the steps that stay
 
 	steps := &node{kind: mapNode, flow: old.flow}
 	for i, cells := range t.Steps {

@@ -150,6 +150,7 @@ func (r *reader) checkBounds(tokens token.Tokens) bool {
 	previousLine := 0
 	afterIndicator := false // the previous token is "-" or "?", after which a block may begin on the same line
 	for _, tok := range tokens {
+		// A comment may stand at any column, and neither opens nor closes a block.
 		if tok.Type == token.CommentType {
 			continue
 		}
@@ -439,7 +440,9 @@ func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 	case strings.ContainsFunc(n.text, isInvisible):
 		// Quotes do not help here: whoever reviews the file would see another text than the engine reads.
 		r.rejectScalar(n, path).Hint = hintHidden
-	case tok.Type == token.DoubleQuoteType: // escapes may have produced text that is not in NFC
+	case tok.Type == token.DoubleQuoteType:
+		// checkEncoding has normalised the file, but not what its escapes stand for. Without this, two texts that look
+		// the same could differ in their bytes.
 		n.text = norm.NFC.String(n.text)
 	}
 }

@@ -449,6 +449,7 @@ func raceRegister(t testing.TB, s store.Store) {
 	for range raceWorkers {
 		wg.Go(func() {
 			for expect := int64(1); expect <= 20; expect++ {
+				// Every caller tries every position, so ErrConflict is the expected result for all but the first.
 				err := s.Append(ctx, "d1", expect, []store.RegisterRecord{record(expect+1, hour(expect))})
 				switch {
 				case err == nil:

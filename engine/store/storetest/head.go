@@ -15,6 +15,8 @@ var headChecks = []Check{
 	{Name: "a head shows outdated summaries exactly when there are some", Run: checkHeadOfSummaries},
 }
 
+// checkHead gives three districts different logs, cursors, timers, summaries and items, and checks that each head shows
+// those of its own district.
 func checkHead(t testing.TB, db store.Store) {
 	enrol(t, db, "busy", "idle", "other")
 	setWake(t, db, "busy", 1, 0, hour(30))
@@ -52,6 +54,7 @@ func checkHead(t testing.TB, db store.Store) {
 	}
 	wantHeads(t, db, busy, idle, other)
 
+	// An item without a value deletes the stored one.
 	ok(t, db.PutItems(ctx, "busy", []store.Item{{Kind: child.Kind, Name: "a"}, {Kind: child.Kind, Name: "b"}}))
 	busy.HasDeferredChildren = false
 	wantHeads(t, db, busy, idle, other)

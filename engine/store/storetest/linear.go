@@ -148,6 +148,8 @@ func wantLogged(t testing.TB, s store.Store, history []porcupine.Operation) {
 	for _, op := range history {
 		in := op.Input.(opInput)
 		outcome := op.Output.(opOutput).outcome
+		// Only a commit that won has added entries. A read has no change, and a replay repeats an entry that has won
+		// before.
 		if in.change != nil && outcome.Kind == store.Won {
 			for _, entry := range asStored(in.change, outcome.Position) {
 				acknowledged[in.key.District][entry.Position] = entry
@@ -427,6 +429,7 @@ func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.O
 		last.Position = next.position
 		next.last = &accepted{entry: last, before: s.last}
 	}
+	// Other cases share the log, so the model of one case can only require that its positions grow.
 	return outcome.Kind == store.Won && outcome.Seq == c.Row.Seq && outcome.Position > s.position, next
 }
 

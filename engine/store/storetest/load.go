@@ -17,6 +17,8 @@ var loadChecks = []Check{
 	{Name: "the private values of many cases are those of each, sorted", Run: checkPrivateOfMany},
 }
 
+// checkLoad checks that Load answers each key in its place, with the whole journal, even if a key repeats or has no
+// case.
 func checkLoad(t testing.TB, db store.Store) {
 	enrol(t, db, "d1", "d2")
 	moved := change("d1", id(1), 2, 1, cmd(2))
@@ -28,7 +30,7 @@ func checkLoad(t testing.TB, db store.Store) {
 	long := change("d1", id(3), 0, 300, uuid.Nil) // more than a page of Journal
 	win(t, db, change("d1", id(1), 0, 2, uuid.Nil), change("d1", id(2), 0, 1, cmd(1)), long)
 	win(t, db, moved, ended)
-	ended.Row.Number.Count = 1
+	ended.Row.Number.Count = 1 // the store has assigned the first number of the series
 
 	keys := []store.Key{
 		{District: "d1", Case: id(3)},
@@ -88,6 +90,8 @@ func checkLoadIsOfOneMoment(t testing.TB, s store.Store) {
 	}
 }
 
+// checkPrivateOfMany checks that Private answers each id in its place, sorted by seq and name. A case without values
+// and a case of another district get none.
 func checkPrivateOfMany(t testing.TB, s store.Store) {
 	enrol(t, s, "d1", "d2")
 	value := func(seq int64, name, text string) store.PrivateValue {

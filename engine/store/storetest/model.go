@@ -118,6 +118,7 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 	}
 
 	command := uuid.Nil
+	// A change without a command id is never replayed. The others share a few ids, so that some of them are.
 	if rapid.Bool().Draw(rt, "by command") {
 		command = cmd(rapid.IntRange(1, 12).Draw(rt, "command"))
 	}
@@ -282,10 +283,10 @@ func (m *model) compare(r *rapid.T) {
 		ok(t, err)
 		same(t, "rows", got, want)
 
-		// A store keeps a bound instead of the exact wake time, so the next sweep may come early.
+		// A store keeps a bound instead of the exact wake time, so the next sweep may come early. Zero means never.
 		next := nextSweep(t, m.s, name)
 		for _, row := range want {
-			if row.Wake.IsZero() {
+			if row.Wake.IsZero() { // it has no timer, and so needs no sweep
 				continue
 			}
 			isTooLate := next.After(row.Wake) && next.After(row.At) // a commit sets no bound before its own time

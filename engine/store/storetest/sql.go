@@ -165,7 +165,7 @@ func concatenate(t *testing.T, expr ast.Expr, constants map[string]ast.Expr) str
 		return text
 	case *ast.BinaryExpr:
 		return concatenate(t, expr.X, constants) + concatenate(t, expr.Y, constants)
-	case *ast.SelectorExpr:
+	case *ast.SelectorExpr: // a constant of another package, whose file is among those given; the map has its bare name
 		return concatenate(t, expr.Sel, constants)
 	case *ast.Ident:
 		if value, isKnown := constants[expr.Name]; isKnown {

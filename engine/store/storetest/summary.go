@@ -395,7 +395,8 @@ func randomSummaries(rnd *rand.Rand) []store.Summary {
 		if rnd.IntN(3) == 0 {
 			endSummary(&row, oneOf(rnd, "granted", "refused"))
 		}
-		// Some open cases are settled too, as when their result is ready, and Count must include them.
+		// Every row from summary is settled late, even an open one, as when its result is ready. Some become settled on
+		// time, open or ended, so that Settled and SettledLate differ in the counts.
 		if row.Outcome != "" || rnd.IntN(3) == 0 {
 			row.Settled = hour(7)
 			row.SettledLate = rnd.IntN(2) == 0

@@ -21,12 +21,14 @@ func checkTotals(t testing.TB, s store.Store) {
 		before := monthTotalsOf(t, s, "d1")
 		var page []store.Summary
 		for n := range 8 {
+			// Each write leaves out most cases. Their stored figures must still count, and some months stay unchanged.
 			if rnd.IntN(3) > 0 {
 				continue
 			}
 
 			written := randomFigures(rnd, n)
 			page = append(page, written.row)
+			// A store keeps its row only if that has a greater Seq. An equal Seq is a recomputation, which replaces it.
 			if kept[n].row.Seq <= written.row.Seq {
 				kept[n] = written
 			}
@@ -82,6 +84,7 @@ func randomFigures(rnd *rand.Rand, n int) figuredCase {
 	row := summary(n, rnd.Int64N(3)+1)
 	row.Procedure = oneOf(rnd, "copy", "birth")
 	row.Figures = store.FiguresOf(figures)
+	// A store refuses a summary that has a month but no figures, or figures but no month.
 	row.CountsIn = ""
 	if len(figures) > 0 {
 		row.CountsIn = oneOf(rnd, figuredMonths...)

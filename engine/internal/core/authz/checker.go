@@ -114,6 +114,7 @@ func (c *Checker) CheckServing(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// There is no organisation if the caller's district is unknown, which is such a typing error too.
 	if post.Organisation != nil && post.Organisation.IsServing(who.Officer) {
 		return nil
 	}

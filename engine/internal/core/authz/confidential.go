@@ -132,7 +132,8 @@ func (c *Checker) Hides(ctx context.Context, key store.Key) (bool, error) {
 
 	stored, err := c.ForLookup().LoadCase(ctx, key)
 	if errors.Is(err, errs.ErrNotFound) && c.IsPast {
-		// A child case whose opening is due but not yet written exists only in the query's projection.
+		// A child case whose opening is due but not yet written exists only in the query's projection. For a query about
+		// the present, the first read has used that projection already.
 		stored, err = c.LoadCase(ctx, key)
 	}
 	if errors.Is(err, errs.ErrNotFound) {

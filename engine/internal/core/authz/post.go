@@ -19,7 +19,7 @@ type post struct {
 
 // reach returns the widest reach that a right gives to this post.
 func (p *post) reach(right *auth.Right) auth.Reach {
-	// A service has the post of an officer, but may use only some of an officer's rights.
+	// A service counts as an officer or a head, but may use only some of their rights.
 	if p.isOpen != nil && !p.isOpen(right.Operation) {
 		return auth.ReachNothing
 	}
@@ -67,6 +67,7 @@ func (p *post) leads(officer string) bool {
 
 	units := p.Organisation.Units()
 	for _, unit := range units {
+		// A head belongs to their unit even if they are not listed among its officers.
 		if unit.Head != officer && !unit.ListsOfficer(officer) {
 			continue
 		}

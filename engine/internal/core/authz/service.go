@@ -53,6 +53,7 @@ func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// This refuses an unknown id, and also a mere auditor or administrator, whose roles a service never gets.
 	if !post.IsOfficer && !post.IsHead {
 		return errs.New(errs.ErrDenied, "no officer with that id works on cases here").
 			WithHint("use the officer's id as the district has it")
@@ -92,7 +93,8 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 		return post{}, nil
 	}
 
-	// A service without an officer gets an officer's reach. isOpen limits its operations, and isServed its cases.
+	// A service without an officer gets an officer's reach. isOpen limits its operations, and isServed its cases. One
+	// that acts for an applicant is an outsider too, so it is tested first: unlike a worker, it may open cases.
 	if who.IsApplicant() {
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToApplicants}, nil
 	}

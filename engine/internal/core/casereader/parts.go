@@ -47,14 +47,15 @@ func (r *Reader) addPartsFrom(
 	if errors.Is(err, errs.ErrNotFound) { // it has not been opened yet
 		return nil
 	}
-	if errors.Is(err, errs.ErrCorrupt) {
+	if errors.Is(err, errs.ErrCorrupt) { // like an unreachable part, a damaged one does not fail the call
 		root.HasUnreadParts = true
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	// Whoever may see an ordinary case must not learn from its parts what a confidential one needs.
+	// Whoever may see an ordinary case must not learn from its parts what a confidential one needs. A child is tested
+	// for its end again, because the parent's journal may not have recorded that yet.
 	isHiddenFromRoot := stored.Machine.Confidential && !root.Machine.Confidential
 	if stored.Case.Ended() || isHiddenFromRoot {
 		return nil

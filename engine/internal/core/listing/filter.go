@@ -29,6 +29,7 @@ func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 	if !matchesQuery(b.query, &item.View.Case) || !b.matchesValues(item) {
 		return false, nil
 	}
+	// collectTakenIn is not used if the query also has a field such as Text, so the candidates may be of any desk.
 	if b.query.TakenInBy != "" && !slices.Contains(b.receivers, item.View.TakenInBy) {
 		return false, nil
 	}
@@ -133,7 +134,8 @@ func (b *builder) matchesSummary(summary *store.Summary) bool {
 		return false
 	}
 
-	// The figures of an open case may have grown since they were counted, so its journal decides.
+	// The figures of an open case may have grown since they were counted, so its journal decides. CountedAt is set only
+	// for such a case.
 	mayHaveGrown := !summary.CountedAt.IsZero() && b.excessIn.Contains(summary.CountsIn)
 	if b.query.ExcessIn != "" && !mayHaveGrown && !b.matchesExcess(summary) {
 		return false

@@ -45,6 +45,7 @@ func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 // mayFollowUp reports whether a summary can be of a case with a finding that goes to an officer. A summary merges the
 // parties of all findings, so it rules a case out only if each unit alone has the same recipients as all together.
 func mayFollowUp(org *organisation.View, officer string, summary *store.Summary, now time.Time) bool {
+	// The summary marks a unit with a final "/". Any other party is an officer, or the mark record.AwaitsHead.
 	var units, officers []string
 	for party := range strings.FieldsSeq(summary.AwaitsAnswerFrom) {
 		if unit, isUnit := strings.CutSuffix(party, "/"); isUnit {

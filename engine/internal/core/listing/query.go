@@ -30,6 +30,7 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	if err != nil {
 		return "", err
 	}
+	// The filters on excess name a second state and a second unit, but no officer.
 	if query.Step != "" || query.Charged != "" {
 		err = l.find.ResolveFilters(ctx, district, &query.Procedure, &query.Step, &query.Charged, new(""))
 		if err != nil {

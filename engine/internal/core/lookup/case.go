@@ -200,7 +200,8 @@ func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, distr
 			continue
 		}
 
-		// A case of ours can be hidden even from somebody who sees its district. An external case cannot.
+		// A case of ours can be hidden even from somebody who sees its district. An external case cannot. Hides may
+		// read the case and find it damaged; the error then gets the case's number, if the caller may learn it.
 		if found.External == nil {
 			isHidden, err := f.rights.Hides(ctx, found.Key)
 			if err != nil {
@@ -240,6 +241,7 @@ func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log
 		}
 
 		// A query goes on to read the case, and keeps what it has loaded. With one candidate, that saves a read.
+		// A query about the past would save nothing, because it looks cases up in the present store.
 		if f.IsQuery() && !f.IsPast && len(logs) == 1 {
 			loaded, err := source.Store.Load(ctx, keys)
 			if err != nil {

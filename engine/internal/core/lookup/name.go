@@ -154,7 +154,7 @@ func (f *Finder) districtCandidates(ctx context.Context) (match.Candidates, erro
 	}
 	titleOf := f.Today.Districts.TitleLookup(ctx, len(metadata))
 	for _, meta := range metadata {
-		isFormer := meta.ContinuedBy != ""
+		isFormer := meta.ContinuedBy != "" // after a merger, a title that two districts share means the current one
 		candidates.Add(meta.District, isFormer, titleOf(meta.District))
 	}
 
@@ -363,7 +363,8 @@ func (f *Finder) addPublished(
 			continue
 		}
 
-		// The list is sorted by procedure and version.
+		// The list is sorted by procedure and version. A title from a superseded version counts only if no current
+		// name fits, so that it makes none of those ambiguous.
 		isSuperseded := i+1 < len(published) && published[i+1].Name == version.Name
 		if noun == errs.NounProcedure { // the list has the title, so only a search for states must compile the version
 			candidates.Add(version.Name, isSuperseded, version.Title)

@@ -154,6 +154,8 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, suffix s
 	var found []Found
 	for _, parent := range parents {
 		stored, err := f.ForLookup().LoadCase(ctx, parent.Key)
+		// Damage to a parent must not put its children out of reach. If the child is not found, the damage is reported,
+		// because an unreadable entry may have requested it.
 		if errors.Is(err, errs.ErrCorrupt) {
 			if key, isFound := f.childOfDamaged(ctx, parent.Key, suffix); isFound {
 				found = append(found, Found{Key: key})
@@ -163,7 +165,7 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, suffix s
 		if err != nil {
 			return nil, err
 		}
-		if nth < 1 || nth > len(stored.Children) {
+		if nth < 1 || nth > len(stored.Children) { // this parent has no such child, but another may
 			continue
 		}
 
@@ -190,6 +192,8 @@ func (f *Finder) childOfDamaged(ctx context.Context, parent store.Key, suffix st
 	for _, rec := range stored[0].Journal {
 		entry, _ := record.DecodeEntry(rec) // whatever it yields is checked against the child's own number
 		for _, request := range entry.ChildRequests {
+			// A request may have a damaged id, or its child may be missing or unreadable. A later request may still
+			// lead to the wanted child, so neither error ends the search.
 			key, err := record.RelativeKey(parent, request.District, request.ID)
 			if err != nil {
 				continue

@@ -44,7 +44,7 @@ func (s *Snapshot) ExternalCasesAt(
 	}
 
 	described, err := s.District(ctx, district)
-	if errors.Is(err, errs.ErrNotFound) { // it did not exist yet
+	if errors.Is(err, errs.ErrNotFound) { // the lists are today's, but the query is about a time before the district
 		return nil, nil
 	}
 	if err != nil {

@@ -85,7 +85,7 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 	// The response names the missing districts, and a delegate need not be told of those that are not theirs. One whose
 	// register this node has not read stays, because it may be theirs.
 	maps.DeleteFunc(s.missing, func(name string, isMissing bool) bool {
-		if !isMissing {
+		if !isMissing { // the entry only remembers that the district answers, which saves asking it again
 			return false
 		}
 		last := s.Today.Node.Registers.LastMetadata(name)

@@ -337,7 +337,7 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	if err != nil {
 		return list, err
 	}
-	if listedDefs >= len(defs) {
+	if listedDefs >= len(defs) { // nothing is new, or a concurrent call has listed even more
 		return list, nil
 	}
 

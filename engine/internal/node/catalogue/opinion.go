@@ -82,5 +82,5 @@ func opinionWithTexts(all []store.Definition, latest Published, textsHash string
 			return opinion, nil
 		}
 	}
-	return latest, nil
+	return latest, nil // the texts may have been left in another database; see [Machines.WithTexts]
 }

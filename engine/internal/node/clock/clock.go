@@ -112,7 +112,7 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 
-	if c.isDoubted() {
+	if c.isDoubted() { // with a negative Config.Skew, the local clock is followed even if it jumps
 		if err := c.checkTrust(ctx, now); err != nil {
 			return time.Time{}, err
 		}

@@ -156,7 +156,8 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	}
 
 	// Every command comes here while the clock is untrusted, so the store is asked for a confirmation only at
-	// intervals. In between, the state stays as it is.
+	// intervals. In between, the state stays as it is. An unjudged clock cannot wait, even just after [Clock.Distrust],
+	// because checkTrust would let its reading pass.
 	checkedLately := trust.state != unjudged && time.Since(trust.checkedAt) < confirmationInterval
 	if checkedLately {
 		return nil
@@ -202,6 +203,7 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 // district that was written to last. Every entry and record was made at a trusted instant, so a
 // later one replaces the item.
 func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error) {
+	// A host that is down must not keep the clock from being judged, so the districts that answer have to do.
 	districts, err := c.districts.Logs(ctx)
 	missing, err := directory.Missing(err)
 	if err != nil {
@@ -216,7 +218,7 @@ func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error
 		return trustItem{}, store.District{}, err
 	}
 	var item trustItem
-	if value != nil {
+	if value != nil { // otherwise none is recorded or its host is down, and the last write stands in for it below
 		if err := json.Unmarshal(value, &item); err != nil {
 			return trustItem{}, store.District{}, fmt.Errorf("%w: the last trusted time: %w", store.ErrCorrupt, err)
 		}

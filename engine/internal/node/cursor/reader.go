@@ -79,6 +79,8 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 		if err := r.Load(ctx); err != nil {
 			return err
 		}
+		// Start over at the stored cursor. This reader never saves it beyond a failed record, so the failures are met
+		// again, unless another node has handled them.
 		r.read = r.value
 		r.failed = nil
 	}
@@ -166,6 +168,7 @@ func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, 
 				yield(rec, err)
 				return
 			}
+			// A skipped position is a lost entry. The summary reader then looks for the case that it has damaged.
 			r.hasGap = r.hasGap || rec.Position != r.read+1
 			r.read = rec.Position
 			if r.wants(rec) && !yield(rec, nil) {

@@ -133,6 +133,7 @@ func decodeMetadata(value []byte, district store.District) *register.Metadata {
 // SaveMetadata stores the metadata of a register, unless it is there with its logins. A failure only costs time,
 // because the register is then read in its place.
 func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
+	// An item that cannot be read is treated like a missing one, and is written anew.
 	old, _ := kv.Metadata.Bytes(ctx, ds.store, state.District, "")
 	stored := decodeMetadata(old, store.District{Name: state.District, Register: state.Position})
 	// Metadata without logins is made again, because the officers' names may have been stored since.
@@ -159,7 +160,7 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 	if err != nil {
 		return
 	}
-	if bytes.Equal(value, old) {
+	if bytes.Equal(value, old) { // the names still give no logins, so there is nothing new to store
 		return
 	}
 

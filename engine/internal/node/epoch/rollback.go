@@ -279,6 +279,7 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 		}
 	}
 
+	// The mark and the caches are of the lost history. With the mark, the next commit would look like another rollback.
 	k.takeHighWaterMarks(known.District)
 	k.clearCaches()
 

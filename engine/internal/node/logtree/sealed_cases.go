@@ -34,6 +34,8 @@ func CasesUpTo(
 			return nil, tlog.Tree{}, err
 		}
 
+		// An entry that was tampered with is no failure to read. It cuts the tree short, so the caller finds that the
+		// log disagrees with the seal.
 		key := store.Key{District: district, Case: leaf.Case}
 		previousHash, _, err := casefile.DecodeEntry(leaf.Bytes)
 		if err != nil {

@@ -54,6 +54,7 @@ func (t *caseTree) run(ctx context.Context, key store.Key) error {
 		if err != nil {
 			return err
 		}
+		// New entries may be messages, which need another round of delivery.
 		if !changed {
 			return nil
 		}

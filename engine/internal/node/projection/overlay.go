@@ -206,7 +206,7 @@ func (s *Overlay) commit(change *store.Change, current *store.Loaded) store.Outc
 		rec.Bytes = bytes.Clone(rec.Bytes)
 		changed.Journal = append(changed.Journal, rec)
 		s.log[key.District] = append(s.log[key.District], rec)
-		if rec.Command != uuid.Nil {
+		if rec.Command != uuid.Nil { // an entry that the engine wrote by itself, as for a timer, has no command id
 			s.commands[rec.Command] = rec
 		}
 	}
@@ -332,6 +332,7 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 		}
 
 		due, next, more, err = s.Store.Due(ctx, district, after, now, limit)
+		// The stored row of a changed case is out of date: its timer may have fired in memory already.
 		isChanged := func(row store.Row) bool { return s.changed(record.KeyOf(&row)) != nil }
 		return slices.DeleteFunc(due, isChanged), next, more, err
 	}
@@ -343,6 +344,7 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 	if len(due) < limit {
 		return due, after, false, nil
 	}
+	// These pages go by case id alone, so the time in the key is not read.
 	return due, store.PageKey{At: now, Case: due[limit-1].Case}, true, nil
 }
 
@@ -392,6 +394,7 @@ func (s *Overlay) Private(ctx context.Context, district string, ids []uuid.UUID)
 		if changed := s.cases[key]; changed != nil {
 			all[i] = append(all[i], changed.private...)
 		}
+		// [Overlay.Erase] cannot delete from the store below, and only notes the names to hide.
 		isErased := func(v store.PrivateValue) bool { return slices.Contains(s.erased[key], v.Name) }
 		all[i] = slices.DeleteFunc(all[i], isErased)
 	}

@@ -30,6 +30,7 @@ func (s *Overlay) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, e
 	if err != nil {
 		return nil, err
 	}
+	// A changed case has at least one entry, so the places that are still zero are those of stored, in the same order.
 	for i := range all {
 		if isUnchanged := all[i].Seq == 0; isUnchanged {
 			all[i] = stored[0]
@@ -129,6 +130,8 @@ func (s *Overlay) asOf(stored store.Loaded) store.Loaded {
 
 	row, err := rowAfter(key, visible)
 	if err != nil {
+		// Damage to one case must not fail the whole load. The stored row stays, because a zero row would say that the
+		// case does not exist.
 		return store.Loaded{Row: stored.Row, Damage: err}
 	}
 	row.Number = stored.Number // the store assigns it, so the journal does not have it
@@ -175,6 +178,7 @@ func (s *Overlay) Journal(
 				return
 			}
 		}
+		// A damaged journal is cut short. Without the error, the caller would take it for complete.
 		if damage := loaded[0].Damage; damage != nil {
 			yield(store.Record{}, damage)
 		}

@@ -185,7 +185,7 @@ func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) err
 	for _, parent := range loaded {
 		for i := range parent.Children {
 			requested := &parent.Children[i]
-			if requested.Outcome != "" {
+			if requested.Outcome != "" { // the parent has learnt of the child's end, so nothing is left to hand on
 				continue
 			}
 
@@ -365,6 +365,8 @@ func (p *Projector) project(ctx context.Context, key store.Key) error {
 		return nil
 	}
 
+	// A *directory.MissingError can match store.ErrUnavailable too. It is taken out first, because it concerns only a
+	// relative's district, whereas any other outage would fail the remaining cases as well.
 	missing, failure := directory.Missing(err)
 	if errors.Is(failure, store.ErrUnavailable) || ctx.Err() != nil {
 		return err

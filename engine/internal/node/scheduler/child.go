@@ -34,6 +34,7 @@ func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.Ch
 
 	at, err := co.acceptedFrom(ctx, msg, req)
 	if err != nil {
+		// This failure too may be permanent, as when the district has adopted a version that the store lacks.
 		return co.handleUnopenedChild(ctx, msg, req, child, err)
 	}
 	if at.IsZero() {
@@ -54,8 +55,9 @@ func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) 
 	return true, nil
 }
 
-// handleUnopenedChild handles a failure to open a child that does not exist. If it can never be opened, the parent is
-// told that it is cancelled. Any other failure is returned, so that the opening is tried again.
+// handleUnopenedChild handles a failure to open a child. If the child is still missing and can never be opened, the
+// parent is told that it is cancelled. Any other failure that leaves it missing is returned, so that the opening is
+// tried again.
 func (co *Courier) handleUnopenedChild(
 	ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key, failure error,
 ) error {
@@ -175,7 +177,7 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 		return false, err
 	}
 	child := loaded.Case
-	if child.Parent.Case == "" {
+	if child.Parent.Case == "" { // the log does not show which cases are children, so the ending of any may come here
 		return false, nil
 	}
 	parent, err := record.RelativeKey(msg.From, child.Parent.District, child.Parent.Case)

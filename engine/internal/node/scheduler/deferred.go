@@ -70,7 +70,7 @@ func (co *Courier) isAcceptedByCachedRegister(
 	ctx context.Context, req *casefile.ChildRequest, at time.Time,
 ) (bool, error) {
 	state, err := co.registers.Get(ctx, req.District)
-	if errors.Is(err, directory.ErrNoDistrict) {
+	if errors.Is(err, directory.ErrNoDistrict) { // it may be created later, so the child waits instead of failing
 		return false, nil
 	}
 	if err != nil {

@@ -59,7 +59,7 @@ func (s *Scheduler) runLoop(ctx context.Context, poll time.Duration) {
 		}
 
 		nextTimer := state.round(ctx, isFollowUp)
-		planned.Raise()
+		planned.Raise() // the round has read where the logs end, so the subscribers can look for work
 
 		if !concurrent.Sleep(ctx, roundPause) {
 			return
@@ -95,6 +95,7 @@ type loop struct {
 // A follow-up is a round that is made only because some work has ended. It leaves out the districts that were tried
 // since the last full round, or one whose work fails would be tried without pause.
 func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
+	// An error does not end the round, because todo still has the districts that did answer, if any.
 	todo, nextTimer, err := l.plan(ctx, summaryPause)
 	if !clock.IsUntrusted(err) { // the clock logs that it is untrusted
 		l.health.ReportFailure(ctx, &l.failures, "", err, "cannot read the pending background work")
@@ -221,7 +222,7 @@ func (s *Scheduler) plan(
 	}
 	heads, readErr := s.districts.Logs(ctx)
 	missing, err := directory.Missing(readErr)
-	if err != nil { // no district has answered
+	if err != nil { // there is no partial result to plan with, so the status shows all known districts as missing
 		s.health.RecordRound(s.directory.LastNames(), nil)
 		return nil, time.Time{}, err
 	}
@@ -229,7 +230,7 @@ func (s *Scheduler) plan(
 	dueTimers := map[string]time.Time{}
 	for _, head := range heads {
 		s.health.RecordRead(head.Name, nil)
-		if head.MayHaveDue(now) {
+		if head.MayHaveDue(now) { // the node's status shows since when a timer has been waiting
 			dueTimers[head.Name] = head.NextSweep
 		}
 
@@ -329,6 +330,7 @@ func (l *loop) wait(ctx context.Context, nextTimer time.Time, limit time.Duratio
 		if !nextTimer.IsZero() {
 			limit = min(limit, nextTimer.Sub(now))
 		}
+		// A commit cuts this sleep short for a new timer only if that falls due earlier; see [Scheduler.wakeLoop].
 		l.wakeAt.Store(now.Add(limit).UnixMicro())
 	}
 	// A timer or the poll is due already. That needs a full round, and the select could choose a follow-up instead.

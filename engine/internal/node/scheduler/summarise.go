@@ -104,6 +104,8 @@ func (s *Scheduler) summariseNewEntries(
 func (s *Scheduler) renew(
 	ctx context.Context, worker *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
 ) error {
+	// A case that was found damaged needs a provisional summary, which raises the alert. One that fails here is in
+	// errs, and is settled all the same, because a pending case would cause a pass in every round.
 	if damaged := worker.pendingDamage(); len(damaged) > 0 {
 		rows, _ := s.summaries.Build(ctx, state, damaged, now, errs)
 		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
@@ -113,7 +115,7 @@ func (s *Scheduler) renew(
 	}
 
 	head := worker.knownHead()
-	isComplete := true
+	isComplete := true // unless some summary is outdated and cannot be rebuilt
 	if head.HasOutdated(record.SummaryEdition(state), now) {
 		var err error
 		isComplete, err = s.renewSummaries(ctx, state, now, errs)

@@ -80,7 +80,7 @@ func (p *sweepPass) startDueCases(ctx context.Context) error {
 		}
 		after = next
 	}
-	return nil
+	return nil // fireTimers has reported a lost lease already, and the cases that were not reached stay due
 }
 
 // fireTimers fires the timers of one case, and records the result in the pass.

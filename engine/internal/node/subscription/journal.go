@@ -106,7 +106,7 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 // set Versions.
 func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *casefile.Entry) (Journal, error) {
 	var entries []casefile.Entry
-	if last.Seq > 1 {
+	if last.Seq > 1 { // nothing precedes an opening, which spares the read
 		_, err := txn.WalkJournal(ctx, dp.store, key, last.Seq-1, func(e *casefile.Entry) error {
 			entries = append(entries, *e)
 			return nil

@@ -303,6 +303,7 @@ func (s *session) retry(ctx context.Context, row Parked) error {
 			return err
 		}
 
+		// This session may meet the same entries in the log later. The position tells it to pass over them.
 		position = rec.Position
 		if !s.sub.wantsRecord(rec) {
 			continue
@@ -336,7 +337,8 @@ func (s *session) unpark(ctx context.Context, row Parked, position int64) error 
 // stores a dead letter, and the case goes on. Any other failure parks the case. row is how the case is parked so far,
 // or zero. An error means that the result of the attempt may not have been stored.
 func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (canGoOn bool, err error) {
-	// Attempts are counted for each entry, so another entry starts afresh.
+	// Attempts are counted for each entry, so another entry starts afresh. The names of the case's items are kept, so
+	// that parking it again erases those of earlier sessions.
 	if row.Seq != delivery.Seq {
 		row = Parked{
 			Subscription: s.sub.Name,
@@ -364,7 +366,8 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 		err = s.putDeadLetter(ctx, delivery.Record, failure)
 	case failure != nil:
 		return false, s.park(ctx, row, failure)
-	case s.sub.ReadsPresent: // the success makes up for whatever was rejected before
+	case s.sub.ReadsPresent:
+		// Such a handler has acted on the case as it is now, which makes up for any entry that it rejected before.
 		letter := DeadLetter{Subscription: s.sub.Name, Case: delivery.Case}
 		err = DropDeadLetter(ctx, s.dispatcher.store, s.district, letter)
 	}
@@ -391,8 +394,8 @@ func (s *session) park(ctx context.Context, row Parked, failure error) error {
 		row.Since = now
 	}
 	row.Next = now
-	row.Request = s.request
-	row.isQueued = false
+	row.Request = s.request // that request to retry is served, and must not make the case due again
+	row.isQueued = false    // so that selectDue can pick the case for its next retry
 
 	reason := ReasonOf(failure)
 	if postponed, ok := errors.AsType[*PostponedError](failure); ok {

@@ -164,6 +164,7 @@ func (b *builder) link(ctx context.Context, cases []pageCase) {
 
 // add adds the summary of one case.
 func (b *builder) add(ctx context.Context, c *pageCase) error {
+	// A case that has a summary but cannot be found has lost its journal, and is handled as damaged below.
 	if errors.Is(c.err, store.ErrNotFound) {
 		vanished, err := record.Vanished(ctx, b.store, b.state.District, []uuid.UUID{c.id})
 		switch {
@@ -240,6 +241,7 @@ func (s *Summariser) provisionalSummary(
 		at := cmp.Or(row.At, time.Unix(0, 0).UTC()) // a summary needs its times, and the row may be damaged too
 		seq := max(row.Seq, 1)
 		summary = store.Summary{Case: id, Seq: seq, Outcome: row.Outcome, Opened: at, Changed: at, Received: at}
+		// Without the mark, a confidential case would count in the totals that everybody sees.
 		if row.Number.IsConfidential() {
 			summary.Found = store.ConfidentialMark
 		}

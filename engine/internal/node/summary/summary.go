@@ -49,7 +49,7 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 		return nil, err
 	}
 	var summarised, end int64
-	if len(heads) > 0 {
+	if len(heads) > 0 { // a district that does not exist has no head, and counts as having an empty log
 		summarised = heads[0].Summarised
 		end = heads[0].Log
 	}
@@ -61,13 +61,14 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 			return nil, err
 		}
 		cases[rec.Case] = true
+		// An entry that was written after the head was read must not make up for one that is missing.
 		if rec.Position <= end {
 			unseen--
 		}
 	}
 
-	// An entry that is lost leaves a gap in the log, which does not say whose it was. In the past, the entries that came
-	// later leave gaps too, but such a query reads the whole log anyway.
+	// An entry that is lost leaves a gap in the log, which does not say whose it was. A query about a past instant sees
+	// gaps too, where later entries are hidden, but such a query reads the whole log anyway.
 	if unseen > 0 {
 		damaged, err := record.AllDamaged(ctx, s.store, district)
 		if err != nil {

@@ -72,7 +72,8 @@ func (s *longJournals) Load(ctx context.Context, keys []store.Key) ([]store.Load
 	return all, nil
 }
 
-// loadKept fills in all[i] for each key i whose journal is kept and is still a part of the stored one.
+// loadKept fills in all[i] for the keys whose journal is kept. Journal stays nil if the stored journal does not
+// continue the kept one. On damage it stops without an error. Load reads whole every case whose Journal is still nil.
 func (s *longJournals) loadKept(ctx context.Context, keys []store.Key, all []store.Loaded) error {
 	var keptKeys []store.Key
 	var places []int

@@ -113,6 +113,8 @@ func (cs *Cases) journalOf(
 ) (history.Journal, error) {
 	folded, err := cs.fold(key, stored)
 	if err != nil {
+		// Absence is told apart from damage, because a request to another district may simply not have arrived there.
+		// A wait for one that cannot be read makes the account incomplete.
 		return history.Journal{IsAbsent: errors.Is(err, store.ErrNotFound)}, nil
 	}
 
