@@ -494,6 +494,8 @@ func (m *mention) placeAgency(plain string) {
 		m.division = body{kind: "van_phong"}
 		m.agency = communeCommittee
 	case m.isOfCommune && (m.agency.isZero() || isCommittee):
+		// Only a committee, or no agency at all, means the commune's committee. Another agency at that level, such as
+		// "Công an xã", stays a body of its own.
 		m.agency = communeCommittee
 	case isCommittee && has(plain, "huyen"):
 		// From here on, a committee is named by its level alone. Without a level, its table supplies one. The lowest

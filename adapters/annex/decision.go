@@ -183,21 +183,29 @@ func (s *step) isConclusive() bool {
 func (t *table) lastCandidate() int {
 	i := t.lastWorking(-1, t.mayDecide)
 	examined := t.lastWorking(i, func(_ int, s *step) bool { return examination().MatchString(s.acts()) })
+	// A row that is too early would let the result leave before the decision, so any doubt moves the choice down.
 	if i < 0 || examined >= 0 || !t.steps[i].isConclusive() {
+		// Where no leader has the last word, the head who reviews the officer's work usually has it. A head before the
+		// last examination cannot have decided, but the examination may be the head's own, so that row is included.
 		later := t.lastWorking(max(i, examined-1), func(j int, s *step) bool { return s.ownRank() == procedure.RankHead && t.followsOfficer(j) })
 		if later < 0 {
 			later = t.lastWorking(i, anyRow)
 		}
-		i = max(i, later)
+		i = max(i, later) // later is -1 if the remaining rows only deliver, and the choice then stands
 	}
 	if i >= 0 {
+		// A higher or outside body may still decide in a row that reads like mere delivery, which the search has skipped.
 		return max(i, t.firstOfHigherBody(i))
 	}
-	for i, s := range slices.Backward(t.steps) { // only the desk and clerks act
+	// Every row was taken for mere delivery, as when only the desk and clerks act. One of them may still examine or
+	// approve the case.
+	for i, s := range slices.Backward(t.steps) {
 		if s.name != collect && isWork(s.acts()) {
 			return i
 		}
 	}
+	// No duty reads like work, but some row must decide. The hand-over follows the decision, so it is taken only if the
+	// table has no other row.
 	if last := len(t.steps) - 1; t.steps[last].name != collect || last == 0 {
 		return last
 	}
@@ -244,8 +252,10 @@ func (t *table) firstOfHigherBody(i int) int {
 // row. It returns the row that sends the case, or -1, and the row that stands in for the decision.
 func (t *table) awaitAnswer(i int) (sends, decides int) {
 	end := len(t.steps)
+	// The hand-over cannot stand in for the decision, so it is left out of the search, unless it is row i itself. A last
+	// row of the desk counts as the hand-over even if it has a time of its own, unless it sends the case up.
 	if last := &t.steps[end-1]; end-1 > i && (last.name == collect || (last.ownRank() == desk && !last.sendsUp())) {
-		end-- // the hand-over
+		end--
 	}
 	sends = end - 1
 	for sends >= i && !t.steps[sends].sendsUp() && !t.leavesCommune(&t.steps[sends]) {
@@ -254,18 +264,24 @@ func (t *table) awaitAnswer(i int) (sends, decides int) {
 	if sends < i {
 		return -1, i
 	}
-	if sends == i && !t.steps[i].hasSigner() { // the row includes the answer
+	// A signer's row only signs the submission, so the answer comes later. If anybody else's row both sends the case and
+	// is the candidate, as "Liên thông để Chủ tịch UBND tỉnh ký" is, it is taken to include the answer.
+	if sends == i && !t.steps[i].hasSigner() {
 		return sends, i
 	}
+	// The best stand-in is the first row that receives the answer, or that is in another agency and so shows that the
+	// case has moved on. The desk belongs to no agency, so its row shows nothing of the kind.
 	for j := sends + 1; j < end; j++ {
 		s := &t.steps[j]
 		if comesBack().MatchString(accented(s.duty)) || (s.rank != desk && !s.home.is(t.steps[i].home)) {
 			return sends, j
 		}
 	}
-	if sends == i+1 && sends == end-1 && t.steps[sends].ownRank() == procedure.RankClerk { // it issues the result anyway
+	// A clerk who comes right after row i, and last before the hand-over, issues the result anyway, so row i stays.
+	if sends == i+1 && sends == end-1 && t.steps[sends].ownRank() == procedure.RankClerk {
 		return sends, i
 	}
+	// No row shows the answer, so the row that sends the case stands in, and the result cannot leave before it.
 	return sends, sends
 }
 
@@ -276,15 +292,19 @@ func (t *table) proposeDecision() (int, i18n.Text) {
 	}
 	sends, i := t.awaitAnswer(t.lastCandidate())
 	s := &t.steps[i]
+	// The row is chosen by now. The tests below only look for a doubt to report, and the first one found is enough.
 	if sends >= 0 {
 		return i, i18n.T("line %d sends the case to a higher body, whose decision has no row; line %d was taken instead, so check who decides", t.steps[sends].line, s.line)
 	}
 	if j := t.signatureBefore(i); j >= 0 && !s.outranks(&t.steps[j]) {
 		return i, i18n.T("line %d was taken for the decision, and not the signature at line %d; check who decides", s.line, t.steps[j].line)
 	}
+	// A higher body, such as a ministry, may have decided earlier, and row i may merely sign the notice of that. If its
+	// row speaks of no decision, nothing suggests so.
 	if j := t.lastWorking(-1, func(j int, o *step) bool { return j < i && o.height() > s.height() && o.speaksOfDecision() }); j >= 0 {
 		return i, i18n.T("line %d was taken for the decision, although a higher body acts at line %d; check who decides", s.line, t.steps[j].line)
 	}
+	// If all other rows only deliver, no other row could decide, so a missing signature raises no doubt.
 	isOnly := t.lastWorking(-1, func(j int, _ *step) bool { return j != i }) < 0
 	if !isOnly && !s.hasSigner() && !s.approves() {
 		return i, i18n.T("no row clearly signs or approves the result, so line %d was taken for the decision; check who decides", s.line)

@@ -125,7 +125,9 @@ func readBook(b []byte) (*officefile.Book, error) {
 	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")): // the container of .xls and .doc
 		book, err := officefile.ReadXLS(b)
 		if err != nil {
-			return nil, errFormat // most likely an old Word file
+			// The likeliest cause is an old Word file. ReadXLS would advise saving it as .xlsx, whereas errFormat names
+			// .docx too.
+			return nil, errFormat
 		}
 		return book, nil
 	}

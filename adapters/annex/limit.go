@@ -146,6 +146,7 @@ func amountsIn(text, unit string) (list []amount, ok bool) {
 			continue
 		}
 		followsNumber := before != "" && before[0] <= '9' // as the end of a range does
+		// ParseLimit accepts numbers so large that they would overflow when they are added up as minutes.
 		if followsNumber || len(found.number) > 8 {
 			ok = false
 			continue
@@ -241,6 +242,7 @@ func (t *table) readTotal(closing *row) amount {
 			t.note("line %d: «%s» was read as %s", closing.line, shorten(cell, 200), limit)
 			return amount{unit: limit}
 		}
+		// If the heading names no unit, a bare number is taken to repeat the total above, and so gets its unit.
 		total = t.readTotalRow(closing, cmp.Or(t.columns.unit, above.unit))
 	}
 

@@ -298,7 +298,7 @@ func (t *table) proposeFor(i int, own mention) {
 	if like := t.colleague(i); like != nil && !givenDivisionPrevails {
 		_, name := procedure.SplitRole(like.Owner)
 		s.Owner = strings.TrimSuffix(s.rank+"@"+name, "@")
-		s.IsOutside = like.IsOutside
+		s.IsOutside = like.IsOutside // a settled role may have put that body inside or outside, whatever its level
 	} else if isOwn {
 		s.Owner = t.roleIn(s, own.division)
 	} else {
@@ -609,6 +609,7 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 		if len(known[actor.Key]) == 1 {
 			actor.Answer = known[actor.Key][0]
 		} else if s.written != "" {
+			// The web editor passes on an input that was left blank as an answer without a role. The proposal then stands.
 			if answer, isAnswered := opts.Answers[actor.Key]; isAnswered && answer.Owner != "" {
 				actor.Answer = answer
 			}

@@ -72,6 +72,7 @@ func (t *table) readSteps() (steps []step, closing *row) {
 			t.note("line %d is not a step and is kept only as a comment: «%s»", tableRow.line, shorten(section, 200))
 		default:
 			next.section = section
+			// If the heading names no unit, a bare number is read as days, and setLimits asks for a check of that.
 			next.amount = oneAmount(next.Time, cmp.Or(cols.unit, "ngày"))
 			next.office = tableRow.cell(cols.agency)
 			steps = append(steps, next)
@@ -293,6 +294,7 @@ func (t *table) setLimits(steps []step) {
 		case !isFree:
 			t.note("line %d: «%s» is not one limit; only the total binds this step", current.line, shorten(cell, 200))
 		}
+		// This row has no amount, so an empty cell under it must not share the limit of a row further up.
 		shared = ""
 	}
 }

@@ -416,6 +416,7 @@ func (f *procedureFile) outsideRoles(steps []step) {
 
 // step writes one entry under "steps:", without the optional keys for which the step has no value.
 func (f *procedureFile) step(s *step) {
+	// A step without a duty does not compile, so if the cell is empty, whatever else describes the row stands in.
 	duty := cmp.Or(s.duty, s.label, s.Role, s.name)
 	if s.section != "" {
 		f.line("  # %s", s.section)

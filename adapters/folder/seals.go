@@ -136,6 +136,8 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 
 	// Names must stay distinct and in the order of receipt, even if the clock was set back.
 	if len(names) > 0 {
+		// f.last has checked the newest name, unless its seal is a contradicting one. If that name cannot be parsed,
+		// latest is the zero time, and nothing is adjusted.
 		if latest, _ := receivedAt(names[len(names)-1]); !doc.Received.After(latest) {
 			doc.Received = latest.Add(time.Microsecond)
 		}

@@ -85,6 +85,7 @@ func (c *call) updatePassword(
 		return doc, err
 	}
 
+	// A new password ends the sessions but leaves the tokens valid, so the response shows which of them remain.
 	doc, err = c.Access.As(c.caller, c.lang).Tokens(c.ctx(), "")
 	if err != nil {
 		return view.Tokens{}, err

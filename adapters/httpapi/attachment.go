@@ -55,6 +55,7 @@ func (c *call) uploadAttachment(
 	_ = control.SetWriteDeadline(time.Now().Add(attachmentTimeout))
 	uploaded, err := c.client.Upload(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxAttachmentBytes))
 	if err != nil {
+		// Upload passes on an error of the body unchanged, so an oversized or slow upload gets a problem of its own.
 		return doc, c.readProblem(err)
 	}
 
@@ -102,7 +103,7 @@ func mountDownload(s *server, op huma.Operation) {
 				policy = "default-src 'none'; object-src 'self'"
 			}
 			disposition := "attachment"
-			if attachment.Inline {
+			if attachment.Inline { // its first bytes show a type on the allow list; any other file is only saved
 				disposition = "inline"
 			}
 

@@ -173,6 +173,8 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}
 	name, _ := token.(string)
+	// The decoder accepts escaped control characters and broken escapes in a name too. The fault is placed at the
+	// object, because such a name cannot be shown.
 	if !isLegible(name) {
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}

@@ -132,6 +132,8 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID
 			}
+			// A command, or a read of a case as it is now, sets base. The client returns it in If-Match, so that its next
+			// command fails if the case has changed meanwhile.
 			if c.base != "" {
 				out.ETag = strconv.Quote(c.base)
 			}

@@ -157,7 +157,8 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 		}
 
 		// An anonymous caller gets little time to send a body. Some handlers allow more once they have checked a
-		// code or a link.
+		// code or a link. Without a body, net/http is already reading ahead on the connection, and would cancel the
+		// request when the deadline passed.
 		isAnonymous := state.caller.District == ""
 		if isAnonymous && r.ContentLength != 0 {
 			control := http.NewResponseController(w)

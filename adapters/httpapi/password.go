@@ -117,6 +117,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		return
 	}
 	person := rosters[invitation.District].People[invitation.Officer]
+	// An officer to whom the district file gives no login signs in with their id, so the page shows that instead.
 	page := signInPage{
 		Invitation:  secret,
 		Login:       cmp.Or(person.Login, invitation.Officer),

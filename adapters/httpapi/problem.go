@@ -92,6 +92,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 		problem.Detail = problem.Faults[0].Detail
 		return problem
 	}
+	// An error without a translation keeps the title of its code, which is in the caller's language.
 	message := problem.Detail
 	if translatable, ok := errors.AsType[i18n.Error](err); ok {
 		message = translatable.Text().In(c.lang)

@@ -69,10 +69,10 @@ func NewSender(allowed []netip.Prefix) *Sender {
 	s.proxied.Proxy = func(req *http.Request) (*url.URL, error) {
 		proxy, err := s.proxyFor(req)
 		if err != nil {
-			return nil, errProxy
+			return nil, errProxy // transportFor sends a request here if the setting is faulty, so that it fails
 		}
 		if proxy == nil {
-			return nil, errProxy
+			return nil, errProxy // to net/http, a nil proxy means a direct connection
 		}
 		return proxy, nil
 	}
@@ -146,7 +146,7 @@ var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
 func (s *Sender) Check(address string) error {
 	u, err := url.Parse(address)
 	if err != nil {
-		return errAddress
+		return errAddress // err quotes the address, whose path or query may be secret
 	}
 	if s.transports[u.Scheme] == nil {
 		return errAddress
@@ -181,7 +181,8 @@ func (s *Sender) Check(address string) error {
 // 400, 409, 413 and 422 concern the message, and give an *errs.RejectedError. Any other failure of the post gives an
 // *errs.UnreachableError, with the receiver's Retry-After if there is one. That error matches [ErrInternal] or
 // [ErrPlain] if the address may not be reached. An error quotes neither the body of the response, nor the path and
-// query of the address, which may be secret.
+// query of the address, which may be secret. An address that is not an HTTP or HTTPS URL, or a malformed secret, gives
+// an error of neither type, and nothing is posted.
 func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -210,8 +210,10 @@ func classify(failure *mail.SendError, recipient string) error {
 		isAboutAddress = aboutAddress.MatchString(status) || isUnknownMailbox
 		isAboutMessage = aboutMailbox.MatchString(status) || isBusyMailbox || isFullMailbox
 	case mail.ErrSMTPDataClose:
-		isServerGone := code == 0 || code == 421         // no reply, or the server is closing the connection
-		isCongested := strings.HasSuffix(status, ".4.5") // or the sender's quota is used up
+		// A refused content concerns this message, except for two failures that the next message would meet too. The
+		// status X.4.5 means that the mail system is congested, or that the sender's quota is used up.
+		isServerGone := code == 0 || code == 421 // no reply, or the server is closing the connection
+		isCongested := strings.HasSuffix(status, ".4.5")
 		isAboutAddress = aboutAddress.MatchString(status)
 		isAboutMessage = !isServerGone && !isCongested
 	}

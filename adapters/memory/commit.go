@@ -144,7 +144,8 @@ func (d *district) write(change *store.Change, number store.Number) int64 {
 
 		stored.entries = append(stored.entries, &entry)
 		d.log = append(d.log, &entry)
-		if entry.Command != uuid.Nil { // replay finds the entry by its command
+		// replay finds the entry by its command. An entry that the engine wrote by itself, as for a timer, has none.
+		if entry.Command != uuid.Nil {
 			d.commands[entry.Command] = &entry
 		}
 	}

@@ -213,6 +213,8 @@ func (d *district) head(name string) store.District {
 		head.NextSweep = calendar.Sooner(head.NextSweep, stored.sweepBound())
 	}
 
+	// The head has the lowest edition and the earliest refresh within it. From these two, HasOutdated tells whether any
+	// summary needs renewal.
 	isFirst := true
 	for _, summary := range d.summaries {
 		switch {
@@ -224,8 +226,9 @@ func (d *district) head(name string) store.District {
 		}
 		isFirst = false
 	}
+	// In a head, edition 0 means that there are no summaries, and so nothing to renew. A real edition 0 must differ.
 	if len(d.summaries) > 0 && head.Edition == 0 {
-		head.Edition = -1 // see [store.District]
+		head.Edition = -1
 	}
 	return head
 }

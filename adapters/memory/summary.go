@@ -60,10 +60,11 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 			if stored, exists := d.summaries[row.Case]; !exists || stored.Seq <= row.Seq {
 				d.summaries[row.Case] = row
 				addFigures(change, 1, &row)
-				addFigures(change, -1, &stored)
+				addFigures(change, -1, &stored) // a first summary replaces the zero one, which has no figures
 			}
 		}
 
+		// A revision shows that a month's totals have changed. Figures that cancel out leave no month in change.
 		for _, month := range change.Months() {
 			d.revisions[month]++
 		}
@@ -191,6 +192,7 @@ func (d *district) count(now time.Time, by store.Grouping) []store.Count {
 		total.Settled += contribution.Settled
 		total.SettledLate += contribution.SettledLate
 
+		// Late is the time after which an office is late, so it may lie ahead. No work is owed in an ended case.
 		isLate := row.Outcome == "" && !row.Late.IsZero() && row.Late.Before(now)
 		if isLate {
 			total.Late++

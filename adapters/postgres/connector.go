@@ -103,7 +103,7 @@ func completeURL(rawURL string) (string, error) {
 			params.Set(name, value)
 		}
 	}
-	if listedHosts != nil {
+	if listedHosts != nil { // the URL had several hosts, which the driver reads only as parameters
 		setDefault("host", strings.Join(listedHosts, ","))
 		setDefault("port", strings.Join(listedPorts, ","))
 	}

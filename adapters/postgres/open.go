@@ -135,7 +135,7 @@ func prepareSchema(ctx context.Context, config Config, db *sqlx.DB) (isOwner, is
 		Used  bool // the schema has any table
 	}
 	err = db.GetContext(ctx, &schema, sqlSchema)
-	if errors.Is(err, sql.ErrNoRows) {
+	if errors.Is(err, sql.ErrNoRows) { // there is no schema motcua; the role that creates it will own it
 		return true, true, createSchema(ctx, config, db)
 	}
 	if err != nil {

@@ -90,6 +90,7 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 	defer cancel()
 	conn, err := l.pool.Conn(limited)
 	if err != nil {
+		// If only borrowTimeout has passed, the program's pool may be too small, which err does not say.
 		isExhausted := limited.Err() != nil && ctx.Err() == nil
 		if !isExhausted {
 			return nil, err

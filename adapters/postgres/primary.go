@@ -43,7 +43,8 @@ func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
 	names := strings.Split(params.Get("host"), ",")
 	ports := strings.Split(params.Get("port"), ",")
 
-	// With hostaddr, the driver connects to that address and not to the name, so the names cannot be split.
+	// Timelines are compared only to find the primary among several hosts. With hostaddr, the driver connects to that
+	// address and not to the name, so the names cannot be split.
 	wanted := params.Get("target_session_attrs")
 	wantsPrimary := wanted == "read-write" || wanted == "primary"
 	if len(names) == 1 || !wantsPrimary || params.Has("hostaddr") {
@@ -209,6 +210,8 @@ func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Con
 		// gone back to an earlier timeline.
 		err = p.choose(hosts, []hostReply{{instance: server}})
 	} else if !p.allows(server) {
+		// The host has restarted or changed its timeline since it was chosen, or the choice has been withdrawn. Another
+		// host may be the primary by now, so it takes askAll to accept this one.
 		err = fmt.Errorf("%w: %s has just changed", errNoPrimary, hosts[index].name)
 	}
 	if err != nil {

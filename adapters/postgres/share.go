@@ -200,7 +200,8 @@ func firstOf(args []any) any {
 // write makes one attempt at a write within its shares. A write takes none unless district is the id of a district.
 func (s *shares) write(ctx context.Context, district any, run func() error) error {
 	id, isDistrict := district.(int64)
-	// Open sets the size of the pool. It is 0 in the zero value of shares, which limits nothing.
+	// A batch of several districts, or a write of none, such as that of definitions, has no district's share to wait
+	// for. Open sets the size of the pool. It is 0 in the zero value of shares, which limits nothing.
 	if !isDistrict || s.pool == 0 {
 		return run()
 	}

@@ -159,6 +159,7 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 	if err != nil {
 		return err
 	}
+	// One of the versions exists with other rules, so none was stored. Putting the same definition again succeeds.
 	if !stored {
 		return fmt.Errorf("the procedure version already exists: %w", store.ErrConflict)
 	}

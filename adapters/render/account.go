@@ -52,7 +52,9 @@ func accountHours(seconds int64, lang i18n.Lang) string {
 
 // writeAccount writes the arithmetic of a case's time: its rows, then its lateness and the shares.
 func (p *Printer) writeAccount(account *view.Account) {
-	if account == nil || len(account.Spans) == 0 { // an applicant, for example, is not told whose time the case took
+	// The account is nil for an applicant, for example, who is not told whose time the case took. It can lack spans if
+	// no time has passed, and the table would then have nothing but its heading.
+	if account == nil || len(account.Spans) == 0 {
 		return
 	}
 
@@ -67,7 +69,7 @@ func (p *Printer) writeAccount(account *view.Account) {
 	p.Line("%s", p.Say("Working time, step by step:"))
 	table.write(p)
 
-	if len(account.Shares) > 0 {
+	if len(account.Shares) > 0 { // a late case has at least one share, and a punctual one has none
 		p.Line("%s:", Lateness(account, p.Lang))
 		p.Table("  ", 1, mapSlice(account.Shares, func(share view.Share) []string {
 			return []string{share.Party.Title, accountHours(share.Seconds, p.Lang), share.PercentText()}
@@ -101,7 +103,7 @@ func (t *accountTable) addSteps(steps []view.AccountRow, indent string, lang i18
 
 		for _, request := range step.Requests {
 			t.addLine(inside + request.Title)
-			if request.Account == nil {
+			if request.Account == nil { // the request cannot be read, or is confidential while its parent is not
 				t.addLine(inside + "  " + i18n.T("Its steps cannot be shown.").In(lang))
 			} else {
 				t.addSteps(request.Account.Steps, inside+"  ", lang)

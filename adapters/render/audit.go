@@ -66,7 +66,8 @@ func (p *Printer) auditDates(audit *view.Audit) {
 
 // auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.
 func (p *Printer) auditFigures(districts []view.AuditFigures) {
-	// A district with nothing to count, such as one without cases, would just add a line of zeros.
+	// A district with nothing to count, such as one without cases, would just add a line of zeros. Cases leaves out
+	// child cases, so a district that only answers requests may still have overdue ones, loops or months to show.
 	isAllZero := func(f view.AuditFigures) bool { return f.Cases+f.Overdue+f.InLoop == 0 && len(f.Months) == 0 }
 	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
 

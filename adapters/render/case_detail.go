@@ -162,6 +162,7 @@ func (p *Printer) relativeRows(v *view.CaseDetail) [][]string {
 	}
 	for i := range v.Children {
 		child := &v.Children[i]
+		// A child has no title if its procedure is not published. The parent's name for it is used then.
 		name := cmp.Or(child.Title, child.Name) + " " + child.Number + " (" + child.DistrictTitle + ")"
 		rows.Row(p.Say("Child case:"), name+": "+p.childStatus(child))
 	}

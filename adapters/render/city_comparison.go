@@ -128,7 +128,8 @@ func (p *Printer) writeBottlenecks(city *report.City) {
 		return
 	}
 
-	// Months before the first with any cases would only widen the table.
+	// Months before the first with any cases would only widen the table. A step may have cases in none of them, because
+	// the trend covers six months, and the period may be a year.
 	hasCases := func(m report.StepMonth) bool { return m.Cases > 0 }
 	first := len(city.Trend)
 	for i := range city.Bottlenecks {

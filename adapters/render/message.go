@@ -58,8 +58,8 @@ func (m *message) text(lang i18n.Lang) (text string) {
 }
 
 // textNaming returns the message with at most overdueLimit numbers in each line of overdue cases, and at most
-// otherLimit in each line of the other groups. The doubts name cases too, so they shrink with overdueLimit to help the
-// message fit, and are capped at maxReminderCodes because they stand above the heading.
+// otherLimit in each line of the other groups. The doubts may name cases too, so m.doubts gets overdueLimit to help the
+// message fit, capped at maxReminderCodes because they stand above the heading.
 func (m *message) textNaming(overdueLimit, otherLimit int, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.writeDoubts(m.doubts(min(overdueLimit, maxReminderCodes)))
@@ -112,6 +112,7 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 	for _, system := range city.Systems {
 		doubts = append(doubts, system.Doubts...)
 	}
+	// Unlike those of a daily report, these doubts are finished sentences, so the limit cannot shorten them.
 	msg := message{
 		doubts:  func(int) []string { return doubts },
 		heading: overviewHeading(&city, lang),

@@ -58,6 +58,7 @@ func (p *Printer) writeEffects(effects []view.Effect) {
 // formFieldRow returns the name of a field, whether it must be given, and which values it takes.
 func (p *Printer) formFieldRow(field *view.FormField, zone calendar.Zone) []string {
 	var need string
+	// A field that the draft command fills in keeps its Need, but the user has nothing left to supply for it.
 	switch {
 	case field.Given:
 		need = p.Say("provided")

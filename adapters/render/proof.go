@@ -65,8 +65,8 @@ func (p *Printer) writeProofCaveats(check *view.ProofCheck) {
 	p.Line("%s", p.Say("A proof does not show that the case has no later entries."))
 }
 
-// writeProvedCase writes the summary of a case, the length and legal basis of its time limits, and the working time by
-// holder. If no limit has a legal basis, that of the procedure is shown instead.
+// writeProvedCase writes the summary of a case, and the length and legal basis of its time limits. If no limit has a
+// legal basis, that of the procedure is shown instead.
 func (p *Printer) writeProvedCase(proved *view.ProvedCase) {
 	rows := Table(p.summaryRows(&proved.Case))
 	rows.Row(p.Say("Received:"), view.FormatTime(*proved.Received, proved.Zone))

@@ -57,7 +57,7 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 
 // rolloutOutcomeLines returns a line for each outcome with its districts, in the order of first appearance.
 func (p *Printer) rolloutOutcomeLines(rollout admin.Rollout) (lines []string) {
-	// A withdrawal that changes no district has still had an effect, which an empty list would hide.
+	// A withdrawal that lists no district has still had an effect, which an empty list would hide.
 	if rollout.IsWithdrawal && len(rollout.Districts) == 0 {
 		return []string{p.Say("  withdrawn; no district runs it, and no district returns to it")}
 	}

@@ -79,6 +79,8 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		due.Answer = s.Standing(s.Calendar, s.AsOf.At).Headline.In(lang)
 	}
 
+	// A punctual case has no shares of lateness, and some readers get no account. The heading of the picture is the
+	// answer then; it can also say that no time was lost.
 	lost := StoryFact{Question: p.Say("Where the time was lost"), Answer: s.Timeline.Heading}
 	if shares := deref(s.Account).Shares; len(shares) > 0 {
 		largest := &shares[0]

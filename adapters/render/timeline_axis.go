@@ -163,6 +163,7 @@ func (a *timeAxis) ticks() (ticks []tick, caption i18n.Text) {
 			continue
 		}
 		total += s.actual
+		// DueDate keeps a stretch that ends at midnight from adding the next day, of which it has no part.
 		for d := a.cal.DateOf(s.from); d <= a.cal.DueDate(s.to); d++ {
 			// Neighbouring stretches may share a day, and a closed day has no width on an axis of working time.
 			isNew := len(days) == 0 || d > days[len(days)-1]

@@ -91,7 +91,7 @@ func (d *drawing) chooseLanes() {
 	lastHolder := d.t.Segments[len(d.t.Segments)-1].Lane
 	rank := func(lane int) int {
 		switch {
-		case lane == lastHolder && !d.t.Now.IsZero():
+		case lane == lastHolder && !d.t.Now.IsZero(): // Now is zero once the case is settled, and no office owes work
 			return 0
 		case all[lane].Excess > 0:
 			return 1

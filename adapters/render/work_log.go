@@ -16,7 +16,7 @@ func workLogText(log report.WorkLog, lang i18n.Lang) string {
 	p.WriteString(incompleteText(log.AsOf, lang))
 	month := p.Say("month %s-%s", log.Month[:4], log.Month[5:])
 	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), month, p.Say("%d {work item|work items}", log.Count))
-	if median := log.UnitMedianSteps; median != nil {
+	if median := log.UnitMedianSteps; median != nil { // an officer with no role that month has no unit to compare with
 		p.Line("%s", p.Say("Steps: %d; the median in their unit is %s", log.Steps, p.decimal(*median)))
 	}
 	p.Line("%s", p.Say("A step that the officer did not finish is listed in the month in which they last held it."))
@@ -58,7 +58,7 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 		done := "-"
 		if work.Finished {
 			done = view.FormatTime(*work.Done, work.Zone)
-		} else if work.Duty != nil { // no move names the step
+		} else if work.Duty != nil { // Did says only that the step was not finished, so the duty names it
 			did += ": " + truncate(*work.Duty, 30)
 		}
 

@@ -36,7 +36,8 @@ func (s *Store) Check(ctx context.Context) error {
 		}
 
 		if len(strays) > 0 {
-			id, _ := uuid.FromBytes(strays[0].CaseID) // a malformed id is reported as uuid.Nil
+			// Register records and definitions have no case. Their empty id, like a malformed one, becomes uuid.Nil.
+			id, _ := uuid.FromBytes(strays[0].CaseID)
 			return &store.CorruptError{Case: id, Seq: strays[0].Seq, Why: sqlstore.InvalidColumn(check.column)}
 		}
 	}

@@ -62,6 +62,8 @@ func (t *tx) appendRecords(district *districtRow, records []store.RegisterRecord
 		}
 
 		last = record.At
+		// An epoch is a break in the district's history, such as a restore. The district's row keeps the time of the
+		// latest, so that a commit can refuse a change that was decided before it.
 		if record.Kind == store.EpochKind {
 			epoch = record.At
 		}

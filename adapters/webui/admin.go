@@ -59,6 +59,7 @@ func (s *server) mountAdmin(mux *http.ServeMux) {
 // over the cases of the user's own, or else the user's own.
 func about(handler func(*administration) error) func(*request) error {
 	return func(req *request) error {
+		// A district that was merged into another lives on as part of it, so its staff get the successor by default.
 		id := cmp.Or(req.r.URL.Query().Get("district"), req.home.ContinuedBy, req.user.District)
 		client := req.client.Within(id)
 
@@ -183,9 +184,10 @@ func (a *administration) showAdmin() error {
 		return err
 	}
 	page.Approval = approval
+	// The layout would say that the user's own district has lost work and awaits approval. On the page of that
+	// district, the form says both already. But the form may be there only for other districts that the user
+	// administers. AwaitsApproval is false then, and the notice about their own must stay.
 	if approval != nil && page.AwaitsApproval && a.district.District == a.home.District {
-		// The layout would say that the user's own district has lost work and awaits approval. On the page of that
-		// district, the form says both already.
 		page.Epoch = ""
 		page.AwaitsApproval = false
 	}

@@ -289,6 +289,7 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 		case !isListed && (isWeekend || c.cal.Hours(dayOff) != nil):
 			in.refuse("«%s»: the second date must be the day off; list it above, too.", line)
 		}
+		// A refused swap does no harm here: the file is not loaded while an input has a problem.
 		c.file.Worked = append(c.file.Worked, swap)
 	}
 }
@@ -317,6 +318,8 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 	}
 
 	// The typed text is tried first, because it may be a whole date. A day and a month alone need the year added.
+	// The second attempt keeps itsYear so that it fails if a year was typed. Otherwise the invalid "29/02/2027" could
+	// be read as 29 February of the given year.
 	parse := func(day, itsYear string) (calendar.Date, bool) {
 		if d, ok := local.ParseDate(day + itsYear); ok {
 			return d, true

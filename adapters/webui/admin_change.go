@@ -95,6 +95,8 @@ func (a *administration) change() error {
 		return err
 	}
 
+	// A posted form keeps the base of the file from which it was made, so that submit can tell whether somebody has
+	// changed the district since. A new form starts from the current base.
 	page := &changePage{
 		adminLayout: a.newAdminLayout(c.title),
 		Lead:        c.lead,

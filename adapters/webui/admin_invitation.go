@@ -114,6 +114,7 @@ func (a *administration) printInvitations(officers ...string) error {
 		slip.Until = view.FormatTime(invitation.Until, a.cal.Zone())
 		slip.Trust = a.newTrust()
 		// A post in outsideUnit only lets an officer enter the answers of outside bodies, so it is not their own unit.
+		// The slip of somebody without another post names no unit.
 		isTheirUnit := func(u organisation.Unit) bool { return u.ID != outsideUnit && u.ListsOfficer(officer) }
 		if i := slices.IndexFunc(file.Units, isTheirUnit); i >= 0 {
 			slip.Unit = file.Units[i].Title.In(a.lang) // it tells namesakes apart

@@ -322,6 +322,7 @@ func (c *change) editUnit() error {
 
 	parents := c.units(id)
 	if unit == nil {
+		// The form suggests that a new unit is part of the one that the chair heads, if the district has such a unit.
 		c.file.Units = append(c.file.Units, organisation.Unit{Parent: deref(c.topUnit()).ID})
 		unit = c.file.Unit("") // it has no id until its title is known
 	}

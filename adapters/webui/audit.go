@@ -81,7 +81,7 @@ func (req *request) showAudit() error {
 		Job:       job,
 		IsPending: job.State == audit.AuditQueued || job.State == audit.AuditRunning,
 	}
-	if job.Audit != nil {
+	if job.Audit != nil { // only a job that is done has a result
 		page.Result = req.newAuditResult(job.Audit)
 	}
 	// A page that reloads has no fields to type in, so it does so only for the user who has asked to see the progress.
@@ -190,6 +190,7 @@ func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 
 	result.Discrepancy = discrepancy.Text().In(req.lang)
 	if discrepancy.Case != "" { // one that concerns the district as a whole has no case to link to
+		// A discrepancy that was found while auditing a related case may have only the id.
 		result.CaseURL = "/cases/" + cmp.Or(discrepancy.Number, discrepancy.Case)
 	}
 	return result

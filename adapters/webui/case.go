@@ -130,7 +130,7 @@ func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*mo
 func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, open *moveForm) error {
 	page := req.newCasePage(c)
 	page.layout = req.newLayout(page.Name+" "+page.Number, "")
-	page.Notice = cmp.Or(notice, page.Notice)
+	page.Notice = cmp.Or(notice, page.Notice) // the answer to the user's action replaces the banner of an external case
 	page.Picture = req.newPicture(c)
 
 	// The order matters: a button is the primary one only if nothing that was added before it asks for a decision.
@@ -138,7 +138,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	page.Pending = req.newPendingNote(c)
 	req.addSupervision(&page, c)
 	req.addMoves(&page, c)
-	if page.Account != nil {
+	if page.Account != nil { // some cases, such as external ones, are shown without an account of their time
 		page.Account.offerRulings(c)
 	}
 
@@ -326,6 +326,7 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 	if undo := req.undoHandOver(detail); undo != nil {
 		page.Moves = append(page.Moves, *undo)
 	}
+	// Whoever may take this case from its officer also gets a link to the page that moves all of that officer's cases.
 	if holder.Officer != nil && isPossible(detail.Next, engine.Assign) {
 		title := req.say("Reassign all cases of %s", holder.OfficerLabel())
 		page.MoreMoves = append(page.MoreMoves, moveButton{Title: title, FormURL: reassignURL(*holder.Officer)})
@@ -371,6 +372,7 @@ func (req *request) relatives(c *view.CaseDetail) []relatedCase {
 
 	for i := range c.Children {
 		child := &c.Children[i]
+		// A child has no title if its procedure is not published.
 		add(cmp.Or(child.Title, req.say("Child case")), child.Number, req.describeChildState(child), child.IsVisible)
 	}
 

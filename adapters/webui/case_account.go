@@ -49,7 +49,8 @@ type shareLine struct {
 	Value                 float64 // Percent as a number
 }
 
-// newAccountTable returns nil if the case is shown without its account.
+// newAccountTable returns nil if the case is shown without its account, as it is to the desk of another district, or if
+// the account covers no time yet.
 func (req *request) newAccountTable(c *view.CaseDetail) *accountTable {
 	account := c.Account
 	if account == nil || len(account.Spans) == 0 {
@@ -62,7 +63,7 @@ func (req *request) newAccountTable(c *view.CaseDetail) *accountTable {
 		table.Waiting.Spans = req.spanLines(waiting, c.Zone)
 	}
 
-	isLate := len(account.Shares) > 0
+	isLate := len(account.Shares) > 0 // the shares divide the lateness, so a punctual case has none
 	if isLate {
 		table.Late = render.Lateness(account, req.lang)
 	}

@@ -311,7 +311,7 @@ func (req *request) lastCorrection(c *view.CaseDetail, name string) string {
 
 			day := view.ShortDate(c.Calendar.DateOf(entry.At)).In(req.lang)
 			who := req.say("Corrected by %s on %s.", entry.Correction.AskedBy.Name, day)
-			if change.Old == "" {
+			if change.Old == "" { // it is a document, or the value was missing, is erased or is hidden from the user
 				return who
 			}
 			return req.say("It was %s. ", change.Old) + who

@@ -190,7 +190,7 @@ func newCalendarCell(day, start calendar.Date, steps []calendar.Step, lang i18n.
 		case calendar.StepPaused:
 			cell.Class = "shut"
 			cell.Label = say(lang, "pause")
-		default:
+		default: // a day of rest, a closure, or a day that was skipped to move the due date off a closed one
 			cell.Class = "shut"
 			cell.Label = say(lang, "off")
 		}

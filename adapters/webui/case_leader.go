@@ -114,6 +114,7 @@ func (req *request) addReviewNotes(page *casePage, detail *view.CaseDetail) {
 		yes.Answer = seq
 		yes.Primary = !page.hasDecision()
 		moves := []moveButton{yes}
+		// The engine authorises returning an answer by the same rule as accepting it, so this test is a precaution.
 		if back := findOption(detail.Next, engine.ReturnAnswer); back != nil && back.Possible {
 			no := newMoveButton(&detail.Case, back)
 			no.Title = req.say("Ask for more")

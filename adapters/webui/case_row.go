@@ -55,7 +55,7 @@ var urgencyTones = map[view.Urgency]string{view.Overdue: "danger", view.StepLate
 // newCaseRow returns the row of a case, without a check box or an action. Times follow the calendar of the case's
 // own district.
 func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
-	cal := cmp.Or(listed.Calendar, req.cal)
+	cal := cmp.Or(listed.Calendar, req.cal) // the engine's lists always set Calendar, so the fallback is a precaution
 	standing := listed.Standing(cal, req.now)
 	row := caseRow{
 		Anchor:    listed.Number,

@@ -135,6 +135,7 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 	if showsDetails {
 		return req.render(status, "city_details.html", builder.detailsPage(head))
 	}
+	// An empty overview has nothing to compare, so it gets the plain page, which says that there are no cases yet.
 	if len(doc.Districts) > 1 && !head.IsEmpty {
 		return req.render(status, "city_comparison.html", builder.comparisonPage(head, params.Get("measure")))
 	}

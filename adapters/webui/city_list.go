@@ -37,13 +37,17 @@ func (req *request) showCountedCases() error {
 		return err
 	}
 	family := doc.Family(finding.Family(params.Get("family")))
+	// There is no list to show for an unknown family, nor for one that was not looked for because there are too many
+	// districts or a log is corrupt. An empty list would suggest that nothing was found.
 	if params.Has("family") && (family == nil || family.IsOmitted) {
 		return req.redirect("/city")
 	}
 	heading, keys := req.countedCases(&doc, family, params)
+	// The heading names the district only if the user would otherwise take the list for that of their own.
 	if district != "" && district != req.home.District {
 		heading += ", " + cmp.Or(doc.District(district).Title, district)
 	}
+	// The tile of office habits counts units instead of cases, so it leads to a list of units.
 	if family != nil && family.Family == finding.OfficeHabits {
 		return req.render(http.StatusOK, "city_habits.html", habitsPage{req.newLayout(heading, "/city"), heading, family.Units})
 	}

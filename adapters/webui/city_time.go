@@ -110,6 +110,8 @@ func (b *cityBuilder) bottleneckRows() (rows []bottleneckRow) {
 			Percent: percentOf(step.ExcessSeconds, b.doc.Bottlenecks[0].ExcessSeconds),
 			Trend:   rowTag{Text: step.Trend().In(b.lang), Tone: toneOf(step.Verdict)},
 		}
+		// Only a step that waits for an outside body has an agency. The allowance is empty if the step has no published
+		// time, or if that depends on the case.
 		for _, detail := range []string{step.Agency, step.Allowance} {
 			if detail != "" {
 				row.Context += " · " + detail

@@ -392,6 +392,7 @@ func (c *coverage) scheduledRows() []coverageRow {
 
 		// A scheduled calendar has no procedure, and cancelAdoption cancels only procedures.
 		if c.mayAdopt && plan.Procedure != "" {
+			// A withdrawal is cancelled by naming the version that it withdraws, not the one that replaces it.
 			row.Cancel = url.Values{
 				"procedure": {plan.Procedure},
 				"version":   {strconv.Itoa(cmp.Or(plan.Withdraws, plan.Version))},

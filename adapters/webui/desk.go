@@ -65,6 +65,7 @@ func (req *request) showDesk() error {
 // a single case (?done) gets a button that undoes it, if the user can.
 func (req *request) deskBanner() (*banner, error) {
 	query := req.r.URL.Query()
+	// recordBulk redirects here with the number of cases, once it has recorded an action for a whole selection.
 	if n, err := strconv.Atoi(query.Get("recorded")); err == nil {
 		return &banner{Text: req.say("Recorded for %d {case|cases}.", n)}, nil
 	}
@@ -242,6 +243,7 @@ func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.ListedCase, toExp
 
 	counts := map[view.Urgency]int{}
 	for _, c := range toDo {
+		// The engine's lists always set Calendar, so the fallback is a precaution.
 		standing := c.Standing(cmp.Or(c.Calendar, b.cal), b.now)
 		counts[standing.Urgency]++
 	}
@@ -266,7 +268,7 @@ func (b *deskBuilder) addList(page *deskPage, tabs []deskTab, team []colleague) 
 	current, from := b.locate(tabs)
 	for _, tab := range tabs {
 		link := navTab{URL: tabURL("/", tab.name, 0), Title: tab.title, Current: tab.name == current.name}
-		if len(tab.cases) > 0 {
+		if len(tab.cases) > 0 { // the unit's tab may have no cases, and be there only for the team's workload
 			link.Title += " " + strconv.Itoa(len(tab.cases))
 		}
 		page.ListTabs = append(page.ListTabs, link)

@@ -129,6 +129,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 	title := req.say("%d selected {case|cases}", len(cases))
 	if event != "" {
 		offer = offer.only(event)
+		// Events is empty for forwarding, which is a choice of units, and if some case does not allow the event.
 		if len(offer.Events) > 0 {
 			title = offer.Events[0].Title + ": " + title
 		}

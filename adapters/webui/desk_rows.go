@@ -73,6 +73,8 @@ func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
 	case c.Confirms:
 		row.Tags = append(row.Tags, rowTag{Text: b.say("Correction to confirm")})
 		row.Remark = c.Latest.By + ": " + view.Uncapitalise(c.Latest.Brief.Action)
+	// A confidential case is also vacant if officers have the role but none of them may read it. That needs a reader to
+	// be admitted instead of an officer to be added, so it has a remark of its own.
 	case *c.Why == view.WhyVacant && c.Holder.LacksReader:
 		row.Remark = b.say("No reader at %s can claim it", c.Holder.UnitTitle)
 	case *c.Why == view.WhyVacant:

@@ -111,7 +111,7 @@ func (req *request) processAnnexForm(page *annexPage) error {
 	if err := req.readAnnex(page, &form); err != nil {
 		return err
 	}
-	if !page.CanPublish {
+	if !page.CanPublish { // such a user only sees the drafts, and gets no preview of their adoption
 		return nil
 	}
 	return req.adoptAnnex(page, &form)
@@ -151,6 +151,8 @@ func (req *request) readAnnex(page *annexPage, form *inputs) error {
 	}
 
 	if page.Report, err = annex.Read(content, options); err != nil {
+		// Read fails only if it refuses the whole file. As ErrInvalid, its message is shown with the form instead of
+		// on an error page.
 		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err)}
 	}
 	page.Content = base64.RawURLEncoding.EncodeToString(content)
@@ -159,6 +161,7 @@ func (req *request) readAnnex(page *annexPage, form *inputs) error {
 	if err := req.addAnnexDrafts(page, form, options.Bodies); err != nil {
 		return err
 	}
+	// A new actor must be confirmed before a table that has it is published, so this is required only of a publisher.
 	isTaken := func(table int) bool { return page.Take.Has(strconv.Itoa(table)) }
 	for _, actor := range page.Report.Actors {
 		page.Actors = append(page.Actors, annexActor{
@@ -295,7 +298,7 @@ func (req *request) adoptAnnex(page *annexPage, form *inputs) error {
 		return nil
 	}
 
-	// An incomplete form is shown again with its preview.
+	// An incomplete form is shown again with its preview. The page has one banner, so the missing answers come first.
 	err := req.rollOut(&page.rolloutPart, form, adoption)
 	return cmp.Or(incomplete, err)
 }
@@ -312,6 +315,7 @@ func (p *annexPage) checkAnswers(form *inputs) error {
 
 // submittedAnnex returns the uploaded file, the pasted text, or the annex of an earlier preview. It stores nothing.
 func (req *request) submittedAnnex(page *annexPage) (content []byte, err error) {
+	// A browser does not send a file twice, so the form of a preview carries the annex in a hidden input.
 	if carried := req.r.PostFormValue("content"); carried != "" {
 		content, err = base64.RawURLEncoding.DecodeString(carried)
 		if err != nil {

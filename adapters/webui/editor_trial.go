@@ -129,6 +129,7 @@ func (t *trialRun) advance(form url.Values) (trialPage, error) {
 // replay applies earlier steps. The file may have been edited since, so it stops at the first step that is no
 // longer possible, and returns a banner that says so.
 func (t *trialRun) replay(steps []string) (*banner, error) {
+	// Every request replays all steps, and they come from the form, so their number is limited to bound the work.
 	if len(steps) >= maxTrialSteps {
 		return nil, badRequest(nil, "the trial run is too long; start again")
 	}
@@ -469,7 +470,8 @@ func (t *trialRun) suggestTime(idle bool) time.Time {
 	return at
 }
 
-// actors returns everyone in a district who has a role in the procedure, and the applicant.
+// actors returns the officers of a district who have one of the procedure's roles, and the applicant. For a role
+// written rank@body, the rank alone does not count here.
 func (t *trialRun) actors(machine *procedure.Machine, district *view.District) (list []view.Choice) {
 	for _, role := range machine.Roles {
 		for _, id := range district.Runs(machine.Name).Roles[role.Name] {

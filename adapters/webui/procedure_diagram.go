@@ -37,8 +37,8 @@ type arc struct {
 	both           bool // it also stands for the move in the opposite direction
 }
 
-// newDiagram finds the main path, and places every other state after the first state
-// that leads to it.
+// newDiagram finds the main path, and places the other open states beside it, each after the first state that leads to
+// it. [diagram.addSideStates] says which of them get a row.
 func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 	g := &diagram{geometry: wideGeometry, m: m, d: d}
 	var best []string
@@ -52,6 +52,8 @@ func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 		}
 		s := m.State(path[len(path)-1])
 		if s.Final() {
+			// The main path should show a case that succeeds, so a path that ends with Done beats any that does not.
+			// Among paths of the same kind the longest wins, which leaves the fewest states beside it.
 			if result := s.Outcome == procedure.Done; (result && !done) || (result == done && len(path) > len(best)) {
 				best, done = slices.Clone(path), result
 			}
@@ -62,6 +64,8 @@ func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 				continue // asking for missing papers is a detour
 			}
 			for _, b := range mv.Branches {
+				// A branch without a target leads nowhere, and a return for rework is no progress. A state that is on
+				// the path already would close a circle.
 				if b.To != "" && !b.SendsBack && !slices.Contains(path, b.To) {
 					walk(append(path, b.To))
 				}
@@ -69,7 +73,7 @@ func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 		}
 	}
 	for _, b := range m.Open.Branches {
-		if b.To != "" {
+		if b.To != "" { // a branch that refuses the opening names no state
 			walk([]string{b.To})
 		}
 	}
@@ -85,7 +89,8 @@ func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 	return g
 }
 
-// addSideStates inserts the states that are not on the main path.
+// addSideStates inserts the open states that are not on the main path, as far as the states' own moves lead to them.
+// It does not follow the moves that are declared for all states.
 func (g *diagram) addSideStates() {
 	for added := true; added; {
 		added = false
@@ -93,13 +98,15 @@ func (g *diagram) addSideStates() {
 			letter := 'a'
 			for _, def := range g.stateDef(g.rows[i].state).Moves {
 				mv := g.m.State(g.rows[i].state).Move(def.Event)
-				if mv == nil {
+				if mv == nil { // only a safeguard: the compiler builds a move for each definition
 					continue
 				}
 				for _, b := range mv.Branches {
+					// A branch that stays or refuses has no target, final states get no row, and no state gets two.
 					if s := g.m.State(b.To); s == nil || s.Final() || g.rowOf(b.To) >= 0 {
 						continue
 					}
+					// The new row goes after the side states that follow this row already, and skips a letter for each.
 					at := i + 1
 					for at < len(g.rows) && !g.rows[at].onMainPath {
 						at, letter = at+1, letter+1
@@ -141,11 +148,15 @@ func (g *diagram) addArcs() {
 		for _, mv := range g.state(i).Moves {
 			for _, b := range mv.Branches {
 				to := g.rowOf(b.To)
+				// An arc needs two different rows, and a final state has none. The line of the main path already shows
+				// the way to its next state, and moves between the same rows in the same direction share an arc.
 				if to < 0 || to == i || (g.rows[i].onMainPath && to == g.nextOnMainPath(i)) ||
 					slices.ContainsFunc(g.arcs, func(a arc) bool { return a.from == i && a.to == to }) {
 					continue
 				}
 				x := arc{from: i, to: to, left: to < i && g.rows[i].onMainPath && g.rows[to].onMainPath}
+				// The way to a side state and the way back would both run on the right, so they share one arc with two
+				// tips. A return along the main path runs on the left, and keeps an arc of its own.
 				if at := slices.IndexFunc(g.arcs, func(a arc) bool { return a.from == to && a.to == i }); at >= 0 && !x.left {
 					g.arcs[at].both = true
 					continue
@@ -212,12 +223,16 @@ func (g *diagram) nodeX(row int) int {
 
 // drawRow draws a row as two SVG elements: a head of fixed height, and a tail that
 // stretches to the height of the text beside it.
+//
+// An arc gets the class "off", which the style sheet dashes, if it is a detour: one down to a side state, or a two-way
+// arc, which always has a side state at one end.
 func (g *diagram) drawRow(row int) template.HTML {
 	var head, tail strings.Builder
 	path := func(b *strings.Builder, class, d string, args ...any) {
 		fmt.Fprintf(b, `<path class="%s" d="`+d+`"/>`, append([]any{class}, args...)...)
 	}
 	from := 0
+	// The main path begins at the first state, so no line is drawn above it.
 	if row == 0 {
 		from = g.nodeY
 	}

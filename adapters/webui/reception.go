@@ -88,6 +88,7 @@ func (req *request) addDistricts(p *reception) error {
 
 	if len(p.Districts) > 0 {
 		slices.SortFunc(p.Districts, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
+		// The user's own district comes first. Its value is empty, like that of p.Elsewhere when no other is chosen.
 		p.Districts = slices.Insert(p.Districts, 0, view.Choice{Title: req.home.Title})
 	}
 	return nil
@@ -302,6 +303,8 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 	// The input itself may have caused an error, so try again without what cannot be used.
 	// Each round drops something, so this ends.
 	usable := maps.Clone(given)
+	// The invalid input may be the time of receipt, which is not among the form's fields and so is not dropped below.
+	// The page still shows what was typed there, because addOpening takes it from the request.
 	if errors.Is(err, engine.ErrInvalid) {
 		delete(usable, "received")
 	}

@@ -119,7 +119,9 @@ func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 		size:        r.ContentLength,
 		at:          time.Now(),
 	}
-	if form.owner == "" || form.size < 0 { // no room can be reserved for a body of unknown length
+	// Without an owner, the browser has shown no earlier sign-in, so the form could be a stranger's and nobody could
+	// take it back. No room can be reserved for a body of unknown length.
+	if form.owner == "" || form.size < 0 {
 		return lostURL
 	}
 	token := rand.Text()

@@ -241,20 +241,24 @@ type errorPage struct {
 
 // describeError returns the status and the text of an error page. Details of server errors are logged, not shown.
 func (req *request) describeError(err error) (status int, message string) {
+	// The request's time limit has cancelled its context, so err is probably just a consequence of that.
 	if web.IsOutOfTime(req.ctx()) {
 		return http.StatusServiceUnavailable, web.TookTooLong.In(req.lang)
 	}
 	_, status = web.Classify(err)
+	// An untrusted clock has the status of a server error, but the user needs its reason: changes fail until somebody
+	// corrects or confirms the clock.
 	if status < http.StatusInternalServerError || web.IsClockUntrusted(err) {
 		return status, req.explain(err)
 	}
 
 	req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 	message = req.say("The server failed, and nothing was recorded. Please try again.")
-	if errs.IsDamagedCase(err) {
+	if errs.IsDamagedCase(err) { // trying again would not help
 		message = req.explain(err) + " " +
 			req.say("The case cannot be shown or processed until it is restored from a backup. Tell an administrator.")
 	}
+	// The log record has the same id. A request has none unless the middleware in front of this handler gave it one.
 	if id := web.RequestOf(req.ctx()).ID; id != "" {
 		message += req.say(" Reference for the administrator: %s.", id)
 	}

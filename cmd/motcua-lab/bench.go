@@ -137,6 +137,7 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 		return err
 	}
 
+	// Without the flag, app.DB is MOTCUA_DB or motcua.db, which the user has not asked to have filled with test data.
 	if given("db") {
 		b.URL = app.DB
 	}

@@ -55,6 +55,7 @@ func (s *simulate) runDistricts(
 	ctx context.Context, files []city.File, seed uint64, onDay func(int),
 ) (one outcome, err error) {
 	var st store.Store = memory.New(memory.Config{Virtual: true})
+	// keep means that --db was given, so that the city can be examined after the run.
 	if s.keep {
 		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
 			return outcome{}, err
@@ -144,6 +145,8 @@ func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 			cases = append(cases, entry.Case)
 		}
 
+		// A habit is planted in an office, under a label without a case, so its finding is scored once and not for each
+		// case. The cases that it cites are kept for isCoincidence.
 		if finding.FamilyOf(office.Indicator) == finding.OfficeHabits {
 			all = append(all, caseFinding{District: district.District, Cases: cases, Finding: found})
 			continue

@@ -96,6 +96,8 @@ func (a *app) verifyProof(file, sealFolder string) error {
 		return err
 	}
 
+	// A proof that fails the check is reported in doc. An error means that the file is no proof at all, or that the
+	// seals cannot be read, so it is bad input and not a verdict.
 	doc, err := audit.VerifyProof(proof, seals)
 	if err != nil {
 		return cli.BadInput("%s: %v", file, err)

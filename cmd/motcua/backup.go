@@ -73,6 +73,7 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 		fmt.Fprintln(s.app.Err, s.app.Say("Warning: the backup shares its folder of attachments with the original, so an attachment that is lost or erased disappears from both. Back up to another folder."))
 	}
 
+	// Missing counts the attachments that cases refer to, but whose files were not found.
 	if doc.Missing > 0 {
 		defer s.advise("If the attachments are in another folder, name it with --attachments.")
 	}

@@ -141,7 +141,8 @@ func (f *commandFlags) completeForFirstSound(ctx context.Context, sess *session,
 	}
 }
 
-// flagForOneCase returns a flag that was given although several cases cannot share it, or "".
+// flagForOneCase returns a flag that was given although several cases cannot share it, or "". Such flags carry the data
+// of one case, or refer to its journal. DoEach refuses that input too, but cannot name the flag.
 func (f *commandFlags) flagForOneCase() string {
 	// --reason and --received are stored as values too. The cases may share a reason, and --received is reported below
 	// under its own name.

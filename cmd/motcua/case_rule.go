@@ -161,11 +161,12 @@ func (f *rulingFlags) preview(ctx context.Context, s *session, typed []string) e
 		}
 		options, err := s.Options(ctx, id, engine.Opening{Command: f.Command})
 		if err != nil {
-			return s.printRefusal(err)
+			return s.printRefusal(err) // an external case is refused outright, and has no option to show
 		}
 		docs.Cases = append(docs.Cases, rulingPreview{Case: ref, Options: options})
 	}
 
+	// As when the ruling is sent, a single case gets its own document, and only several get a list.
 	var doc any = docs
 	if len(typed) == 1 {
 		doc = docs.Cases[0].Options

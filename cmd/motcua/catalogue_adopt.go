@@ -179,6 +179,7 @@ func (o *catalogueAdopt) advise(s *session, doc *admin.Rollout) {
 		s.advise("Fix the files of these districts and load them with motcua district load, or name the districts that are ready with --district.")
 	}
 
+	// Such a district would have two procedures with the same code and level, which only --variant allows.
 	if slices.ContainsFunc(doc.Districts, func(d admin.RolloutDistrict) bool { return d.IsDuplicate }) {
 		s.advise("If they are variants of one procedure, add --variant.")
 	}

@@ -157,6 +157,7 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 	var table *eventlog.CaseTable
 	if l.casesFile != "" {
+		// The table keeps its rows in temporary files, whose failures are reported under the name given to --cases.
 		if table, err = eventlog.NewCaseTable(l.UnitRules()); err != nil {
 			return eventlog.AnalysisPage{}, cli.WriteError(l.casesFile, err)
 		}

@@ -46,6 +46,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 		next := fmt.Sprintf("calendar show %d --calendar ", firstYear)
 		// Naming the zone of Viet Nam is the same as naming none, so that the user still gets its holidays.
 		if zone != "" && zone != "Asia/Ho_Chi_Minh" && zone != "Asia/Saigon" {
+			// The rest of the file is a fixed template, so a failure is put down to the zone and the year.
 			text, err := procedures.ZonedCalendarSkeleton(name, app.Lang, firstYear, zone)
 			if err != nil {
 				return nil, "", cli.BadInput("there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, firstYear)
@@ -53,6 +54,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 			return text, next, nil
 		}
 
+		// This fails for a year that the national calendar lacks, and for which no holidays can be proposed.
 		text, err := procedures.CalendarSkeleton(name, app.Lang, firstYear)
 		if err != nil {
 			return nil, "", cli.BadInput("the holidays of %d and the following year are not known", firstYear)

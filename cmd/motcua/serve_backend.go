@@ -38,7 +38,7 @@ func (s *serve) openBackend(
 	case s.Demo && !hasDB:
 		st = memory.New(memory.Config{Virtual: true})
 		attachments = &memory.Attachments{}
-	case s.Demo:
+	case s.Demo: // the database must be empty, so that invented cases are never mixed with real ones
 		st, err = s.OpenEmptyStore(ctx, s.DB)
 	default:
 		s.Backups = cmp.Or(s.Backups, s.defaultBackups())

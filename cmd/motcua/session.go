@@ -213,6 +213,8 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 		return nil, err
 	}
 
+	// While the system clock is not trusted, a query is answered as of the last trusted time at the latest. Without
+	// this notice, the user would take the answer for a current one.
 	if health.UntrustedClock != nil {
 		fmt.Fprint(a.Err, render.Text(*health.UntrustedClock, a.Lang))
 	}

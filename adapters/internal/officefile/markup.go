@@ -34,6 +34,7 @@ func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
 			if m.Err() == io.EOF { //nolint:errorlint // a wrapped EOF is a read that failed, not the end
 				return nil
 			}
+			// A read has failed, as on a corrupt part of an archive, or one token is longer than maxText.
 			return ErrDamaged
 		case html.StartTagToken, html.SelfClosingTagToken, html.EndTagToken:
 			m.readTag()
@@ -146,7 +147,7 @@ func (x *xmlReader) visit(token *markup) error {
 		x.mergeDown = token.number("mergedown", 0)
 		x.nextColumn = x.column + 1 + max(0, token.number("mergeacross", 0))
 	case token.opens("visible"), token.opens("data"):
-		x.inside = !token.empty
+		x.inside = !token.empty // an empty element, such as <Data/>, has no closing token that would reset the flag
 		x.value.Reset()
 	case token.closes("visible"): // its text is SheetVisible, SheetHidden or SheetVeryHidden
 		x.inside = false
@@ -156,6 +157,7 @@ func (x *xmlReader) visit(token *markup) error {
 		if err := x.book.Put(x.line, x.column, x.value.String()); err != nil {
 			return err
 		}
+		// Only the first row of a merged cell stores its text. fillMerged copies it to the rows below.
 		if x.mergeDown > 0 {
 			x.book.merge(MergedCell{Column: x.column, From: x.line, To: x.line + x.mergeDown})
 		}

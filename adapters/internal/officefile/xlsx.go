@@ -226,7 +226,7 @@ func (c *sheetReader) visit(token *markup) error {
 		c.kind = token.attr("t")
 		c.value.Reset()
 	case token.opens("v"), token.opens("t"):
-		c.inside = !token.empty
+		c.inside = !token.empty // an empty element, such as <v/>, has no closing token that would reset the flag
 	case token.closes("v"), token.closes("t"):
 		c.inside = false
 	case token.closes("c"):

@@ -167,6 +167,7 @@ func (r *loadedRow) addTo(loaded *store.Loaded, district string) {
 	if err != nil {
 		loaded.Damage = cmp.Or(loaded.Damage, err)
 	}
+	// The journal ends before the first damage, so that it has no gap; see [store.Loaded].
 	if loaded.Damage == nil {
 		loaded.Journal = append(loaded.Journal, record)
 	}
@@ -188,14 +189,18 @@ type headRow struct {
 	HasDeferred  bool    `db:"has_deferred"`
 }
 
+// district returns the head as package store describes it. An invalid last_at is a *store.CorruptError, because it is
+// in the district's own row. The other instants come from single cases, and fail nothing; see pastIfInvalid.
 func (r *headRow) district() (store.District, error) {
 	if r.LastAt.Invalid {
 		return store.District{}, &store.CorruptError{District: r.Name, Why: InvalidColumn("district.last_at")}
 	}
 
+	// The statement gives edition 0 and no again_at for a district without summaries. A real edition 0 must differ from
+	// that, or HasOutdated would find nothing to renew.
 	edition := r.Edition
 	if hasSummary := r.AgainAt.NotNull; hasSummary && edition == 0 {
-		edition = -1 // see [store.District]
+		edition = -1
 	}
 
 	nextRenewal := Instant{Time: pastIfInvalid(r.AgainAt)}

@@ -78,6 +78,7 @@ func (r *Reader) checkTotals(ctx context.Context, district string) error {
 	surplus := store.Totals{}
 	for i := range rows {
 		row := &rows[i]
+		// A total whose amounts are all zero adds nothing to an overview, so it needs no revision.
 		if !row.HasRevision && row.Amounts != (store.Amounts{}) {
 			return damage
 		}
@@ -86,10 +87,11 @@ func (r *Reader) checkTotals(ctx context.Context, district string) error {
 		surplus.Add(row.TotalKey, 1, row.Amounts)
 		summary := store.Summary{CountsIn: row.Month, Procedure: row.Procedure, Figures: row.Figures}
 		if err := surplus.AddSummary(-1, &summary); err != nil {
-			return damage
+			return damage // the stored figures are malformed, which is damage and not the caller's ErrInvalid
 		}
 	}
 
+	// Add deletes a total that comes to zero, so any that remains differs from the sum of its summaries.
 	if len(surplus) > 0 {
 		return damage
 	}

@@ -280,6 +280,7 @@ func (g *drawing) writeDiagram(out *xmlLines) {
 
 	for _, f := range g.flows {
 		points := ""
+		// A route repeats a point where a bend has no length, as on the level way to the next task in the same lane.
 		for _, p := range slices.Compact(f.points) {
 			points += fmt.Sprintf(`<di:waypoint x="%d" y="%d"/>`, p.x, p.y)
 		}

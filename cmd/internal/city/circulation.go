@@ -289,7 +289,7 @@ func transfer(p *process) {
 
 // bounceBetweenDivisions sends a case back and forth between two divisions, through the units of each in turn.
 func bounceBetweenDivisions(p *process) {
-	p.findPeers(3)
+	p.findPeers(3) // runs the case to a step with enough units, which are sorted by division below
 	here := p.unit(p.latest.Holder.Unit)
 	var ours, theirs []string
 	for _, u := range p.forwardTargets() {

@@ -74,12 +74,14 @@ func (p *process) noteMove(option *casefile.Option, cmd *engine.Command, entry *
 	p.noteActor(cmd)
 
 	branch := &option.Move.Branches[max(entry.Branch, 1)-1] // Branch counts from 1, and is 0 if the move has only one
+	// Routine work does not return a case a second time, because that could be reported as a loop.
 	if branch.SendsBack {
 		p.returns++
 	}
 	if slices.Contains(entry.Issued, procedure.SupplementRequest) {
 		p.noteSupplementRequest()
 	}
+	// After an apology, owesApology reports false, so a delay is not labelled as lacking one.
 	if slices.Contains(entry.Issued, procedure.Apology) {
 		p.apologised = true
 	}

@@ -189,6 +189,7 @@ func voidHonestly(p *process) {
 // workUntilLeft uses most of each step's limit, until a unit has the case with no more than a percentage of the first
 // clock left, and not much less.
 func (p *process) workUntilLeft(percent int) {
+	// Some steps below are left to routine work, whose detours and interventions could suspend or end the case.
 	p.mainPathOnly = true
 	for {
 		p.require(p.observe())

@@ -280,6 +280,7 @@ func (p *process) actor() (actor, onBehalfOf string) {
 // tryIntervention sometimes lets somebody other than the holder act, such as an applicant who withdraws or a leader who
 // suspends. It reports whether a move was made.
 func (p *process) tryIntervention() bool {
+	// A script sets mainPathOnly to keep the case on its usual way, from which an intervention could take it.
 	if p.mainPathOnly || !p.city.chance(7) {
 		return false
 	}

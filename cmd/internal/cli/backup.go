@@ -57,7 +57,7 @@ func (a *App) backup(
 	switch {
 	case IsPostgres(to):
 		return backup.Result{}, BadInput("a backup is written to a file; to put one into PostgreSQL, use motcua restore FILE")
-	case isMalformedAddress(to):
+	case isMalformedAddress(to): // a mistyped database address may hold a password, and must not become a file name
 		return backup.Result{}, openError(to, Create, store.ErrInvalid)
 	}
 
@@ -116,6 +116,8 @@ func backupWriteError(file string, forAudit bool, err error) error {
 		return BadInput("%q already exists and is not a backup, so it was not overwritten; choose another name", file)
 	}
 
+	// An error that is not the engine's has no message for the user, so it is reported as a failed write. So is the
+	// cause of an unavailable store. Any other error of the engine keeps its own message.
 	engineErr, ok := errors.AsType[*engine.Error](err)
 	if !ok {
 		return WriteError(file, err)
@@ -169,6 +171,7 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (Backu
 		}
 	}
 
+	// Ownership is shown by the secrets of the districts, so a backup without districts belongs to no database.
 	if found.HasData && eng != nil {
 		found.IsOwn, err = backup.IsOwn(ctx, eng, st)
 	}

@@ -55,6 +55,7 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 		delete(inFile, flag.Name) // the names that remain are unknown
 		// Without a value, the flag keeps its default, or what the command line gave it.
 		if value != "" {
+			// The library's error is dropped, because it quotes the value, which may be a secret.
 			if err := cmd.Flags().Set(flag.Name, value); err != nil {
 				faults = append(faults, i18n.T("%v: invalid value for %s", source, flag.Name))
 			}

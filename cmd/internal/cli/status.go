@@ -183,10 +183,13 @@ func hintFor(err error) i18n.Text {
 		// The district is not unknown but undecided, as when several are loaded and the command names none.
 		{noun == errs.NounDistrict, "name the district with --district"},
 		{isName, "see motcua district show"},
+		// The user named a time limit or a journal entry that the case does not have.
 		{noun == errs.NounClock || noun == errs.NounEntry, "see motcua case show"},
 		{noun == errs.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
 		// The user asked for a version of a calendar that no district has used. The JSON of a case shows such versions.
 		{noun == errs.NounCalendar, "see motcua case show --json"},
+		// The storage of attachments has failed. Other errors about a document, as when it was given as a field, are
+		// taken for a missing file.
 		{isUnavailable && noun == errs.NounDocument, "check --attachments, and the disk or the bucket"},
 		{noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
 		{noun == signin.NounToken, "see motcua token list"},

@@ -68,7 +68,7 @@ func (r *AnalysisRequest) options() AnalysisOptions {
 	opts.Lifecycle = mapping.Lifecycle
 	opts.Transitions = mapping.Transitions
 	opts.Deadline = mapping.Deadline
-	if mapping.Offset != nil {
+	if mapping.Offset != nil { // otherwise times without an offset are read in the caller's zone, by default UTC
 		opts.Local = mapping.Offset.Zone()
 	}
 

@@ -401,7 +401,7 @@ func (k *checker) resumeRoles() []string {
 			roles = append(roles, casefile.Applicant)
 		case procedure.ByParent:
 			roles = append(roles, casefile.Parent)
-		default:
+		default: // a role, whose stand-in officer has its name, or ByProgram, which is spelled like casefile.Program
 			roles = append(roles, by)
 		}
 	}

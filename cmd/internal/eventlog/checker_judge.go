@@ -17,6 +17,7 @@ func (k *checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 		return k.judgeState()
 	}
 
+	// Decide refuses a command for an automatic move, so one that the log may make is forced instead of attempted.
 	if k.acceptAutomatic(event) {
 		return "", i18n.Text{}, k.force(event)
 	}
@@ -149,6 +150,7 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 
 // attempt decides event into k.scratch, and returns the deviation if there is one.
 func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, err error) {
+	// Decide would refuse this with CodeClosed, which the report counts as an event after the end of the case.
 	if !k.c.Started() && event != procedure.OpenEvent {
 		return DeviationNoSuchMove, notOpened, nil
 	}

@@ -80,6 +80,8 @@ func (t *translator) Translate(trace *Trace) []observedEvent {
 			continue
 		}
 		activity := t.activity(event)
+		// An activity that the mapping lacks has the zero Meaning. It is passed on, so that the checker reports it as
+		// unmapped.
 		meaning := t.m.Activities[activity]
 		if meaning.Ignore {
 			t.Skipped.Ignored++

@@ -131,6 +131,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 
 		_, entry, err := casefile.DecodeEntry(rec.Bytes)
 		if err != nil {
+			// DecodeEntry sees only the bytes, so the case and the entry are named here. An error of Apply names both.
 			why := i18n.T("it cannot be read: %v", err)
 			return nil, readError(&store.CorruptError{District: row.District, Case: row.Case, Seq: rec.Seq, Why: why})
 		}

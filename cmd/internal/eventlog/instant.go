@@ -40,7 +40,8 @@ func hasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:
 // +01:00 or +0100. Without an offset the time is local. Anything finer than a microsecond is
 // truncated.
 func parseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
-	// calendar.ParseMicros would accept a time without seconds, and a t or z in lower case.
+	// calendar.ParseMicros would accept a time without seconds, and a t or z in lower case. XML Schema, which defines
+	// the dates of XES, allows none of these, and hasOffset relies on the seconds and on the capital Z.
 	const secondsEnd = len("2026-03-02T08:30:00")
 	if len(s) < secondsEnd || s[16] != ':' {
 		return 0, false
@@ -170,6 +171,7 @@ func (o DateOrder) reformatDate(date string) (string, bool) {
 
 	// The standard order takes no year of two digits. It wins ties in detection, so it would claim 02/03/26 for 2002.
 	if len(year) == 2 && o != "" {
+		// A year that is not a number keeps its two characters, and is refused by its length below.
 		if n, err := strconv.ParseUint(year, 10, 8); err == nil {
 			year = strconv.Itoa(calendar.FullYear(int(n)))
 		}

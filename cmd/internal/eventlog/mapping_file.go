@@ -66,6 +66,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 		r.fault("", "the text is not UTF-8")
 		return nil
 	}
+	// The readers compose the accents in a log's names (NFC), so the mapping's names must be composed too to match.
 	f, err := parseYAML([]byte(i18n.Normalise(string(b))))
 	var syntax yaml.Error
 	switch {
@@ -74,7 +75,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 			r.m.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
 		}
 		r.fault("yaml", "cannot be read: %s", syntax.GetMessage())
-	case err != nil:
+	case err != nil: // such as a panic that parseYAML has caught, which has no position
 		r.fault("yaml", "cannot be read: %s", err.Error())
 	case len(f.Docs) != 1 || f.Docs[0].Body == nil:
 		r.fault("", "expected exactly one YAML document")
@@ -285,7 +286,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 	switch node := node.(type) {
 	case *ast.MappingNode:
 		pairs = node.Values
-	case *ast.MappingValueNode:
+	case *ast.MappingValueNode: // a safeguard: the parser wraps even a single pair in a MappingNode
 		pairs = []*ast.MappingValueNode{node}
 	default:
 		r.fault(path, "expected «key: value» pairs")

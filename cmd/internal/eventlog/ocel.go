@@ -191,6 +191,7 @@ func (s *ocelReader) readEvent() error {
 		attr := &event.Attributes[i]
 		attr.Name = s.names.fromString(attr.Name)
 		s.keys.note([]byte(attr.Name)) // s.attributes notes keys too, but does not see an event that belongs to no case
+		// Only a string can be interned. The estimate gives any other value just the flat amount below.
 		if text, ok := attr.Value.(string); ok {
 			attr.Value = s.names.fromString(text)
 			s.buffered += int64(len(text))

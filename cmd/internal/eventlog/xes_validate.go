@@ -31,7 +31,8 @@ var order = []string{"extension", "global", "classifier", "", "trace"}
 
 // ValidateXES returns the first violation of XES that it finds in a file, or nil. It checks the order of the log's
 // children, the types of values, that every prefix has an extension, and that every trace and event has the attributes
-// that the globals declare.
+// that the globals declare. Tests use it on the output of this package, so it also demands what the writer always
+// supplies, such as the namespace and xes.features.
 func ValidateXES(b []byte) error {
 	var log element
 	if err := xml.Unmarshal(b, &log); err != nil {
@@ -77,6 +78,7 @@ type xesChecker struct {
 func (j *xesChecker) logChild(e *element) error {
 	switch e.XMLName.Local {
 	case "extension":
+		// The URI is not fetched. It need only look like a web address, as those that the writer declares do.
 		if e.get("name") == "" || e.get("prefix") == "" || !strings.HasPrefix(e.get("uri"), "http") {
 			return fmt.Errorf("extension %v", e.Attrs)
 		}

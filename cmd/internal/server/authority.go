@@ -140,6 +140,8 @@ func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certifica
 		PermittedURIDomains:         nothing,
 	}
 
+	// The host is either an IP address or a DNS name, and the other kind must be ruled out. For an address, the DNS
+	// names stay limited to nothing. For a name, all addresses are excluded, because an empty list would permit any.
 	if address, err := netip.ParseAddr(host); err == nil {
 		bits := address.BitLen()
 		template.PermittedIPRanges = []*net.IPNet{{IP: address.AsSlice(), Mask: net.CIDRMask(bits, bits)}}

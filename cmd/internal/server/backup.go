@@ -336,7 +336,7 @@ func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 
 	for _, file := range backupFiles(b.Folder) {
 		backup, err := cli.ReadBackupFile(ctx, b.Engine, file)
-		if backup.IsOwn {
+		if backup.IsOwn { // false after any error, so a file that cannot be read is not taken for the database's own
 			own = append(own, file)
 			continue
 		}

@@ -35,6 +35,7 @@ func (s *Settings) checkHTTPS() (faults []i18n.Text) {
 	}
 	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
 
+	// With ACME, HTTPS may be empty, and `motcua serve` then uses port 443. Off is no host and port, so it is refused.
 	if s.HTTPS != "" && !isHostPort(s.HTTPS) {
 		fault("--https must be an address like :8443, or off if there is no --acme")
 	}
@@ -44,7 +45,8 @@ func (s *Settings) checkHTTPS() (faults []i18n.Text) {
 		fault("--https and --acme cannot be used with --demo or --certificate")
 	}
 	public, hasPublicURL := httpapi.ParsePublicURL(s.PublicURL)
-	// The public URL is then that of this listener, which serves TLS and has the pages at its root.
+	// The public URL is then that of this listener, which serves TLS and has the pages at its root. If there is none,
+	// ListenHTTPS fills it in, and checkAddresses reports one that is malformed.
 	if hasPublicURL && (public.Scheme != "https" || public.Path != "") {
 		fault("with --https or --acme, --public-url must begin with https:// and have no path")
 	}
@@ -77,9 +79,10 @@ func OwnAddress() netip.Addr {
 	addresses, _ := net.InterfaceAddrs() // none if it fails
 	for _, address := range addresses {
 		network, err := netip.ParsePrefix(address.String())
-		if err != nil {
+		if err != nil { // a precaution, because the addresses of interfaces are printed as prefixes
 			continue
 		}
+		// This passes over loopback and link-local addresses, which are not those of the office's network.
 		if ip := network.Addr(); ip.Is4() && ip.IsPrivate() {
 			return ip
 		}

@@ -133,6 +133,7 @@ func (s *Server) pagesConfig(settings *Settings, access *signin.Access) webui.Co
 		Log:        s.Log,
 	}
 
+	// If the listener has a root of its own, the pages offer it at /trust for desks to install. With ACME it is nil.
 	if settings.https != nil {
 		config.Root = settings.https.root
 	}

@@ -39,6 +39,7 @@ const epoch = 2440588
 func Of(d calendar.Date) Date {
 	julianDay := int(d) + epoch
 	k := int((float64(julianDay) - 2415021.076998695) / synodic) // lunar months since 1900
+	// k counts months of the mean length, and a true new moon may come before the mean one. So the next is tried first.
 	monthStart := newMoonDay(k + 1)
 	if monthStart > julianDay {
 		monthStart = newMoonDay(k)

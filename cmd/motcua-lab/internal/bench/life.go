@@ -156,6 +156,7 @@ func (l *life) begin(ctx context.Context) error {
 		return err
 	}
 	l.before = &before
+	// count has also run during the earlier weeks. Its totals start again, but it must still know the existing cases.
 	l.opened = 0
 	l.renewals = 0
 

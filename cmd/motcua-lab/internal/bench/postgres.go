@@ -176,7 +176,7 @@ func (p *postgresDB) readCounters(ctx context.Context) (c costs, err error) {
 		pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint, pg_backend_pid()`)
 	err = row.Scan(&c.rows, &c.statements, &c.updates, &c.hotUpdates, &c.wal, &pid)
 
-	c.commits, _ = p.counter.totals()
+	c.commits, _ = p.counter.totals() // the rows come from the server's statistics above
 	c.cpu = serverCPU(pid) + ownCPU()
 	return c, err
 }

@@ -87,6 +87,7 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		steps.step()
 	}
 
+	// The tables were filled a moment ago. On PostgreSQL, this gathers the statistics that autovacuum would in time.
 	if err := db.vacuum(ctx); err != nil {
 		return result, err
 	}
