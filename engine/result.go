@@ -51,7 +51,9 @@ func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, erro
 	}
 
 	doc.Entry = described.Entry(&result.Entry)
-	doc.Effects = call.rulingEffects(ctx, described, &result.Entry)
+	if !result.Replayed { // later rulings may have changed what this one does
+		doc.Effects = call.rulingEffects(ctx, described, &result.Entry)
+	}
 	doc.Warning = described.Notice(&result.Entry)
 	if result.opening != nil {
 		doc.Warning = call.applicants().duplicateNotice(ctx, described, result.opening, doc.Warning)

@@ -19,7 +19,7 @@ type Answer struct {
 	Entry    Entry   `json:"entry"`    // the entry that the command wrote into the journal
 	Warning  *string `json:"warning"`  // a warning for the sender of the command, or null
 
-	// Effects say whose excess a ruling or a revocation has changed. They are empty for any other command.
+	// Effects say whose excess a ruling or a revocation has changed. They are empty for any other command, and for a retry.
 	Effects []Effect `json:"-"`
 }
 

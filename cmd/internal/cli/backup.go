@@ -84,6 +84,9 @@ func (a *App) backup(
 		if err != nil {
 			return err
 		}
+		if forAudit { // it replaces only another audit copy, which cannot be restored
+			return nil
+		}
 		return checkKeepsSoundBackup(to, result)
 	}
 	check := func(draft *sqlite.Store) error { return backup.Verify(ctx, draft, result) }

@@ -124,8 +124,14 @@ func (a *Account) partiesUnder(terms *casefile.Ruling) (parties []Party) {
 
 // whyNothingIsUnder says why a ruling covers no time.
 func (a *Account) whyNothingIsUnder(terms *casefile.Ruling) i18n.Text {
-	isWaitForRequests := func(span *Span) bool { return span.Reason == Asked }
-	if len(a.Periods(terms.From, terms.To, isWaitForRequests)) > 0 {
+	// A ruling of another district changes no figure of this case, so it would be no use to ask for one there.
+	isLocal := func(request *Request) bool { return !request.InOtherDistrict }
+	isWaitForLocalRequest := func(span *Span) bool {
+		return span.Reason == Asked && span.Visit.Row != nil && slices.ContainsFunc(span.Visit.Row.Requests, isLocal)
+	}
+
+	// With an officer named, the likelier mistake is that name.
+	if terms.HeldBy == "" && len(a.Periods(terms.From, terms.To, isWaitForLocalRequest)) > 0 {
 		return textRuleInRequest
 	}
 	return textCoversNothing
