@@ -126,8 +126,8 @@ func (m applicantMatcher) readSound(
 	return sound, nil
 }
 
-// mayHaveEndedRecently reports whether a case was withdrawn, refused or voided within resubmissionWindow, or may have
-// been ended by a timer that has not fired yet.
+// mayHaveEndedRecently reports whether a case was withdrawn, refused or cancelled, as by a void, and last changed
+// within resubmissionWindow, or may have been ended by a timer that has not fired yet.
 func mayHaveEndedRecently(row *store.Row, now time.Time) bool {
 	hasDueTimer := !row.Wake.IsZero() && !row.Wake.After(now)
 	if hasDueTimer {

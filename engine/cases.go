@@ -20,8 +20,8 @@ import (
 type Query = view.Query
 
 // Cases returns one page of the cases that match, including external cases unless the caller is an [auth.Service].
-// A service that acts for no officer cannot search by text, value or id, nor filter by officer, unit or finding, nor
-// ask for a sample, applicants or details.
+// A service that acts for no officer cannot search by text, value or id, nor filter by officer, unit, finding or
+// excess, nor ask for a sample, applicants or details.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Query)
 	if err != nil {

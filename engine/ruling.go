@@ -57,8 +57,9 @@ func parseRuling(values map[string]string, zone calendar.Zone) *casefile.RulingR
 // checkRuling checks a ruling against the spans of the case that tx has loaded, and leaves the result in the command
 // for the decision. It does nothing for any other command.
 //
-// It must precede every attempt to commit. A commit fails if the journal or the register has grown since the case was
-// loaded, so no ruling is stored under other spans or other heads than those that were checked.
+// It must precede every attempt to commit. A commit fails if the journal has grown since the case was loaded, or the
+// register has gained a record that is older than the ruling. So a ruling is stored only after the entries, and under
+// the heads, that were checked.
 func checkRuling(ctx context.Context, tx *txn.Txn, cmd *casefile.Command) error {
 	if cmd.Ruling == nil {
 		return nil

@@ -42,8 +42,8 @@ func (s *Store) CheckStorage(ctx context.Context) error {
 // createsRelation matches the statement of a migration that creates a table or an index, with its kind and its name.
 var createsRelation = regexp.MustCompile(`(?m)^create (?:unique )?(table|index) (?:motcua\.)?(\w+)`)
 
-// ownRelations returns the tables and indexes of the first migration. Every database has had that one, and the later
-// ones keep what it has made.
+// ownRelations returns the tables and indexes of the first migration. Every database has had that one, and any later
+// one must keep what it has made.
 func ownRelations() ([]relation, error) {
 	text, err := fs.ReadFile(migrations, "migration/00001_schema.sql")
 	if err != nil {

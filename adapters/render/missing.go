@@ -11,7 +11,7 @@ import (
 // maxMissingNamed is how many missing districts a text names.
 const maxMissingNamed = 20
 
-// missingText returns one line, or "" if nothing is missing. It names twenty districts and counts the rest.
+// missingText returns one line, or "" if nothing is missing. It names up to twenty districts and counts the rest.
 func missingText(m view.Missing, lang i18n.Lang) string {
 	if len(m) == 0 {
 		return ""

@@ -297,7 +297,7 @@ func flowCells(c report.CaseFlow) []string {
 	}
 }
 
-// procedureRows returns a row per procedure, the total, and a row for child cases.
+// procedureRows returns a row for each procedure that has cases, the total, and a row for child cases if there are any.
 func (p *reportPrinter) procedureRows(d *report.DistrictReport) (rows []report.ProcedureCount) {
 	for _, x := range d.Procedures {
 		if x.Cases.Received > 0 {

@@ -193,7 +193,7 @@ func (d *drawing) frame(loop swimlane.Loop) box {
 	return d.box(along.grow(9), span{slices.Min(centres), slices.Max(centres)}.grow(2*d.barRadius+1))
 }
 
-// drawHandovers joins each segment to the one before it, with an arrow if the case was sent back.
+// drawHandovers draws an arrow where the case was sent back, and a line where it otherwise changed lanes without a gap.
 func (d *drawing) drawHandovers() {
 	for i := 1; i < len(d.t.Segments); i++ {
 		before, s := d.t.Segments[i-1], d.t.Segments[i]
@@ -347,8 +347,8 @@ func (d *drawing) drawMoments() {
 		d.drawCrossing(m.class, d.axis.position(m.at), across)
 	}
 
-	// A dot shows where the case is now, unless the case has ended or the user is looking at an earlier time. The
-	// segments are drawn after the requests, so the last bar is the case's latest segment.
+	// A dot shows where the case is now, unless it is settled or the user is looking at an earlier time. The segments
+	// are drawn after the requests, so the last bar is the case's latest segment.
 	if last := d.bars[len(d.bars)-1]; last.To.Equal(d.t.Now) && d.t.ViewedAt.IsZero() {
 		dot := d.box(around(last.along.end, 6), around(last.across.middle(), 6))
 		d.rect("t-here", dot, 6)

@@ -11,7 +11,7 @@ import (
 )
 
 // TimelineFacts says in words what [Timeline] draws, for screen readers: the time of every lane, the loops, the due
-// date, and then each period in order.
+// date and the result, and then each period in order.
 func TimelineFacts(t *swimlane.Timeline, cal *calendar.Calendar, l i18n.Lang) []string {
 	n := newNarrator(t, cal, l)
 	var facts []string

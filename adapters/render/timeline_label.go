@@ -265,7 +265,7 @@ func (d *drawing) labelBars() {
 	}
 }
 
-// labelInside writes the first text that fits on a part of a bar, on the wider side of any line that crosses it.
+// labelInside writes the first text that fits on a part of a bar, on the wider side of a moment's line that crosses it.
 func (d *drawing) labelInside(b bar, along span, class string, texts ...string) {
 	if !d.t.ViewedAt.IsZero() { // white text cannot be read on a faded bar
 		along.end = min(along.end, d.axis.position(d.t.ViewedAt))

@@ -82,7 +82,7 @@ func (s *Store) checkSchema(ctx context.Context) error {
 	return nil
 }
 
-// ownSchema returns the schema that the first of some migrations create, by applying them to a database in memory.
+// ownSchema returns the schema that the migrations up to the version applied create, by running them in memory.
 func ownSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([]schemaObject, error) {
 	known, err := steps.Count()
 	if err != nil {

@@ -402,7 +402,7 @@ func (b *cityBuilder) followUpRow(c *view.ListedCase) caseRow {
 	return row
 }
 
-// followUpMove returns what the user can do about a late case, or nil. A holder is reminded at most once a day.
+// followUpMove returns what the user can do about a late case, or nil. It offers no second reminder on one day.
 func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
 	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
 		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)

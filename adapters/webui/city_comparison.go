@@ -168,7 +168,8 @@ func (b *cityBuilder) comparedDistricts() (compared []*report.DistrictCount) {
 	return compared
 }
 
-// namedDistricts describes some districts, each by the measures in which it has a verdict.
+// namedDistricts describes some districts, each by the measures in which it has the given verdict. For Better, only
+// lateness counts.
 func (b *cityBuilder) namedDistricts(ids []string, verdict report.Verdict) (named []namedDistrict) {
 	for _, id := range ids {
 		district := b.doc.District(id)

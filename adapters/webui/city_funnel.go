@@ -222,8 +222,8 @@ func (a box) fitsIn(size point) bool {
 	return min(a.left, a.top) >= 0 && a.right <= size.x && a.bottom <= size.y
 }
 
-// labels names the districts in a plot of a size, from the last to the first. It leaves out a name that would cover a
-// dot or another name.
+// labels names the districts in a plot of a size, from the last to the first. It leaves out a name that would leave the
+// plot or cover a dot or another name. Among more than maxNamedDots districts, it names only those that stand out.
 func (s plotScale) labels(districts []plotted, size point) (labels []plotLabel) {
 	centres := make([]point, len(districts))
 	taken := make([]box, len(districts))

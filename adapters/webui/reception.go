@@ -134,7 +134,8 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	return req.render(status, "counter.html", p)
 }
 
-// chooseProcedure finds what the user typed among the procedures that they receive, or else among those not in force.
+// chooseProcedure finds what the user typed among the procedures that they receive or else, for their own district,
+// among those not in force.
 func (req *request) chooseProcedure(p *counterPage, input string) error {
 	p.choose(input, p.Procedures)
 	if len(p.Matches) > 0 || input == "" || p.Elsewhere.Value != "" {
@@ -300,8 +301,8 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
 	err := req.competent().loadForm(form, "", name, given)
 
-	// The input itself may have caused an error, so try again without what cannot be used.
-	// Each round drops something, so this ends.
+	// Load the form again without the input that it cannot use, even if there was no error. If there was one, that
+	// input may have caused it. Each round drops something, so this ends.
 	usable := maps.Clone(given)
 	// The invalid input may be the time of receipt, which is not among the form's fields and so is not dropped below.
 	// The page still shows what was typed there, because addOpening takes it from the request.
@@ -438,7 +439,7 @@ func (req *request) renderReloadedOpening(name string) error {
 func (req *request) knownDuplicates(opening engine.Opening) []string {
 	numbers, err := req.client.Duplicates(req.ctx(), opening)
 	if err != nil {
-		return nil // an opening that cannot be examined fails when it is made, with its reason
+		return nil // the check is only a hint, and OpenCase reports whatever is wrong with the opening itself
 	}
 	return numbers
 }

@@ -230,7 +230,7 @@ func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 }
 
 func (s *storeSource) ShippedFramework(name string) *finding.Framework {
-	f, _ := shipped.Framework(name) // embedded: cannot fail
+	f, _ := shipped.Framework(name) // the audit asks only for embedded ones, which cannot fail
 	return f
 }
 

@@ -19,7 +19,7 @@ import (
 //	 6 actor            18 issued (name) *       30 deadline {}
 //	 7 for              19 branch                31 child {}
 //	 8 command          20 to                    32 cites (seq) *
-//	 9 digest (hash)    21 outcome               33 question {}
+//	 9 digest (hash)    21 outcome               33 question {} *
 //	10 rules            22 effective             34 channel
 //	11 register         23 wait                  35 takes back (seq)
 //	12 calendar         24 child request {} *    36 correction {}

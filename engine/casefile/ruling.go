@@ -119,7 +119,7 @@ func (d *decider) rule(e *Entry) error {
 	return d.emit(e)
 }
 
-// checkRulingInput refuses a request that would be wrong in any case. e is its draft.
+// checkRulingInput refuses a request that is wrong whatever the case's spans of time are. e is its draft.
 func (d *decider) checkRulingInput(request *RulingRequest, e *Entry) error {
 	if err := d.checkReadable(request); err != nil {
 		return err

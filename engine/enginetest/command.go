@@ -357,7 +357,7 @@ func (r *runner) charge(ctx context.Context, c *namedCase) error {
 	return nil
 }
 
-// spanLabel names the party of a span, and its reason unless an officer held the case.
+// spanLabel names the party of a span, if any, and its reason unless that party is an officer.
 func spanLabel(span *view.Span) string {
 	switch {
 	case span.Party == nil:

@@ -176,7 +176,7 @@ func isQuestionAbout(found []Finding, i int, q casefile.Question) bool {
 		return false
 	}
 
-	// Nothing tells apart two findings of another family that have the same indicator and entries, so both get the answer.
+	// Except for delays, nothing tells apart two findings with the same indicator and entries, so both get the answer.
 	isSameEvidence := found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites)
 	return at == i || (isSameEvidence && found[at].Family != Delay)
 }

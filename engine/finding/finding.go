@@ -131,7 +131,7 @@ func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 	s := search{History: h, wantsNext: true}
 	found = s.run(r, false)
 
-	// Only a closure of the calendar can change an ended case, and only if some of its work ended late.
+	// Without a new entry, only a corrected calendar can change an ended case, and only if some of its work ended late.
 	if h.Case.Ended() && !h.Case.HasLateWork() {
 		return found, s.next
 	}

@@ -325,8 +325,8 @@ func (overdue) condition(s *search, unit *lateUnit) (condition i18n.Text) {
 	return condition
 }
 
-// isGapAfterSilence reports whether a span lies between the timeout of a request and its reopening. Nobody has ended
-// such a request by mistake.
+// isGapAfterSilence reports whether a span lies between an ending by the engine, such as the timeout of a request, and
+// the reopening. Nobody has ended such a case by mistake.
 func (s *search) isGapAfterSilence(span *account.Span) bool {
 	if span.Correction != casefile.Reopened || span.IsReplaced {
 		return false

@@ -52,8 +52,8 @@ func (s *search) lacksVoidedCase() bool {
 	return !s.Case.Predecessor.Receipt.IsZero() && s.Relatives[s.Case.Follows].History == nil
 }
 
-// hasCome reports whether an instant lies within a span. If it does not and the span lasts, time alone will
-// bring it, so it is noted in s.next. A detector must ask this of every instant that it waits for.
+// hasCome reports whether an instant is not after the end of a span. If it is after it and the span lasts, time alone
+// will bring it, so it is noted in s.next. A detector must ask this of every instant that it waits for.
 func (s *search) hasCome(at time.Time, period *span) bool {
 	if !at.After(period.end) {
 		return true
@@ -197,7 +197,7 @@ func isWorkOwed(c *casefile.Case) bool {
 }
 
 // isWithin reports whether the time between two instants is shorter than a limit.
-// Callers pass the calendar of the day, so that a day closed later cannot prove haste.
+// A caller that looks for haste passes the calendar of the day, so that a day closed later cannot prove it.
 func isWithin(cal *calendar.Calendar, limit calendar.Limit, from, to time.Time) bool {
 	if to.Sub(from) < minDuration(limit) {
 		return true

@@ -79,7 +79,7 @@ func (s *search) longSpan(
 		f.To = period.to.EffectiveAt()
 	}
 
-	// An officer does not answer for days of leave.
+	// An officer does not answer for days of leave, or for time in which the case was unassigned.
 	if f.Parties[0].Officer != "" {
 		pauses = joinPauses(pauses, s.account().Periods(f.From, f.To, isUnitsOwn))
 	}

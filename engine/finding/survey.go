@@ -145,8 +145,8 @@ func (s *Survey) noteWithoutHistory(id string, e *casefile.Entry) {
 	}
 }
 
-// appendEntry adds an entry to the history of its case, and shows it to the detectors of office habits. If it ends the
-// case, the case is left for finishEnded.
+// appendEntry adds an entry to the history of its case and, unless the case was and stays ended, passes it to
+// scanOffices. A case that it ends is left for finishEnded, unless the parent has closed it.
 func (s *Survey) appendEntry(id string, h *history.History, e *casefile.Entry) error {
 	hadEnded := h.Case.Ended()
 	if err := h.Append(e); err != nil {
@@ -158,7 +158,7 @@ func (s *Survey) appendEntry(id string, h *history.History, e *casefile.Entry) e
 
 	s.scanOffices(h, e)
 
-	// A child that its parent closed is reopened whenever the parent is, so it is kept until Finish.
+	// A child that its parent closed can be reopened for as long as the parent can, so it is kept until Finish.
 	if h.Case.Ended() && e.Actor != casefile.Parent {
 		s.ended = append(s.ended, endedCase{id: id, seq: e.Seq, until: h.Case.ReopenUntil(h.Calendar)})
 	}
@@ -226,8 +226,8 @@ var endOfTime = time.Date(9000, time.January, 1, 0, 0, 0, 0, time.UTC)
 // surveyPage is the number of cases that a survey finishes together, so that it need not read the store for each.
 const surveyPage = 500
 
-// finishEnded finishes the oldest page of ended cases, if none of them can be reopened once the log has reached an
-// instant.
+// finishEnded finishes the oldest full page of ended cases, if ReadAhead is set and the time to reopen each of them is
+// over once the log has reached an instant.
 func (s *Survey) finishEnded(at time.Time) error {
 	if s.ReadAhead == nil || len(s.ended) < surveyPage {
 		return nil
@@ -448,7 +448,8 @@ func (s *Survey) finishCase(hist *history.History) {
 	}
 }
 
-// addFindings adds to Cases the findings of a case that became true in the period and, if Unit is set, name that unit.
+// addFindings adds to Cases the findings of a case that became true or were renewed in the period and, if Unit is set,
+// name that unit.
 func (s *Survey) addFindings(h *history.History) {
 	isOfUnit := func(p Party) bool { return p.Unit == s.Unit }
 	found := Find(s.Register, h, s.Designed)

@@ -82,7 +82,8 @@ func foundUntil(c *presenter.Case, end time.Time) ([]finding.Finding, error) {
 		found = finding.Replaced(found)
 	}
 
-	// What has been refuted since in another way, as by a reopening, no longer counts.
+	// A finding may have been refuted since in another way, as by a reopening. It is taken to be so if the case now has
+	// no finding of its family.
 	isRefuted := func(then finding.Finding) bool {
 		return !slices.ContainsFunc(c.Found(), func(now finding.Finding) bool { return now.Family == then.Family })
 	}

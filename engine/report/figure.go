@@ -80,7 +80,7 @@ func (s figureSums) add(district string, byMonth map[view.Period][]figureLine) {
 }
 
 // sumFigures returns the figures of the overview's districts, with their predecessors, from one month to another, both
-// inclusive. Confidential and uncounted cases have none. Its cost does not depend on the length of the journals.
+// inclusive. Confidential and uncounted cases have none. It reads stored totals instead of whole logs.
 //
 // The figures of an open case are as of its last renewal, except that the overview of a single district counts its
 // overdue cases again. It must run after catchUp, because the logs that were recounted replace their stored totals.

@@ -131,8 +131,8 @@ type selectedCase struct {
 	length, visited int64
 }
 
-// selectBySummaries selects the cases that are open or have changed since the period began. Those opened after the
-// period count only with withLater.
+// selectBySummaries selects the cases that are open, and those that were received by the end of the period and have
+// changed since it began. Those opened after the period count only with withLater.
 func (r *periodReader) selectBySummaries(ctx context.Context) error {
 	byEndOfPeriod := store.TimeRange{Until: r.to.Add(calendar.Tick)}
 

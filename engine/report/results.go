@@ -108,7 +108,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]MonthCount, 
 		}
 	}
 
-	// One call refreshes only the few districts that were counted longest ago.
+	// Of the outdated districts, one call refreshes only the few that were counted longest ago.
 	slices.SortStableFunc(outdated, func(a, b string) int { return readAt[a].Compare(readAt[b]) })
 	outdated = outdated[:min(len(outdated), maxRecountedDistricts)]
 

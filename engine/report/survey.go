@@ -277,8 +277,9 @@ func (s *survey) member(district string) *presenter.District {
 	return cmp.Or(s.others[district], s.District)
 }
 
-// frameworkAt returns the indicators to apply at a position of a register. A district's own edition applies only if it
-// is one of the common framework, because an operator can record any.
+// frameworkAt returns the indicators to apply at a position of a register, unless the query has its own, which it then
+// returns. If there is a common framework, the recorded one applies only if it is an edition of that, because an
+// operator can record any.
 func (s *survey) frameworkAt(state *register.State, position int64) *finding.Framework {
 	recorded := state.Framework(position)
 

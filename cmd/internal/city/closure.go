@@ -81,7 +81,7 @@ type overdueTimer struct {
 }
 
 // overdueTimers returns the overdue clocks of a district's cases, and the overdue steps of those that wait for nobody.
-// It leaves a failure in c.err.
+// Once a case's papers are supplied, the date of a clock stands in for that of its step. It leaves a failure in c.err.
 func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 	for _, p := range c.processes {
 		if p.district != d {
@@ -94,7 +94,8 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 		}
 
 		for _, clock := range seen.Clocks {
-			// A clock that has stopped counts only if it stopped after its due instant.
+			// A stop may take effect before it is recorded, and leaves Expired set. So the flag alone does not prove
+			// that a stopped clock was late.
 			if clock.Expired && (clock.Active || clock.Stopped.After(clock.Due)) {
 				list = append(list, overdueTimer{p, clock.Name, clock.Due})
 			}

@@ -27,7 +27,8 @@ func (c *City) labelLateCases() error {
 	return nil
 }
 
-// currentRun returns when the clock that is running last started, or zero if none is running.
+// currentRun returns the latest start of an active clock or, once the case has ended, of any clock. It returns zero if
+// there is none.
 func (p *process) currentRun() (started time.Time) {
 	for _, k := range p.latest.Clocks {
 		if k.Active || p.latest.Outcome != "" {

@@ -118,7 +118,7 @@ func (p *process) getsRest(name string) bool {
 }
 
 // limitOfVisit returns the working time that the visit of p.file has, by the calendar of an instant. It is at least the
-// published time of the step.
+// published time of the step, or noLimit if the visit has no due date or the awaited documents have been supplied.
 func (p *process) limitOfVisit(at time.Time) time.Duration {
 	visit := &p.file.Visit
 	if visit.Due.IsZero() || p.file.Supplied {

@@ -125,7 +125,8 @@ func gapOf(e *history.Entry) Span {
 	return Span{From: whole(e.Gap.From), To: whole(e.Gap.To), Entry: e.Seq, Correction: e.Kind, Holder: e.Gap.Holder}
 }
 
-// addGap adds the gap of an entry, if it has one, in place of whatever the journal showed then.
+// addGap adds the gap of an entry, if it has one. That of a reopening or a move replaces whatever the journal showed
+// then. That of a staying move is left to the Supplied entry that follows it.
 func (r *recorder) addGap(e *history.Entry, gap Span) {
 	if gap.To.IsZero() {
 		return

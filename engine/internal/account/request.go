@@ -82,8 +82,8 @@ func (r *Request) hasArrived(span *Span) bool {
 	return !whole(r.child.Case.Opened).After(span.From)
 }
 
-// attributeWait returns the reason and the party of a span in which the case waited for requests. If none of them has
-// reached an office whose journal is here, the wait is one for an outside body.
+// attributeWait returns the reason and the party of a span in which the case waited for requests. If some are open but
+// none of those has reached an office whose journal is here, the wait is one for an outside body.
 func (r *recorder) attributeWait(span *Span) Attribution {
 	outside := Attribution{Reason: Asked}
 	for _, request := range r.requests {
@@ -128,7 +128,7 @@ func (a *Account) addRequests() {
 }
 
 // chargeToRequests sets the excess of a wait for requests, and divides it. Requests run side by side, so the excess is
-// that of the latest one, and five late opinions weigh no more than one.
+// the largest of theirs, up to the length of the wait, and five late opinions weigh no more than one.
 func (a *Account) chargeToRequests(wait *Row) {
 	var weights Charges
 	for _, request := range wait.Requests {

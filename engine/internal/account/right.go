@@ -151,7 +151,7 @@ func mayRuleOn(org *organisation.View, officer string, party Party) bool {
 		return casefile.MayRuleOn(org, officer, unit)
 	}
 
-	// The heads of all its successors answer for a dissolved unit.
+	// The time of a dissolved unit takes the right to rule on all its successors.
 	if successors := org.Successors(party.Unit); len(successors) > 0 {
 		isOutOfReach := func(id string) bool { return !casefile.MayRuleOn(org, officer, org.Unit(id)) }
 		return !slices.ContainsFunc(successors, isOutOfReach)

@@ -129,8 +129,8 @@ func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (du
 	return due, publishedTime
 }
 
-// totalOf returns the run of the clock that sets the applicant's due date while a case stands as c, or nil if there is
-// no such date. The run is as the whole history leaves it, with later extensions and corrections.
+// totalOf returns the run of the clock that sets the applicant's due date while a case stands as c, or nil if no clock
+// does. If the history ends in that run and with a due date, the run has its later extensions and corrections.
 func totalOf(h *history.History, c *casefile.Case) *casefile.Timer {
 	clock := c.ResultTimer()
 	if clock == nil || clock == &c.Visit {

@@ -90,8 +90,8 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 	// Only a step whose limit is a share of the case's total has a published time.
 	published, _ := casefile.PublishedTime(c.Machine, c.File)
 	if timer.Name == procedure.VisitClock && published.N > 0 {
-		// BaseLimit is the limit without extensions, and is set once the step has migrated or was extended together with
-		// a clock. Otherwise Limit stands in, although it includes any extension of the step itself.
+		// BaseLimit is the limit without extensions. Only some changes set it, such as a migration or an extension
+		// together with a clock. While it is zero, Limit stands in, although that includes any extension of the step.
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
 		doc.Published = new(publishedTime(within.Limits[0].Limit, published, allowed).In(c.Lang))
 	}
@@ -165,7 +165,8 @@ func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
 	}
 
 	// A stopped timer can still be backdated or recounted. Such a change tells the calendar only if it produced the due
-	// date that the timer has now; a recount, for one, may concern an earlier run or a past limit instead.
+	// date that the timer has now; a recount, for one, may concern an earlier run or a past limit instead. A migration
+	// tells nothing, because it keeps the limit and the due date of a stopped timer.
 	setsDue := func(change casefile.TimerChange) bool {
 		if change.Timer != t.Name {
 			return false
@@ -186,7 +187,8 @@ func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
 			return c.Register.Calendar(e.Calendar)
 		}
 	}
-	// Without an entry that tells the calendar, the case's current one is the best that is known.
+	// This journal may have no stop, as for a clock that was inherited from a voided case after it had stopped. The
+	// case's current calendar is then the best that is known.
 	return c.Register.Calendar(c.File.Calendar)
 }
 

@@ -191,7 +191,7 @@ func coversOtherRow(a *account.Account, row *account.Row, ruling *casefile.Rulin
 	})
 }
 
-// longestHolder returns the officer who held the case for longest in a row, or "" if none held it.
+// longestHolder returns the officer who held the case for longest in a row, or "" if none held it in working time.
 func longestHolder(row *account.Row) (longest string) {
 	held := map[string]time.Duration{}
 	for _, span := range row.Spans {

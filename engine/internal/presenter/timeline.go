@@ -296,7 +296,7 @@ func (b *timelineBuilder) addRequest(request *account.Request) {
 	slices.SortStableFunc(b.Requests, func(x, y swimlane.Segment) int { return x.From.Compare(y.From) })
 }
 
-// requestSegments returns the periods in which a request was somebody's time.
+// requestSegments returns the periods in which a request was somebody's time, or waited for requests of its own.
 func (b *timelineBuilder) requestSegments(request *account.Request) (segments []swimlane.Segment) {
 	for i := range request.Account.Spans {
 		span := &request.Account.Spans[i]

@@ -14,7 +14,7 @@ import (
 // journalsPerCheck is how many journals [Damaged] keeps in memory at a time.
 const journalsPerCheck = 256
 
-// Damaged returns those of some distinct cases of a district that fail [IsIntact].
+// Damaged returns those of some distinct cases of a district that exist, but fail [IsIntact].
 func Damaged(ctx context.Context, s store.Store, district string, ids []uuid.UUID) (damaged []uuid.UUID, err error) {
 	for page := range slices.Chunk(ids, journalsPerCheck) {
 		stored, err := s.Load(ctx, store.Keys(district, page))

@@ -20,7 +20,8 @@ type Journal struct {
 }
 
 // Fold returns the case that a stored journal describes. It returns store.ErrNotFound for a case that does not exist.
-// Any other error is a *store.CorruptError that names the first entry which is lost, altered or cannot be applied.
+// Any other error is a *store.CorruptError. It names an entry that is lost, altered or cannot be applied, unless the
+// row is at fault.
 //
 // The journal is the only copy of a case, so Fold also checks the hash chain. That finds accidental damage. It does not
 // find a history that was rewritten with new hashes, which takes an audit.

@@ -389,7 +389,7 @@ func (a *audit) readClock() error {
 	return nil
 }
 
-// auditClock checks that nothing is dated after the store's time.
+// auditClock checks that nothing is dated after the store's time. A real clock may be behind by ClockTolerance.
 func (a *audit) auditClock() error {
 	now, isVirtual, err := a.Clock()
 	if err != nil {

@@ -82,8 +82,9 @@ const (
 func (r *recount) isWorseWithout(acts ...act) bool {
 	var premises casefile.Premises
 	for _, undone := range acts {
-		// Only two acts have no undo: voiding an overdue case as a duplicate, and a reopening that took back an expiry.
-		// correctionActs lists them only if the journal shows that they removed lateness, so they need no recount.
+		// Of the acts that get here, only two have no undo: voiding an overdue case as a duplicate, and a reopening that
+		// took back an expiry. correctionActs lists them only if the journal shows that they removed lateness, so they
+		// need no recount.
 		if undone.undo == nil {
 			return true
 		}

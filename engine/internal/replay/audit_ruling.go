@@ -13,7 +13,7 @@ import (
 )
 
 // checkRuling checks the ruling of the next entry against the spans that the case had then, as the engine did. It
-// leaves the result in the request for the decision, and adds the ruling to those that the verdict must list.
+// leaves the result in the request for the decision, and adds an allowed ruling to those that the verdict must list.
 func (ca *caseAudit) checkRuling(entry *casefile.Entry, request *casefile.RulingRequest) error {
 	past, err := history.Of(ca.state, ca.m, ca.entries, entry.At, ca.former...)
 	if err != nil {

@@ -68,7 +68,7 @@ func (ca *caseAudit) rebuildSummary() error {
 func (ca *caseAudit) summaryOf(
 	folded *casefile.Case, past *history.History, replacement finding.Replacement, without []string,
 ) (store.Summary, error) {
-	// The replacement is that of the case as it is now, which may have been voided only after the first seq entries.
+	// The replacement is that of the case as it is now, which may have been voided only after the entries of folded.
 	if !folded.Voided {
 		replacement = finding.NotReplaced
 	}
@@ -83,7 +83,8 @@ func (ca *caseAudit) summaryOf(
 }
 
 // historyAt returns the case after its first seq entries, and their history up to an instant, with its relatives
-// outside a blind spot.
+// outside a blind spot. The node that wrote a stored summary may have lacked the journals of other districts, and the
+// blind spot lets a recount leave out the same ones.
 func (ca *caseAudit) historyAt(seq int64, at time.Time, blind blindSpot) (*casefile.Case, *history.History, error) {
 	folded := ca.c
 	machine := ca.m
@@ -209,8 +210,8 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	return ca.wrongSummary(why)
 }
 
-// earlierDifference compares a stored summary with each that a node may have written for it. It returns the zero text
-// if one agrees with it, and otherwise the first difference.
+// earlierDifference compares a stored summary with each that a node may have written for it. If one agrees with it
+// apart from the figures, it returns the result of figuresDifference, and otherwise the first difference.
 func (ca *caseAudit) earlierDifference(got store.Summary, now time.Time, allowed leeway) (first i18n.Text, err error) {
 	// The case that replaces a voided one may have been opened, dropped or reopened since the summary was written.
 	// That excuses a difference only if the summary is due for renewal within maxSummaryLag. If the case has no

@@ -426,10 +426,11 @@ func (c *copier) copyDamage(ctx context.Context, district string) error {
 	return err
 }
 
-// copySummaries copies the summaries that match the last copied entry of their case, and rebuilds the others.
+// copySummaries copies the summaries that match the last copied entry of their case and are not dated after the copy,
+// and rebuilds the others.
 //
-// An audit copy must not repair anything. It gets the summaries and their cursors as they are, except where both a
-// summary and its case are ahead of the copy.
+// An audit copy must not repair anything. It gets the summaries and their cursors as they are, except where a summary
+// was renewed during the copy, or both it and its case are ahead of the copy.
 func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	toRebuild, err := c.copyStoredSummaries(ctx, log)
 	if err != nil {

@@ -54,7 +54,8 @@ func (c *City) CheckProofs(v *view.CaseDetail) {
 	}
 }
 
-// CheckAccount checks that the spans of a case have no gap or overlap, and that each is in one row unless it is waiting.
+// CheckAccount checks that the spans of a case have no gap or overlap, and that the rows add up to the time of those
+// that are not waiting.
 func (c *City) CheckAccount(v *view.CaseDetail) {
 	c.T.Helper()
 

@@ -82,7 +82,7 @@ func wantHeads(t testing.TB, s store.Store, want ...store.District) {
 	same(t, "the heads named", named, want)
 }
 
-// checkHeadOfSummaries compares the head with Outdated, which the engine does not call unless the head tells it to.
+// checkHeadOfSummaries compares the head with Outdated. The scheduler relies on the head to tell it when to call that.
 func checkHeadOfSummaries(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 	compare := func() {

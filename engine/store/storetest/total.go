@@ -21,7 +21,8 @@ func checkTotals(t testing.TB, s store.Store) {
 		before := monthTotalsOf(t, s, "d1")
 		var page []store.Summary
 		for n := range 8 {
-			// Each write leaves out most cases. Their stored figures must still count, and some months stay unchanged.
+			// A write leaves out about two cases in three. Their stored figures must still count, and a month may stay
+			// unchanged.
 			if rnd.IntN(3) > 0 {
 				continue
 			}

@@ -46,9 +46,9 @@ func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 	return errmap.Wrap(err)
 }
 
-// LoadPrivate reads the private values of those of some cases that the caller may read, with one read for each district.
-// A query keeps them, so that [Reader.AddPrivate] costs nothing afterwards. It gives the caller no value, and so logs no
-// look. The cases must be distinct. Outside a query it does nothing.
+// LoadPrivate reads the private values of those of some cases that the caller may read, with one read for each
+// district. A query keeps them, so that [Reader.AddPrivate] need not read them again. It gives the caller no value, and
+// so logs no look. The cases must be distinct. Outside a query it does nothing.
 func (r *Reader) LoadPrivate(ctx context.Context, page []*presenter.Case) error {
 	if !r.IsQuery() {
 		return nil
@@ -117,8 +117,8 @@ func (r *Reader) AddExternalApplicant(
 	return true, nil
 }
 
-// logPersonalRead logs that the caller is given the personal values of an own or external case. A leader reads by rank
-// alone, and is marked.
+// logPersonalRead logs that the caller is given the personal values of an own or external case. A read with
+// LeaderAccess rests on rank alone, and is marked.
 func (r *Reader) logPersonalRead(ctx context.Context, district, id string, access casefile.Access) {
 	if r.Config.AccessLog == nil {
 		return

@@ -19,7 +19,7 @@ func AsksForLoops(q *view.Query) bool { return q.Circulating || q.Between != [2]
 // matchesItem reports whether an item belongs in the list. It applies the filters that may read the store last. Some
 // filters also add to the item's view what they have found out.
 func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
-	if item.View == nil { // the case is missing or hidden
+	if item.View == nil { // the case is missing, hidden or damaged
 		return false, nil
 	}
 	// A candidate for an officer's worklist carries that workload. includes checks the loaded case, and sets its Why.
@@ -59,7 +59,7 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 	return q.Due.Contains(deref(c.Due)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
 }
 
-// matchesFlags is the part of matchesQuery for the boolean filters. Each selects only if it is set.
+// matchesFlags is the part of matchesQuery for the boolean filters. Open and Ended together cancel each other out.
 func matchesFlags(q *view.Query, c *view.Case) bool {
 	isEnded := c.Outcome != nil
 	isExternal := c.External != nil

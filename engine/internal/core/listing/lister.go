@@ -77,7 +77,7 @@ func (l *Lister) All(ctx context.Context, district string, q *view.Query, yield 
 	return b.list(ctx, district, yield)
 }
 
-// Load returns the items of a page of distinct cases, in the given order. It omits those that are missing or hidden.
+// Load returns the items of a page of distinct cases, in the given order. It omits the missing, hidden or damaged ones.
 func (l *Lister) Load(ctx context.Context, keys []store.Key) ([]Item, error) {
 	if err := l.ProjectCases(ctx, keys...); err != nil {
 		return nil, err

@@ -291,7 +291,7 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 				continue
 			}
 
-			// For the present, the pinned end is the only limit, so no entry has to be decoded.
+			// For the present, the pinned end stands in for the instant, so no entry has to be decoded.
 			isLater := s.past && s.isLater(rec)
 			if !isLater && !yield(rec, nil) {
 				return
@@ -376,8 +376,8 @@ func (s *Overlay) Private(ctx context.Context, district string, ids []uuid.UUID)
 		return nil, err
 	}
 
-	// A value belongs to an entry, and is hidden with it. For the present, only a concurrent commit can be hidden, so
-	// the rows are not read and the values of such a commit stay in.
+	// A value belongs to an entry, and is hidden with it. For the present, only a concurrent commit or an entry after
+	// the cut of EndAt can be hidden. The rows are not read for that, so the values of such entries stay in.
 	if s.past {
 		stored, err := s.loadStored(ctx, keys)
 		if err != nil {

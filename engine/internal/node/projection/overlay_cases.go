@@ -112,8 +112,8 @@ func (s *Overlay) asOf(stored store.Loaded) store.Loaded {
 		return stored
 	}
 
-	// The instants of a journal never decrease, so the hidden entries are its end. An entry that cannot be decoded is
-	// not hidden, and the fold below reports it.
+	// The instants of a journal never decrease, so the hidden entries are its end. An entry that cannot be decoded does
+	// not count as later, so unless it lies in that end, folding the case reports it.
 	key := record.KeyOf(&stored.Row)
 	isHidden := func(rec store.Record) bool {
 		return s.isLater(rec) || s.isCutOff(key.District, rec)
@@ -186,7 +186,7 @@ func (s *Overlay) Journal(
 }
 
 // Rows implements [store.Cases]. It returns the rows of the cases that [Overlay.Load] would, but loads a journal only
-// if the stored row includes hidden entries.
+// if hidesEntries holds for the stored row.
 func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	rows := make([]store.Row, len(keys))
 	var unknown []store.Key

@@ -99,9 +99,9 @@ func (p *Projector) Cases(ctx context.Context, keys ...store.Key) error {
 	return p.projectAll(ctx, keys)
 }
 
-// LoadWithRelatives loads a page of distinct cases, then their parents and children, then theirs, and so on, with one
-// read for each level and district. The overlay keeps them, so reading them one by one costs nothing afterwards. It
-// leaves out the relatives in a district that does not answer.
+// LoadWithRelatives loads a page of distinct cases, then their parents, children and replaced cases, then theirs, and
+// so on, with one read for each level, district and page. The overlay keeps the latest, so reading them one by one
+// usually costs nothing afterwards. It leaves out the relatives in a district that does not answer.
 func (p *Projector) LoadWithRelatives(ctx context.Context, page []store.Key) error {
 	return p.visitWithRelatives(ctx, page, func(*txn.Read) {})
 }
@@ -135,7 +135,7 @@ func (p *Projector) visitWithRelatives(ctx context.Context, page []store.Key, vi
 }
 
 // newRelatives returns the parent, the children and the replaced case of a case, if they are not known yet and their
-// districts answer, and marks them as known. It reports no error, because projecting the case meets the same one.
+// districts answer, and marks them as known. It reports no error, because it serves only to load ahead.
 func (p *Projector) newRelatives(ctx context.Context, read *txn.Read, isKnown map[store.Key]bool) (keys []store.Key) {
 	own := record.KeyOf(&read.Row)
 	for _, ref := range append(read.Case.Relatives(), read.Case.Sources()...) {

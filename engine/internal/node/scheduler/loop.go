@@ -165,7 +165,7 @@ func (s *Scheduler) runCases(ctx context.Context, summaryLag time.Duration) erro
 }
 
 // runDistrictsThenHandlers works once in every district that has work. If that causes no more, it calls the handlers of
-// subscriptions. again reports whether either may have caused more work.
+// subscriptions. again reports whether either may have caused more work, but is false if the handlers return an error.
 func (s *Scheduler) runDistrictsThenHandlers(ctx context.Context, summaryLag time.Duration) (again bool, err error) {
 	again, err = s.runDistricts(ctx, summaryLag)
 	if again {
@@ -203,7 +203,7 @@ func (s *Scheduler) runDistricts(ctx context.Context, summaryLag time.Duration) 
 }
 
 // NextTimer returns an instant after now before which no other timer falls due, or zero if none is set.
-// It leaves out the districts that do not answer, and those with a timer that is due already.
+// It leaves out the districts that do not answer, and those that have work, such as a timer that is due already.
 func (s *Scheduler) NextTimer(ctx context.Context) (time.Time, error) {
 	_, next, err := s.plan(ctx, math.MaxInt64)
 	_, err = directory.Missing(err)
@@ -309,7 +309,7 @@ func (s *Scheduler) work(
 	if mayHaveDue {
 		fired, sweepErr = s.sweep(ctx, worker, now)
 	}
-	// The delivery needs no test, because it asks the store nothing if it has no work.
+	// The delivery needs no test: once its cursor is loaded, it asks the store nothing if it has no work.
 	arrived, deliverErr := s.deliver(ctx, worker, head.Log)
 	again = again || fired || arrived
 

@@ -201,7 +201,8 @@ func (w *districtWorker) settleDamage(ids []uuid.UUID) {
 }
 
 // summariesAreStale reports whether the summaries must be brought up to date. They may be older by up to lag, so that
-// entries can accumulate. Without new entries, renewals are at least summary.RenewalInterval apart.
+// entries can accumulate. Without new entries or damage, successful renewals are at least summary.RenewalInterval
+// apart.
 func (w *districtWorker) summariesAreStale(now time.Time, lag time.Duration) bool {
 	head := w.knownHead()
 	if head.Log == 0 {

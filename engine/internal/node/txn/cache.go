@@ -41,7 +41,8 @@ func newWriteCache() *writeCache {
 	return &writeCache{Recent: cache.NewRecent[store.Key, writtenCase](writtenGeneration)}
 }
 
-// remember caches a committed case, unless it has ended and so is unlikely to change again.
+// remember caches a committed case, unless it has ended and so is unlikely to change again, or markShared has paused
+// its district.
 func (c *writeCache) remember(key store.Key, written writtenCase, now time.Time) {
 	c.mu.Lock()
 	isShared := now.Before(c.sharedUntil[key.District])

@@ -144,7 +144,7 @@ func (s *longJournals) extend(ctx context.Context, kept *longJournal, row *store
 	return slices.Concat(kept.records, later), nil
 }
 
-// keep keeps a journal that is long and sound, and drops what was kept of any other.
+// keep keeps a sound journal that is long or was kept before, and drops what was kept of one that cannot be folded.
 func (s *longJournals) keep(key store.Key, stored *store.Loaded) {
 	earlier := s.folded(key)
 	if earlier == nil && len(stored.Journal) < MinLongJournal {

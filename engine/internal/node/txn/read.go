@@ -65,8 +65,8 @@ func (cs *Cases) ReadCase(ctx context.Context, key store.Key) (*LoadedCase, erro
 	return cs.caseOf(ctx, key, &stored)
 }
 
-// ReadCases returns case i for key i, with one read for each district. A case that is missing or damaged does not fail
-// the call. The keys must be distinct, and at most [PageSize].
+// ReadCases returns case i for key i, with at most one load for each district. A case that is missing or damaged does
+// not fail the call. The keys must be distinct, and at most [PageSize].
 func (cs *Cases) ReadCases(ctx context.Context, keys []store.Key) ([]Read, error) {
 	if len(keys) == 0 {
 		return nil, nil
@@ -119,8 +119,8 @@ func (cs *Cases) Each(ctx context.Context, rows iter.Seq2[store.Row, error]) ite
 	}
 }
 
-// loadOne loads one case. On a node it shares the read with concurrent callers. A query has none, and usually has the
-// case at hand.
+// loadOne loads one case. On a node it shares the read with concurrent callers. A query reads it by itself, and usually
+// has the case at hand.
 func (cs *Cases) loadOne(ctx context.Context, key store.Key) (store.Loaded, error) {
 	if cs.loader != nil {
 		return cs.loader.Load(ctx, key)
@@ -304,8 +304,8 @@ func (cs *Cases) Predecessor(
 	return builder.Predecessor(procedureName), err
 }
 
-// ReplacementOf says whether c was voided and another case counts from its receipt. state is the
-// register of c's district. That case may be in the district that continues it.
+// ReplacementOf says whether c was voided and another case counts from its receipt. The replacing case may be in the
+// district that continues c's. state is the register of c's district.
 //
 // If a follower is damaged, ReplacementOf returns store.ErrCorrupt together with what the other followers say.
 func (cs *Cases) ReplacementOf(
@@ -324,8 +324,8 @@ func (cs *Cases) ReplacementOf(
 		}
 
 		followers, err := cs.store.Followers(ctx, district, uuid.MustParse(c.ID))
-		// The successor may be in another database, and then has no followers here. The stores answer that with an
-		// empty list, and an ErrNotFound is taken to mean the same.
+		// The successor may be in another database, and then has no followers here. The stores must answer that with
+		// an empty list, so ErrNotFound is tolerated only as a precaution.
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return finding.NotReplaced, err
 		}

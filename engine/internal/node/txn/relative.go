@@ -16,8 +16,8 @@ import (
 
 // Link gives some histories their relatives, as [history.Link] does, with one read for each level, district and page.
 //
-// A relative that is damaged, or whose district does not answer, is left without a history. Link fails only if a
-// district of the given histories cannot be read.
+// A relative that is damaged, or whose district does not answer, is left without a history. Link fails only if ctx has
+// ended, or the relatives in a district of the given histories, or their procedures, cannot be loaded.
 func (cs *Cases) Link(ctx context.Context, histories ...*history.History) error {
 	// The relatives in the same district must be judged by the same register as their case.
 	own := map[string]history.Register{}
