@@ -24,7 +24,8 @@ import (
 // OpenCase opens a case of a procedure that the client's district runs. The case gets the id
 // of the command, or one that derives from o.Key. If o.Follows is set, that case must exist. Otherwise the new case
 // follows the applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or their case
-// of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
+// of any procedure that was voided in the last ten working days, other than as a duplicate, if there is one. Errors are
+// as for [Client.Do].
 //
 // The applicant is recognised as in [Client.Duplicates]. A withdrawn or refused case that matches by name alone is not
 // followed; it can only give the new case the finding refiled. A confidential case is never linked by name, nor is a
@@ -223,8 +224,8 @@ func (x executor) openByKey(ctx context.Context, req *request) error {
 	return nil
 }
 
-// checkKeyless returns an ErrInvalid if the opening of a confidential case has a key. Anybody could tell
-// that the key is taken.
+// checkKeyless returns an ErrInvalid if the opening of a confidential case has a key, unless it is a retry. Anybody
+// could tell that the key is taken.
 func (x executor) checkKeyless(ctx context.Context, req *request, machine *procedure.Machine) error {
 	if req.opening.Key == "" || !machine.Confidential {
 		return nil

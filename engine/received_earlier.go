@@ -174,7 +174,7 @@ func (r *request) splitOffReceipt(machine *procedure.Machine) *request {
 }
 
 // registerIfVersionChanged returns the register of a district if it has ever changed or dropped its version of a
-// procedure. Otherwise it returns nil, and the time of receipt makes no difference.
+// procedure. If it has not, the time of receipt makes no difference. It returns nil then, and if the read fails.
 func (x executor) registerIfVersionChanged(ctx context.Context, district, name string) *register.State {
 	state, err := x.Node.Registers.Get(ctx, district)
 	if err != nil {
@@ -243,7 +243,7 @@ func (x executor) chooseVersion(ctx context.Context, req *request) error {
 // stated or pending is confirmed, and if it is declined.
 func (x executor) findReceiptVersions(ctx context.Context, req *request, file *casefile.Case) (err error) {
 	state := x.registerIfVersionChanged(ctx, file.District, file.Procedure)
-	if state == nil { // the district has had only one version, or its register cannot be read
+	if state == nil { // the district has never changed or dropped its version, or its register cannot be read
 		return nil
 	}
 
@@ -279,7 +279,7 @@ func (x executor) findReceiptVersions(ctx context.Context, req *request, file *c
 }
 
 // checkReceipt returns an ErrInvalid if a command says that an application was received before the date from
-// which its version applies. That is so only if the district has never run a version for that day.
+// which its version applies. That happens, for example, if the district has run no usable version for that day.
 func checkReceipt(cmd *casefile.Command, machine *procedure.Machine, cal *calendar.Calendar) error {
 	if cmd.Event != ReceivedEarlier || cmd.Stated.IsZero() {
 		return nil

@@ -120,8 +120,8 @@ func (c call) resolveInCase(ctx context.Context, noun errs.Noun, ref, typed stri
 	return findingCandidates(subject).Find(noun, typed)
 }
 
-// moveCandidates returns the built-in events and all events of a case's procedure. Those
-// that its state does not offer count as gone; naming one leads to a refusal that says why.
+// moveCandidates returns the events of a case's procedure, and the built-in ones except the opening. An event of the
+// procedure that the case's state does not offer counts as gone; naming one leads to a refusal that says why.
 func moveCandidates(subject *presenter.Case) match.Candidates {
 	offered := map[string]bool{}
 	if state := subject.Machine.State(subject.File.State); state != nil {

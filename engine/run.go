@@ -71,7 +71,7 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 
 	var err error
 	if e.core.Districts.IsVirtual {
-		// Each plan is tried only once. If that happened in nextHandledTimer, its error would be discarded.
+		// A plan that fails is not tried again at once. If it failed in nextHandledTimer, its error would be lost.
 		_, planErr := e.core.Districts.ApplyDuePlans(ctx)
 		err = errors.Join(planErr, e.advanceThroughStops(ctx, to))
 	}

@@ -229,7 +229,7 @@ var (
 // phrase is an actor in syllables.
 type phrase []string
 
-// starts returns the number of syllables of the first of some lower-case phrases that p begins with, or 0.
+// starts returns the number of syllables of the longest of some lower-case phrases that p begins with, or 0.
 func (p phrase) starts(phrases ...string) int {
 	for n := min(len(p), 4); n > 0; n-- {
 		if slices.Contains(phrases, p.text(n)) {
@@ -241,7 +241,7 @@ func (p phrase) starts(phrases ...string) int {
 
 func (p phrase) text(n int) string { return strings.ToLower(strings.Join(p[:n], " ")) }
 
-// kind returns the kind of the body whose name begins p, and the number of its syllables.
+// kind returns the kind of the body whose name begins p, and the number of syllables that say the kind.
 func (p phrase) kind() (kind string, isDivision bool, n int) {
 	for n = min(len(p), 4); n > 0; n-- {
 		if kind := agencyKinds[p.text(n)]; kind != "" {
@@ -351,7 +351,7 @@ type mention struct {
 	isOfCommune, isOfProvince bool
 }
 
-// means reports whether two actors name the same rank in the same body.
+// means reports whether two actors name the same rank and division, and the same agency if both name one.
 func (m *mention) means(other *mention) bool {
 	division, _ := m.division.inCommune()
 	otherDivision, _ := other.division.inCommune()

@@ -314,7 +314,7 @@ func writeNew(file string, text []byte) (bool, error) {
 	return true, errors.Join(err, f.Close())
 }
 
-// UnusedColumns lists the headings of the columns that any table has and that were not imported, or returns "".
+// UnusedColumns lists the headings of the unused columns in the tables that became procedures, or returns "".
 func (r *Report) UnusedColumns() string {
 	var all []string
 	for _, p := range r.Procedures {

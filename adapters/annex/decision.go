@@ -159,8 +159,8 @@ func (t *table) signatureBefore(i int) int {
 	return t.lastWorking(-1, func(j int, s *step) bool { return j < i && s.hasSigner() && t.followsOfficer(j) })
 }
 
-// mayDecide reports whether row i belongs to a signer, an outside body, a higher body, or another agency than the one
-// that signed before, or whether it speaks of an approval.
+// mayDecide reports whether row i belongs to a signer who follows some work, an outside body, a higher body, or another
+// agency than the one that signed before, or whether it speaks of an approval.
 func (t *table) mayDecide(i int, s *step) bool {
 	followsWork := slices.ContainsFunc(t.steps[:i], func(o step) bool { return o.isWorking })
 	if (s.hasSigner() && followsWork) || s.IsOutside || s.height() > 0 || approval().MatchString(s.acts()) {

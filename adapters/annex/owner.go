@@ -130,7 +130,8 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 	return level, false
 }
 
-// setLevel takes the level from the rows, or else from the headings, or else from what was said of the whole annex.
+// setLevel takes the level from the rows if they settle it, or else from the headings, or else from what was said of
+// the whole annex, or else from the hints of the rows.
 func (t *table) setLevel(ofAnnex string) {
 	level, isSure := t.levelOfRows()
 	t.isLevelGuessed = !isSure && t.level == "" && ofAnnex == ""

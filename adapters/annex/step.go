@@ -183,7 +183,7 @@ func sameDayLimit(text string) string {
 const collect = "collect"
 
 // isHandOver reports whether the last row of a table hands over the result. A row that also examines or signs is a
-// step.
+// step, unless it is the desk's or a clerk's.
 func (s *step) isHandOver() bool {
 	rank := rankOf(s.Role)
 	works := s.approves() || (isWork(s.acts()) && !delivery().MatchString(s.acts()))

@@ -324,7 +324,7 @@ func (f *finder) beginsAnother(r row) bool {
 	return t.isClosed() && len(f.pending) > 0 && !slices.ContainsFunc(f.pending, isPart)
 }
 
-// isFull reports whether a row has as many texts as headings have.
+// isFull reports whether a row has at least four texts, as a row of headings usually does.
 func (r row) isFull() bool { return len(r.filled()) >= 4 }
 
 // partWords matches a row that begins a part of one procedure: an agency's, or a phase.

@@ -293,7 +293,7 @@ func (t *table) fullTitle() string {
 	return cmp.Or(plainTitle(t.title), fmt.Sprint("Thủ tục ở dòng ", t.line))
 }
 
-// codes returns the national codes in the title and the lines under it.
+// codes returns the national codes in the title, in the lines under it, and in t.parent.
 func (t *table) codes() []string {
 	text := t.parent
 	for _, r := range t.about {
@@ -393,7 +393,7 @@ func (f *procedureFile) legal(problems []i18n.Text, opts *Options) {
 	}
 }
 
-// outsideRoles writes a title for each outside body, by which pages and reports name it.
+// outsideRoles writes a title for each outside body that its actor names. Pages and reports call the body by it.
 func (f *procedureFile) outsideRoles(steps []step) {
 	titled := map[string]bool{}
 	for _, s := range steps {
@@ -447,7 +447,8 @@ func (f *procedureFile) step(s *step) {
 	f.line("    duty: %s", quote(duty))
 }
 
-// checkPostings notes the rows of a public posting. Only a person can tell whether the row's whole time must pass.
+// checkPostings notes the timed rows of a public posting in a new procedure. Only a person can tell whether the row's
+// whole time must pass.
 func (t *table) checkPostings() {
 	for _, s := range t.steps {
 		if begins(unnumbered(s.duty), "niem yet") && !s.amount.isZero() && t.amends == nil {

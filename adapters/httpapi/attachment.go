@@ -103,7 +103,7 @@ func mountDownload(s *server, op huma.Operation) {
 				policy = "default-src 'none'; object-src 'self'"
 			}
 			disposition := "attachment"
-			if attachment.Inline { // its first bytes show a type on the allow list; any other file is only saved
+			if attachment.Inline { // its first bytes show a known image format or a PDF; any other file is only saved
 				disposition = "inline"
 			}
 

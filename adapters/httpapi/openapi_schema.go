@@ -112,7 +112,7 @@ func describeProperty(schema *huma.Schema, field reflect.StructField, described 
 	return schema
 }
 
-// jsonFields returns the fields that a struct, or a pointer to one, has in JSON, by their key.
+// jsonFields returns the fields of a struct, or of a pointer to one, to which a json tag gives a key, by that key.
 func jsonFields(t reflect.Type) map[string]reflect.StructField {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()

@@ -194,7 +194,7 @@ func dateInName(name string) (day calendar.Date, found bool) {
 }
 
 // parseSeparated parses a date such as 2026-12-17 or 17.12.2026 from the first three runs of digits, which are ranges
-// of bytes in name. Any single character may separate them.
+// of bytes in name. Any single ASCII character may separate them.
 func parseSeparated(name string, runs [][]int) (calendar.Date, bool) {
 	if len(runs) < 3 {
 		return 0, false

@@ -96,8 +96,8 @@ func (e *evidence) addDue(raw string, due externallist.Moment) {
 	}
 }
 
-// isDateCell reports whether a spreadsheet has stored a date as a date, and not as text. It then writes a serial
-// number or, in XML, a form such as 2026-12-17T16:30.
+// isDateCell reports whether a date looks as if a spreadsheet has stored it as a date, and not as text. A spreadsheet
+// then writes a serial number or, in XML, a form such as 2026-12-17T16:30.
 func isDateCell(raw string) bool {
 	if _, err := strconv.ParseFloat(raw, 64); err == nil {
 		return true
@@ -139,7 +139,8 @@ var (
 )
 
 // isNextStep reports whether row b can be a later step of the case than row a. A step may extend the due date, but
-// does not shorten or lose it, go back to the reception, or follow the case's end.
+// does not shorten or lose it. An open row follows a closed one only with another holder, and only if the closed row's
+// status is empty or may be said of a single step. Otherwise, only a case that was waiting goes back to the reception.
 func isNextStep(a, b *externallist.Case) bool {
 	before := strings.ToLower(a.Status)
 	after := strings.ToLower(b.Status)

@@ -323,7 +323,7 @@ func isCommittee(title string) bool {
 	return len(title) < 200 && slices.ContainsFunc(committee, beginsName)
 }
 
-// placeOfRows returns the committee that more than half of the rows name in a column for units, or "".
+// placeOfRows returns the committee that the columns for units name more than once for every two cases, or "".
 func (r *parser) placeOfRows() (place string) {
 	for title, rows := range r.rowsByUnit {
 		if 2*rows > len(r.list.Cases) && isCommittee(title) {
@@ -333,8 +333,8 @@ func (r *parser) placeOfRows() (place string) {
 	return place
 }
 
-// likelyHeadings returns the texts of the row that looks most like a header: the one
-// with the most short cells without digits.
+// likelyHeadings returns the texts of the row that looks most like a header: among the first 100 rows of each sheet,
+// the one with the most short cells without digits, up to 40.
 func likelyHeadings(b *officefile.Book) []string {
 	var best []string
 	for _, s := range b.Sheets {

@@ -171,7 +171,7 @@ func (a *intArray) Scan(value any) error {
 	sign := int64(1)
 	for _, char := range literal[1:] {
 		switch {
-		case char == '-': // the format allows it, although a commit returns just kinds, positions and counts
+		case char == '-': // the format allows it, although a commit returns just kinds, seqs, positions and counts
 			sign = -1
 		case char >= '0' && char <= '9':
 			magnitude = 10*magnitude + int64(char-'0')

@@ -263,8 +263,8 @@ func call[T any](ctx context.Context, s *Store, statement string, args ...any) (
 	return result, nil
 }
 
-// dropIdleIfLost reports whether err means a broken connection, and if so closes the idle ones.
-// They have probably broken too, and each would cause another error.
+// dropIdleIfLost reports whether err means that a connection of the open store has broken, and if so closes the idle
+// ones. They have probably broken too, and each would cause another error.
 func (s *Store) dropIdleIfLost(err error) bool {
 	if !isLost(err) || s.closed.Load() {
 		return false

@@ -284,7 +284,7 @@ func (s *Store) reconnect(ctx context.Context, current server) error {
 	// The work is done for all callers, so this one may not cancel it.
 	ctx = context.WithoutCancel(ctx)
 
-	// This store refuses every call now, so the handlers need another.
+	// This store refuses reads and writes now, so the handlers need another.
 	side, err := s.reopen(ctx, sideConns)
 	if err != nil {
 		return err
@@ -320,7 +320,8 @@ func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
 	return Open(ctx, config)
 }
 
-// reconcile compares a server with the record, has handle deal with the result, and then renews the record.
+// reconcile compares a server with the record, and has handle deal with the result. It then renews the record, unless
+// that is recent and matches the server.
 func (s *Store) reconcile(ctx context.Context, current server, handle func(store.Rewind) error) error {
 	var recorded recordedServer // stays zero if no server has been recorded yet
 	if err := s.get(ctx, &recorded, sqlRecordedServer); err != nil && !errors.Is(err, store.ErrNotFound) {

@@ -20,7 +20,8 @@ func personalValuesText(v view.PersonalValues, lang i18n.Lang) string {
 
 func valueRow(v view.Value) []string { return []string{v.Title + ":", v.Value} }
 
-// caseDetailText starts with the holder, duty and deadline, and ends with the journal.
+// caseDetailText starts with a heading and where the case stands. It ends with the journal or, for an external case,
+// with its rows in the daily lists.
 func caseDetailText(detail view.CaseDetail, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if detail.External != nil {
@@ -73,7 +74,7 @@ func (p *Printer) particularRows(v *view.CaseDetail) (rows Table) {
 		rows.Row(p.Say("Key:"), v.Key)
 	}
 	// Progress is set when the reader is the applicant. Why is the office's reason for refusing, or for asking for more
-	// documents, and is empty if it has given none.
+	// documents, and is empty if there is none to show.
 	if v.Progress != nil && v.Progress.Why != "" {
 		rows.Row(p.Say("Reason:"), v.Progress.Why)
 	}

@@ -13,10 +13,10 @@ import (
 )
 
 // Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their sources and definitions,
-// the results and the comparison of the districts if there are several, the units, the bottlenecks, the time lost, and
-// the results by month. If the overview has rows, the totals are followed by the periodic report by field and
-// procedure, and by a row for each case, and the last sheet has all rates and indices. The first sheet names any
-// districts that could not be read.
+// the results and the comparison of the districts unless there is exactly one, the units, the bottlenecks, the time
+// lost, and the results by month. If the overview has rows, the totals are followed by the periodic report by field and
+// procedure, and by a row for each case. If it has readings, the last sheet has those rates and indices. The first
+// sheet names any districts that could not be read.
 // Workbook fails only if writing to out fails.
 func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	p := NewPrinter(lang)

@@ -83,7 +83,7 @@ func databaseText(db Database, lang i18n.Lang) string {
 	return p.String()
 }
 
-// backupText returns one line, and more for damage, epochs and missing documents.
+// backupText returns one line, and more for damage, a repeated restore, epochs and missing documents.
 func backupText(c Backup, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	args := []any{

@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// caseDuesText returns the proof of each due date, day by day.
+// caseDuesText explains each time limit of a case, day by day if its due date was counted.
 func caseDuesText(v view.CaseDues, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s — %s (%s)", v.Title, v.Number, v.DistrictTitle)

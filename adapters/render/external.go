@@ -17,7 +17,7 @@ func (p *Printer) writeExternal(detail *view.CaseDetail) {
 	if applicant := strings.TrimSpace(ext.Applicant + " " + ext.Phone); applicant != "" {
 		rows.Row(p.Say("Applicant:"), applicant)
 	}
-	if ext.Origin != "" { // set only if the case did not become late with its present holder
+	if ext.Origin != "" { // set only if the present holder got or resumed the case around its due date, or later
 		rows.Row(p.Say("Where it became overdue:"), ext.Origin)
 	}
 	for _, doubt := range ext.Doubts {
@@ -53,7 +53,8 @@ func formatListedMoment(m externallist.Moment) string {
 	return view.FormatDate(m.Date) + textIf(m.Clock > 0, fmt.Sprintf(" %02d:%02d", m.Clock/60, m.Clock%60))
 }
 
-// externalListsText returns one row per system.
+// externalListsText says what became of the last list, and of any other that was not added or has warnings. A row for
+// each system follows, and then the names that do not match exactly one officer.
 func externalListsText(w external.ExternalLists, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s: %s", w.Title, p.Say("external cases"))

@@ -136,7 +136,7 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 			urgency = view.StepLate
 			note = standing.Due
 		}
-		// The Origin of an external case says where it was when it became late, and replaces the note.
+		// The Origin of an external case says that its holder inherited the delay, and replaces the note.
 		msg.add(urgency, holder, c.Number, cmp.Or(deref(c.External).Origin, view.Uncapitalise(note.In(lang))))
 	}
 

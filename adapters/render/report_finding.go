@@ -87,7 +87,7 @@ func (p *reportPrinter) indicator(found []report.CaseFinding, zone calendar.Zone
 
 // findingNotes returns the remarks that follow the citations of a finding.
 func (p *reportPrinter) findingNotes(f *report.CaseFinding) string {
-	// The other families measure time that was left or gained.
+	// In the other families, WorkingSeconds need not be a loss. By default it is the length of the finding's period.
 	measuresLoss := f.Family == finding.BuckPassing || f.Family == finding.Delay
 	lost := p.Say("lost ") + finding.FormatWorkingTime(fromSeconds(f.WorkingSeconds)).In(p.Lang)
 	return textIf(measuresLoss && f.WorkingSeconds > 0, "; "+lost) +

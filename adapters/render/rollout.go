@@ -157,7 +157,7 @@ func (p *Printer) rolloutOutcome(r admin.Rollout, d *admin.RolloutDistrict) stri
 // maxPlaces is the number of districts that a line names.
 const maxPlaces = 5
 
-// places lists districts by their titles, and only counts them if there are many.
+// places lists districts by their titles. If there are more than maxPlaces, it counts them and names the first two.
 func (p *Printer) places(titles []string) string {
 	if len(titles) <= maxPlaces {
 		return strings.Join(titles, ", ")

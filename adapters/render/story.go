@@ -19,7 +19,7 @@ type StoryFact struct {
 	IsOverdue                bool // the answer says that the case is overdue
 }
 
-// Handovers returns the entries by which the case went to another unit, except those that were undone.
+// Handovers returns the entries by which the case went to another unit, except take-backs and the entries they undid.
 func (s *Story) Handovers() []view.Entry {
 	undone := map[int64]bool{}
 	for _, e := range s.Journal {

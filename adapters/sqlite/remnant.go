@@ -46,7 +46,7 @@ const (
 // the private values. When SQLite moves a row to another page, it may leave a copy there that secure_delete does not
 // reach. VACUUM would remove that too, but rewrites the whole file.
 //
-// It reads all those pages while nobody else can write, so it is only for erasures of personal data.
+// It reads all those pages while nobody else can write, so it is only for writes that may have erased personal data.
 func (t *tx) clearGaps(pages erasablePages) error {
 	if t.s.isView { // Atomically does it once before it commits, instead of after each erasure
 		return nil

@@ -195,12 +195,12 @@ func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
 	return true, nil
 }
 
-// get reads one row outside a transaction. It returns ErrNotFound if there is none.
+// get reads one row, outside a transaction unless s is a view. It returns ErrNotFound if there is none.
 func (s *Store) get(ctx context.Context, dest any, statement string, args ...any) error {
 	return s.read(ctx, statement, func(st *sqlx.Stmt) error { return st.GetContext(ctx, dest, args...) })
 }
 
-// all reads rows outside a transaction into the slice at dest.
+// all is get for any number of rows, which it reads into the slice at dest. Finding none is no error.
 func (s *Store) all(ctx context.Context, dest any, statement string, args ...any) error {
 	return s.read(ctx, statement, func(st *sqlx.Stmt) error { return st.SelectContext(ctx, dest, args...) })
 }

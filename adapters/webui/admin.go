@@ -411,7 +411,7 @@ func (a *administration) yearRow(year int) (adminRow, bool) {
 	}
 
 	days, err := a.cal.Year(year)
-	if err != nil { // the year is outside the calendar's validity, so editYear would have no page for it
+	if err != nil { // the calendar does not cover the whole year, so editYear would have no page for it
 		return adminRow{}, false
 	}
 	row.Detail = a.say("%d {day|days} off, %d worked by swap", len(days.Closures), len(days.Worked))

@@ -19,7 +19,7 @@ type approvalForm struct {
 // maxLossRows is how many epochs the form names.
 const maxLossRows = 10
 
-// newApprovalForm returns nil if nothing awaits approval.
+// newApprovalForm returns nil if nothing awaits the user's approval.
 func (a *administration) newApprovalForm() (*approvalForm, error) {
 	doc, err := admin.For(a.client.Within("")).Approval(a.ctx())
 	if err != nil {

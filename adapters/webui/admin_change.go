@@ -301,10 +301,11 @@ func (c *change) addTouchedCases(into *preview, loaded *admin.LoadedDistrict) {
 	into.MoreCases = rows[len(into.Cases):]
 }
 
-// Touched returns the number of cases.
+// Touched returns the number of cases in Cases and MoreCases. It does not count the rows of NoLongerLate.
 func (p *preview) Touched() int { return len(p.Cases) + len(p.MoreCases) }
 
-// refusal is [request.rejection] with one line for each fault of the file. Only an uploaded file has line numbers.
+// refusal is [request.rejection] with one line for each distinct fault of the file that is not a mere warning. Only the
+// form that takes a whole file shows line numbers.
 func (c *change) refusal(err error) (int, *banner) {
 	status, notice := c.rejection(err)
 	faulty, ok := errors.AsType[*source.Error](err)
@@ -325,8 +326,8 @@ func (c *change) refusal(err error) (int, *banner) {
 	return status, notice
 }
 
-// inWords makes a sentence of a message about a file. The user of a form never sees the file's ids, so titles and
-// names take their place.
+// inWords makes a sentence of a message about a file. Most forms do not show the file's ids, so titles and names take
+// their place.
 func (c *change) inWords(message i18n.Text) string {
 	withTitles := message.Reword(func(arg any) any {
 		switch arg := arg.(type) {

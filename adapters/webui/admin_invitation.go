@@ -32,7 +32,8 @@ type invitationSlip struct {
 	Trust                                       *trust // nil if browsers trust the server as they are
 }
 
-// invite explains what resetting a password does or, for a POST, prints the slip.
+// invite explains what resetting the password of the URL's officer does or, for a POST, prints the slip. Without an
+// officer it is inviteAll.
 func (a *administration) invite() error {
 	if !a.r.URL.Query().Has("officer") {
 		return a.inviteAll()

@@ -78,7 +78,8 @@ func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition,
 	return ticked, added, nil
 }
 
-// tickChildProcedures ticks the procedures of the child cases that parent opens, unless those go to another district.
+// tickChildProcedures ticks the procedures of the child cases that parent opens, unless they are not on offer or those
+// cases go to another district.
 func (c *change) tickChildProcedures(ticked *input, parent *procedure.Definition) {
 	for _, state := range parent.States {
 		for _, child := range state.Opens {

@@ -96,7 +96,8 @@ func (req *request) showCase() error {
 }
 
 // requestedMoveForm returns the form of the move that the query names, or nil if the user cannot make that move.
-// The form is filled from the user's draft, or else from the query, in which a link may name the officer to ask.
+// The form is filled from the query, in which a link may name the officer to ask. Except for a ruling, the user's draft
+// takes precedence.
 func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*moveForm, error) {
 	option := findOption(c.Next, query.Get("do"))
 	if option == nil || !option.Possible { // the URL has no ?do, or the case has moved on since the link was shown

@@ -58,7 +58,7 @@ func (req *request) pastReminders(c *view.CaseDetail) []reminderRow {
 	return rows
 }
 
-// lastExplanation returns what the user last told a leader, unless it was returned.
+// lastExplanation returns the user's latest explanation to a leader that was not returned, or "".
 func (req *request) lastExplanation(c *view.CaseDetail) string {
 	for _, e := range slices.Backward(c.Journal) {
 		if e.Event == engine.Explain && e.Actor == req.user.Officer && (e.Review == nil || e.Review.Accepted) {

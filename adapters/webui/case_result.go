@@ -60,7 +60,7 @@ func (req *request) undoHandOver(c *view.CaseDetail) *moveButton {
 	return &moveButton{Title: req.say("Undo the hand-over"), FormURL: correctURL(c.Number, "") + "?do=" + engine.Reopen}
 }
 
-// lastReason says with which reason a case that is not decided yet came to its current step, or returns "".
+// lastReason says with which reason a case that is not settled yet came to its current step, or returns "".
 func lastReason(c *view.CaseDetail) string {
 	if c.Settled != nil {
 		return ""

@@ -97,7 +97,7 @@ func (req *request) newQueuedRows(cases []*view.ListedCase, from string) ([]case
 		row := &rows[i]
 		row.Anchor = "queued-" + row.Anchor // the main card may have the same case
 
-		// The duty of a settled case has the date that matters: since when its result has been ready.
+		// The duty of a settled case says since when its result has been ready, unless it still lacks documents.
 		if c.Settled != nil && c.ResultDue == nil && row.Tone == "" {
 			row.Left = ""
 			row.Due = ""

@@ -205,7 +205,7 @@ func procedureVersionURL(name string, version int) string {
 	return "/procedures/" + name + "?version=" + strconv.Itoa(version)
 }
 
-// offer adds the link that puts the row's version in force. query is added to its address.
+// offer adds the link that puts the row's version in force, if the user may adopt. query is added to its address.
 func (c *coverage) offer(row coverageRow, procedure, query string) coverageRow {
 	if c.mayAdopt {
 		row.AdoptURL = "/procedures/" + procedure + "/adopt?version=" + strconv.Itoa(row.Version) + query
@@ -234,8 +234,8 @@ func (c *coverage) openCases(p *admin.ProcedureCoverage, except int) (remarks []
 	return remarks
 }
 
-// migrations returns a link for each amended or withdrawn version that has open cases, to migrate them to the version
-// in force.
+// migrations returns a link for each version that no ward runs and that has open cases, to migrate them to the version
+// in force. There are none unless the user may adopt.
 func (c *coverage) migrations(p *admin.ProcedureCoverage, inForce int) (links []view.Choice) {
 	for _, v := range p.Versions {
 		if c.mayAdopt && v.Districts == 0 && v.OpenCases > 0 {

@@ -23,8 +23,8 @@ const (
 	columnRows      = 3  // in a narrow column
 )
 
-// RenderDailyReport writes the daily report as one self-contained HTML file. Any language other
-// than English means Vietnamese.
+// RenderDailyReport writes the daily report as one self-contained HTML file, in the language that [i18n.Lang.Known]
+// returns for l.
 func RenderDailyReport(w io.Writer, m *externallist.DailyReport, l i18n.Lang) error {
 	return execute(w, "daily_report.html", l, newDailyReportPage(view.NewDailyReport(m), l, false))
 }

@@ -67,8 +67,8 @@ func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 
 // addRemark says in a row why the case needs the user, or what has just happened to it.
 func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
-	// A row has room for one remark. What the case needs or lacks comes first, then a leader's newest prompt, and
-	// then what has last happened to it.
+	// A row has room for one remark. What the case needs or lacks comes first, then a leader's newest prompt, then
+	// what has last happened to it, and last an unanswered finding.
 	switch {
 	case c.Confirms:
 		row.Tags = append(row.Tags, rowTag{Text: b.say("Correction to confirm")})

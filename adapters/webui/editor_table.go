@@ -118,7 +118,8 @@ func (req *request) addTable(page *editorPage, cells *source.Table) {
 	page.Table = table
 }
 
-// insertEmptyStep adds an empty row after the step with a given number or, if there is no such step, at the end.
+// insertEmptyStep adds an empty row after the step with a given number or, if there is no such step, at the end but
+// before a final hand-over.
 func (t *editorTable) insertEmptyStep(after int) {
 	if after <= 0 || after > len(t.Rows) {
 		after = len(t.Rows)

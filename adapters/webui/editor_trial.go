@@ -404,7 +404,7 @@ func (t *trialRun) addCase(page *trialPage) error {
 	page.casePage = t.newCasePage(&t.current)
 	page.Journal = t.newJournal(&t.current)
 
-	// The cases of a trial have no addresses, so remove everything that would lead to one.
+	// The cases of a trial have no addresses, so remove the links of the journal, the findings and page.Documents.
 	page.JournalURL = ""
 	for i := range page.Findings {
 		page.Findings[i].Step = nil

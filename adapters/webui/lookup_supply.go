@@ -37,8 +37,8 @@ func (req *request) renderFailedSupply(page lookupPage, err error) error {
 		return req.renderLookup(status, page)
 	}
 
-	// An applicant can act on what is wrong with a file, so that is passed on. For the engine's other refusals, such as
-	// that the case has changed since the page was shown, they are told what to do instead.
+	// The reason for invalid input, such as what is wrong with a file, is passed on, because the applicant can act on it.
+	// For other refusals, such as that the case has changed since the page was shown, they are told what to do instead.
 	var reason string
 	switch {
 	case errors.Is(err, engine.ErrInvalid):

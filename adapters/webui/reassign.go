@@ -89,7 +89,7 @@ func (req *request) reassign() error {
 	return req.render(http.StatusOK, "reassign.html", page)
 }
 
-// colleaguesOf returns those who share a unit with an officer and are not on leave, by name.
+// colleaguesOf returns the others who have a role in one of an officer's units and are not on leave, by name.
 func (req *request) colleaguesOf(officer string) (list []view.Choice) {
 	today := req.cal.DateOf(req.now)
 	for _, unit := range req.home.Units {

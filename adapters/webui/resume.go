@@ -167,7 +167,7 @@ func (h *savedForms) reserve(token string, form *savedForm) bool {
 	return true
 }
 
-// take removes and returns the form under a token, or returns nil if an officer has none there.
+// take removes and returns the form under a token. It returns nil if the officer has none there, or it has expired.
 func (h *savedForms) take(token string, who engine.Identity) *savedForm {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -239,7 +239,8 @@ type errorPage struct {
 	Message string
 }
 
-// describeError returns the status and the text of an error page. Details of server errors are logged, not shown.
+// describeError returns the status and the text of an error page. Details of server errors are logged, not shown,
+// except that the page explains a timeout, an untrusted clock or a damaged case.
 func (req *request) describeError(err error) (status int, message string) {
 	// The request's time limit has cancelled its context, so err is probably just a consequence of that.
 	if web.IsOutOfTime(req.ctx()) {

@@ -75,8 +75,8 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 		}
 
 		// A row with one text is a unit's title, a person of whom only the name is given, or a stray line.
-		// A serial number in the first cell speaks for a person. So does a paste in which no row has a second text,
-		// because that is a plain list of names. Among fuller rows, a lone text is more likely a note or a signature.
+		// Digits in the first cell speak for a person. So does a paste in which no row has a second text, because that
+		// is a plain list of names. Among fuller rows, a lone text is more likely a note or a signature.
 		row := readRow(cells, columns)
 		hasOneText := len(words) == 1
 		isNumbered := cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""

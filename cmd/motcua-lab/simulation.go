@@ -36,7 +36,8 @@ func (sum *outcome) add(o outcome) {
 // minControlRate is the least percentage of cases that play a control, even with --rate 0.
 const minControlRate = 20
 
-// runCity simulates one city with every kind of district.
+// runCity simulates one city with every kind of district. --only leaves out the disrupted districts, and those that
+// are made for other indicators.
 func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (outcome, error) {
 	files, err := city.SampleDistricts(len(procedures.Wards()))
 	if err != nil {

@@ -30,8 +30,8 @@ func calendarFlag(app *app, cmd *cobra.Command) func(context.Context) (*calendar
 	}
 }
 
-// findCalendar finds a calendar by a version that a journal in --db names, which contains a #, or else as loadCalendar
-// does.
+// findCalendar finds a calendar as loadCalendar does, unless name contains a # and is no existing path. It is then
+// taken for a version that a journal in --db names.
 func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar, error) {
 	if pathExists(name) || !strings.Contains(name, "#") {
 		return loadCalendar(name)

@@ -78,7 +78,7 @@ func (f *commandFlags) addUnit(app *app, cmd *cobra.Command) {
 	app.Flags(cmd).Add(f.parseUnit, "--unit UNIT", "Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
 }
 
-// addForAnyEvent adds the flags of a command whose event is an argument. checkEvent refuses those that do not apply.
+// addForAnyEvent adds the flags of a command whose event is an argument. See checkEvent for those that do not apply.
 func (f *commandFlags) addForAnyEvent(app *app, cmd *cobra.Command) {
 	f.addValues(app, cmd)
 	f.addUnit(app, cmd)

@@ -155,8 +155,8 @@ func (d *demo) summarise(
 	return doc, nil
 }
 
-// printNextSteps suggests commands to try. They go to standard error, so that standard output does not depend on where
-// the city is kept.
+// printNextSteps suggests commands to try. They go to standard error, so that the text on standard output does not
+// depend on where the city is kept.
 func (d *demo) printNextSteps(story *render.Story) {
 	var dbFlag string
 	switch {

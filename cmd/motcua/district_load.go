@@ -103,7 +103,8 @@ func (l *districtLoad) readFiles(args []string) error {
 	return nil
 }
 
-// zoneOf returns the local time of the first district file, or else of the session. Faults are left to the load.
+// zoneOf returns the local time of the first district file whose calendar can be read, or else of the session. Faults
+// are left to the load.
 func (s *session) zoneOf(ctx context.Context, districts []engine.File) calendar.Zone {
 	for _, file := range districts {
 		parsed := source.District(file.Name, file.Text).File

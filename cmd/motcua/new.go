@@ -68,8 +68,8 @@ func calendarNewCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// districtNewCmd writes a small district that uses the procedures and the calendar in the current folder. Without them
-// it uses certified copies and the national calendar.
+// districtNewCmd writes a small district that uses the procedures and the calendar in the current folder. The calendar
+// defaults to the national one, and the procedures to certified copies, except that a plain file needs its own.
 func districtNewCmd(app *app) *cobra.Command {
 	return app.newStarterVerb(app.Say("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
 		func(name, calendar string, isPlain bool) ([]byte, string, error) {

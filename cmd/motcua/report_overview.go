@@ -32,8 +32,8 @@ row for each case. To see the cases behind a figure, run motcua case list with -
 				return err
 			}
 
-			// The workbook has a sheet of cases but none of findings, and the text is the other way round. Each option
-			// can cost a read of the period's journals, so only the one that is shown is asked for.
+			// The workbook has no findings, and the text has no row for each case. Each option can cost a read of the
+			// period's journals, so only the one that can be shown is asked for.
 			query.Rows = format == "xlsx"
 			query.Findings = !query.Rows
 			doc, err := report.For(s.Client).Overview(ctx, query)

@@ -170,8 +170,8 @@ func (a *app) openForRestore(ctx context.Context, virtual bool) (*session, error
 	return s, nil
 }
 
-// adviseAfterRestore says what is left to do about a district's other database, and about attachments. A restore
-// without epochs is a repeat, which only copies the attachments that were missing.
+// adviseAfterRestore says what is left to do about a district's other database, and about attachments. A repeated
+// restore begins no epochs, and only copies the attachments that were missing.
 func (s *session) adviseAfterRestore(district string, result backup.Result, epochs []view.Epoch) {
 	switch {
 	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):

@@ -130,7 +130,7 @@ func (l *lookBackCounter) addRemovedMoves(c *presenter.Case) {
 		if isMove && !l.draftHasMove(state, entry.Event) {
 			used[[2]string{state, entry.Event}] = true
 		}
-		// An entry that changes no state has no To.
+		// An entry that enters no state has no To.
 		state = cmp.Or(entry.To, state)
 	}
 
@@ -191,7 +191,8 @@ func (l *lookBackCounter) compareClocks(was *procedure.Machine) {
 	}
 }
 
-// compareSteps records the steps and fields that only one of the draft and a recorded version has.
+// compareSteps records the steps that only one of the draft and a recorded version has, and the fields that the draft
+// reads and that version lacks.
 func (l *lookBackCounter) compareSteps(was *procedure.Machine) {
 	for _, s := range l.draft.States {
 		if !s.Final() && was.State(s.Name) == nil {

@@ -366,7 +366,7 @@ func (r *rollout) findObstacles(t *target) (isSame bool, err error) {
 }
 
 // checkCode refuses a procedure that is new to a district if the district runs or awaits another with the same national
-// code and level, or gets one in this call.
+// code and level, or gets one in this call. A confirmed variant and a withdrawal are exempt.
 func (r *rollout) checkCode(t *target) {
 	isNew := t.From == 0 && len(t.scheduled) == 0
 	if !isNew || r.req.IsVariant || r.req.Withdraw {

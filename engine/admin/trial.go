@@ -104,7 +104,7 @@ func (c *call) openSandbox(ctx context.Context, scratch store.Store) (*engine.En
 	return sandbox, nil
 }
 
-// copyTrialData copies what a district's cases depend on into scratch: the registers, the display names, and all
+// copyTrialData copies what a district's cases depend on into scratch: the registers, its own display names, and all
 // published procedures but the one named except. It returns the other districts that it copied.
 func (c *call) copyTrialData(
 	ctx context.Context, scratch store.Store, district, except string,

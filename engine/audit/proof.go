@@ -52,7 +52,8 @@ func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc v
 	if err != nil {
 		return doc, err
 	}
-	// The journal is not folded, so that a proof can show others a sealed entry that should never have been written.
+	// Read the row instead of folding the journal, so that a proof without values can show others a sealed entry that
+	// should never have been written.
 	row, err := call.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
 		return doc, errmap.Wrap(err)

@@ -33,8 +33,8 @@ type Epochs struct {
 // open the engine without district files in Config.Files, which would create the districts. The store must have the
 // same kind of clock as the backup, real or virtual.
 //
-// Restore may be repeated as long as no entry has been written since. It then copies only the attachments that are
-// still missing and not erased, and sets result.IsRepeat if there are none.
+// Restore may be repeated as long as no entry has been written since. It then returns no epochs, copies only the
+// attachments that are still missing and not erased, and sets result.IsRepeat if there are none.
 //
 // The errors of Restore include
 //

@@ -90,7 +90,7 @@ func versionOf(d *Data, canonical []byte) string {
 // normalise copies the data and sorts its lists by date, so that equivalent files get
 // the same version.
 func normalise(d Data) Data {
-	// Unlike slices.Clone, these copies make an empty list nil, which changes its JSON.
+	// Unlike slices.Clone, these copies make an empty list nil, which for Sessions changes the JSON.
 	d.Sessions = append([]Sessions(nil), d.Sessions...)
 	d.Counter = append([]Sessions(nil), d.Counter...)
 	d.Closures = append([]Closure(nil), d.Closures...)

@@ -336,8 +336,8 @@ func (d *decider) isUsed(event, child string, due time.Time) bool {
 	return false
 }
 
-// nextEndedChild returns the first child whose end arrived during this visit and has not
-// yet triggered the move, and when it ended.
+// nextEndedChild returns the first child whose answer counts, and whose end arrived during this visit and has not yet
+// triggered the move. It also returns when that child ended.
 func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]

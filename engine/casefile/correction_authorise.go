@@ -90,7 +90,7 @@ func (d *decider) received(officer string) bool {
 }
 
 // receivedOrHolds reports whether an officer is of the receiving unit, holds the case, heads the
-// unit that does, or is of the unit that held it last.
+// unit that does or, once the case has ended, heads or is of the unit that held it last.
 func (d *decider) receivedOrHolds(officer string) bool {
 	if d.received(officer) || d.isHolder(officer) || d.leadsHoldingUnit(officer) {
 		return true
@@ -137,8 +137,9 @@ func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, 
 	return heads, isTop
 }
 
-// Confirmers returns the heads who may confirm c.Pending at the given time, the nearest first.
-// Their substitutes may too. It returns nil if nothing is pending.
+// Confirmers returns who may confirm c.Pending at the given time: heads, the nearest first, or the other readers of a
+// confidential case. A head's substitute may too. If the request is that of a head with none above, it returns the
+// requester alone. It returns nil if nothing is pending.
 func Confirmers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time.Time) []string {
 	if c.Pending == nil {
 		return nil

@@ -82,8 +82,8 @@ func acceptsInputOrExtra(m *procedure.Machine, c *Case, mv *procedure.Move, name
 	return c.hasExtraDocument(name) && takesExtraDocuments(m, c, mv)
 }
 
-// isSpared reports whether a move can do without a document that it needs. It can if the case has
-// the document and waits for extra documents, so that nobody must bring again what was not asked for.
+// isSpared reports whether a move can do without a document that it needs. It can if the case has the document, has not
+// requested it again, and waits for extra documents, so that nobody must bring again what was not asked for.
 func (d *decider) isSpared(name string) bool {
 	awaitsExtraDocuments := slices.ContainsFunc(d.c.Lacks, d.c.hasExtraDocument)
 	return awaitsExtraDocuments && !slices.Contains(d.c.Lacks, name) && findDocument(d.c.Documents, name) != nil

@@ -241,7 +241,7 @@ func (d *decider) checkLoopPolicy() error {
 	return withArg(refusal, "limit", strconv.Itoa(policy.AtMost))
 }
 
-// recordPolicyRefusal turns the draft, which so far holds only the command's input, into
+// recordPolicyRefusal turns the draft of a refused return, with the command's input, into
 // a RefusedByPolicy entry that cites the earlier returns, and emits it.
 func (d *decider) recordPolicyRefusal(e *Entry) error {
 	e.Kind = RefusedByPolicy

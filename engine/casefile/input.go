@@ -250,8 +250,7 @@ func (d *decider) hasInput(name string) bool {
 		findDocument(d.cmd.Documents, name) != nil
 }
 
-// inputNames returns the names of everything the command carries, in the command's
-// order.
+// inputNames returns the names of the command's inputs, then those of its documents, then NeedLacks if it requests any.
 func (d *decider) inputNames(e *Entry) []string {
 	if len(e.Data)+len(e.Documents)+len(e.Lacks) == 0 && e.Reason.IsZero() {
 		return nil

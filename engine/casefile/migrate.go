@@ -301,7 +301,7 @@ func (d *decider) migratedTotal(was *decider) (Timer, error) {
 }
 
 // migrateTarget counts the district's tighter limit for the new version. The old limit stays in force
-// if the timer has stopped or missed it, or if the new target has passed.
+// if the timer has stopped, run out or missed it, or if the new target has passed.
 func (d *decider) migrateTarget(e *Entry, t *Timer, change *TimerChange) error {
 	if t.Active && !t.TargetMissed && !t.Expired {
 		dates, err := d.recountMigrated(t, change)

@@ -32,7 +32,7 @@ func (c *call) checkLists(
 
 	for i, list := range incoming {
 		effect, warnings := compareList(&list, listsOf(stored, list.System))
-		// An unchanged list adds nothing, so sending it again does not repeat the warnings of its first load.
+		// An unchanged list adds no row, so sending it again does not repeat the warnings of its first load.
 		if effect != ListUnchanged {
 			doubts, err := doubtsAboutLatest(district, listsOf(afterLoad, list.System), list.Day)
 			if err != nil {

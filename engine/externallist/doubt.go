@@ -99,7 +99,7 @@ func (m *DailyReport) findDoubts(lists []List) {
 
 // Disagreement returns what two rows of one code leave in doubt if it is not known which is the later: [DoubtDue] if
 // they differ on the due date or on whether the clock runs, [DoubtHolder] if only on who has the case, and otherwise
-// "".
+// "". It also returns "" if neither row is in progress.
 func (d *Case) Disagreement(other *Case) DoubtKind {
 	switch {
 	case d.Condition != InProgress && other.Condition != InProgress:

@@ -317,9 +317,9 @@ func (s *officeScan) allowance(c *casefile.Case) time.Duration {
 	return s.cal.Between(clock.Started, clock.Due)
 }
 
-// difficulty returns the working time that the limit of a case's last clock would
-// allow from now on, or 0 where allowance does. Cases with the same limit are thus
-// equally hard, whenever they arrived and however they were paused.
+// difficulty returns the working time that the limit of a case's last clock would allow from now on, or 0 where
+// allowance does. Cases with the same limit are thus equally hard, whenever they arrived and however they were paused.
+// For a limit that ends on a given date it returns the allowance.
 func (s *officeScan) difficulty(c *casefile.Case) time.Duration {
 	allowed := s.allowance(c)
 	if allowed <= 0 {
@@ -437,7 +437,7 @@ func (d *afterCutOff) finish(s *officeScan) {
 	}
 }
 
-// cutOffOf returns the first cut-off among the clocks that an entry starts, or 0.
+// cutOffOf returns the first cut-off among the timers that an entry starts, including that of the step, or 0.
 func cutOffOf(e *history.Entry) int {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]

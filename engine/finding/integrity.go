@@ -94,7 +94,7 @@ func (d dueMoved) findPostponement(
 	if len(earlier) > 0 {
 		found.Cites = []int64{earlier[len(earlier)-1]}
 	}
-	// A paused clock has no due date to show, so the time of the act stands in for both.
+	// A paused clock that has not run out has no due date, so the time of the act stands in for both.
 	if found.From.IsZero() || found.To.IsZero() {
 		found.From = entry.EffectiveAt()
 		found.To = entry.EffectiveAt()

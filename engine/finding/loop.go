@@ -297,8 +297,8 @@ func (c chain) rallyLength(endsWithReturn, withDesigned bool) int {
 
 // countReturns returns the number of the return that ends the chain, or 0 if it does not
 // end with one. A return is a move marked sends_back between two holders whose previous
-// handover went the other way. first is the index of the holding period from which the first
-// return came.
+// handover went the other way. first is the index of the holding period that began with the handover
+// which the first return reversed.
 func (c chain) countReturns() (count, first int) {
 	end := len(c) - 1
 	if !c[end].Route.IsReturn() {

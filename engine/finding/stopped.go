@@ -92,8 +92,8 @@ func (d clockStopped) findPause(search *search, entry *history.Entry, pauses []i
 // The finding is renewed each time the pause has doubled, so that it is not forgotten, and once more when it ends. Time
 // in which the desk was vacant does not count.
 //
-// The pause is measured until the case is resumed, changes its state or passes to another holder. The entries that lift
-// a suspension are among those, so the test of Suspended is a precaution.
+// The pause is measured until the case is resumed, or changes its state or its holder. The entries that lift a
+// suspension are among those, so the test of Suspended is a precaution.
 func (d clockStopped) longPause(s *search, began *history.Entry, f Finding) (long Finding, isLong bool) {
 	pause := s.spanUntil(began, func(e *history.Entry) bool { return e.Kind == casefile.Resumed || e.IsArrival() })
 	// A suspension with a due date has a limit from the procedure, and d.longest is only for those without one.
@@ -274,8 +274,8 @@ func (d clockStopped) findVoid(s *search, e *history.Entry) {
 	}
 }
 
-// isTooLateToVoid reports whether too little of a clock is left. A paused clock has no due, and is measured
-// against the time that it had at first.
+// isTooLateToVoid reports whether too little of a clock is left. A pause defers the due date, so a paused clock is
+// measured against the time that it had at first.
 func (d clockStopped) isTooLateToVoid(cal *calendar.Calendar, clock *casefile.Timer, at time.Time) bool {
 	if !clock.Paused() || clock.FirstDue.IsZero() {
 		return isNearlyOut(cal, clock, at, d.voidLeft)

@@ -377,14 +377,14 @@ func (a *applicant) notificationID() string {
 	return fmt.Sprintf("%s_%s_%x_%s", a.File.District, a.File.ID, sum.Sum(nil)[:6], a.owed.topic)
 }
 
-// requeueOpenCases has the subscription look at every open case of a log again, if an epoch has lost the record of
-// what was sent. The subscription gets that epoch only once the district is approved.
+// requeueOpenCases has the subscription look at every open case of a log again after a loss that needed approval, which
+// may have included the record of what was sent. The subscription gets the epoch only once it is approved.
 func (nf *notifier) requeueOpenCases(ctx context.Context, delivery subscription.Delivery) error {
 	now, err := nf.Districts.Now(ctx)
 	if err != nil {
 		return err
 	}
-	// An epoch needs no approval if nothing is known to be missing, as after the promotion of a standby. The record of
+	// The promotion of a standby, for example, needs no approval, because nothing is known to be missing. The record of
 	// what was sent is then taken to hold.
 	if !delivery.Epoch.NeedsApproval {
 		return nil

@@ -381,9 +381,9 @@ func isLateWithoutFinding(d *presenter.Case) bool {
 // isOthers reports whether a case on an officer's work list is somebody else's to work on.
 func isOthers(c *view.ListedCase) bool { return *c.Why == view.WhyAsked || *c.Why == view.WhyReturned }
 
-// casesToTell returns the cases of a query that a notification may mention. It omits confidential cases, and external
-// cases that only seem overdue because no list has been loaded since their due date. An officer who may not list cases
-// gets none.
+// casesToTell returns the cases of a query that a notification may mention. It omits confidential cases, those outside
+// the district's lineage, and external cases that only seem overdue because no list from after their due date confirms
+// it. An officer who may not list cases gets none.
 func (r *round) casesToTell(ctx context.Context, officer officerClient, query engine.Query) ([]view.ListedCase, error) {
 	found, err := officer.Cases(ctx, query)
 	if errors.Is(err, errs.ErrDenied) {

@@ -248,8 +248,8 @@ func contactIn(data []casefile.Datum) string {
 	return hex.EncodeToString(commitment[:])
 }
 
-// isSameContact reports whether an earlier [contactOf] a case has the addresses that the case has now. An unknown
-// contact counts as the same.
+// isSameContact reports whether an earlier [contactOf] a case has the addresses that the case has now. An earlier
+// contact of "" counts as the same, and a former one whose text is not among the personal values as different.
 func isSameContact(d *presenter.Case, earlier string) bool {
 	if earlier == "" || earlier == contactOf(d.File) {
 		return true

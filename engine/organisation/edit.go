@@ -30,7 +30,7 @@ func (f *File) SetPerson(officer string, p Person) {
 
 // SetPost lists an officer in a unit with exactly these roles. It calls [File.Bind] for each role that the officer
 // gains. For a role that the officer loses, the district's binding drops the units in which nobody has it, if somebody
-// has it in another bound unit. It does nothing for an unknown unit.
+// has it in another bound unit. It leaves the bindings of built-in roles alone, and does nothing for an unknown unit.
 func (f *File) SetPost(unit, officer string, roles []string) {
 	u := f.Unit(unit)
 	if u == nil {

@@ -182,7 +182,7 @@ func (c *compiler) checkSlug(path, name, sep string) {
 }
 
 // isSlug reports whether name consists of words of lower-case letters and digits, joined by
-// single separators, and begins with a letter.
+// single separators, begins with a letter, and has at most maxName bytes.
 func isSlug(name, sep string) bool {
 	if name == "" || len(name) > maxName {
 		return false

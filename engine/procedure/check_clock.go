@@ -280,8 +280,8 @@ func (ps *pathSearch) lengthOf(l Limit) int64 {
 	return l.Length()
 }
 
-// stateLimit returns the largest limit of a state. It is zero while the clock is paused, for a
-// stated wait, and for a state that shares a limit which is counted elsewhere.
+// stateLimit returns the largest of a state's limits that can apply together with the clock's. It is zero while the
+// clock is paused, for a stated wait, and for a state that shares a limit which is counted elsewhere.
 func (ps *pathSearch) stateLimit(s int) Limit {
 	state := ps.g.states[s]
 	if slices.Contains(ps.clock.PausedIn, state.Name) || ps.def.State(state.Name).Within.As != "" {

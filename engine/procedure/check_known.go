@@ -19,7 +19,7 @@ func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 func (c *compiler) checkKnown(flow *graph) {
 	knownByState := flow.knownNames()
 	for s, state := range flow.states {
-		if !flow.reached[s] { // reported as C08; nothing is known there, so every read would be a fault
+		if !flow.reached[s] { // reported as C08; nothing is known there, so even sound reads could be reported
 			continue
 		}
 		check := knownCheck{c: c, g: flow, state: s}

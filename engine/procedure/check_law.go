@@ -21,7 +21,7 @@ const (
 var legalRules = []LegalRule{OneNewDate, OneSupplement, TimelyApology}
 
 // HasVietnamese reports whether the procedure's title, or a title or duty of one of its states, is in
-// Vietnamese. If not, no rule or word of Viet Nam applies to it.
+// Vietnamese. If not, the rules and words of Viet Nam do not apply to it by default.
 func (d *Definition) HasVietnamese() bool {
 	isVietnamese := func(s StateDef) bool { return s.Title.HasVietnamese() || s.Duty.HasVietnamese() }
 	return d.Title.HasVietnamese() || slices.ContainsFunc(d.States, isVietnamese)

@@ -28,7 +28,7 @@ type compiler struct {
 	m          *Machine  // the result, set by build
 }
 
-// Compile checks a definition and compiles it. It returns all errors and warnings at once, sorted
+// Compile checks a definition and compiles it. It returns the errors and warnings that it finds, sorted
 // by path and code. The machine is nil if there is an error.
 //
 // lookup finds another procedure that this one opens or whose result it needs. It returns nil
@@ -55,7 +55,7 @@ func (c *compiler) compile() (*Machine, []Fault) {
 	c.checkMoves()
 
 	// Build even a faulty definition, because the remaining checks need the compiled form and
-	// the author should get all faults at once.
+	// the author should get as many faults as possible at once.
 	c.guards = newGuardEnv(c.def, c.children)
 	c.build()
 	c.checkChildren()

@@ -48,8 +48,8 @@ func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
 
 // FromEvents begins a definition from the events of a looplab/fsm machine. The opening leads to
 // initial, each event becomes a move of its sources, and a state that is the source of no event is final, with
-// the outcome done. Names serve as titles. The definition still needs a name, a title, a legal basis
-// and roles; and an owner, a duty and a limit for each state that is not final. [Compile] lists what is missing.
+// the outcome done. Names serve as titles. The definition still needs a name, a title, a legal basis, roles and who may
+// open a case; and an owner, a duty and a limit for each state that is not final. [Compile] lists what is missing.
 func FromEvents(initial string, events fsm.Events) *Definition {
 	def := &Definition{Language: 1, Version: 1, Open: &MoveDef{Title: i18n.T("Receive"), To: initial}}
 

@@ -140,7 +140,8 @@ func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionE
 // outcomeField describes an element of the variable outcomes.
 var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: toStrings(outcomes)}
 
-// domain describes, as a field, the values that e can have. It returns nil if e is not a fact.
+// domain describes, as a field, the values that e can have. It returns nil unless e reads a declared field, the state
+// or outcome of a child, or the variable of a loop over outcomes.
 func (gc *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 	if loop != nil && isIdent(loop.IterRange(), "outcomes") && isIdent(e, loop.IterVar()) {
 		return outcomeField

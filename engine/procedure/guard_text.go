@@ -173,7 +173,7 @@ func connective(e ast.Expr) string {
 	}
 }
 
-// isPresenceTest reports whether e only tests with has() a field that next reads. Guards need
+// isPresenceTest reports whether e is a has() test, perhaps negated, of a field that next mentions. Guards need
 // such tests, but descriptions leave them out.
 func isPresenceTest(e, next ast.Expr) bool {
 	if operator(e) == operators.LogicalNot {

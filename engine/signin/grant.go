@@ -312,8 +312,8 @@ func explainUnreadable(err error) error {
 	}
 }
 
-// AuthenticateSession returns the officer of a session cookie, or ErrUnauthenticated. Each
-// call postpones the idle timeout.
+// AuthenticateSession returns the officer of a session cookie, or ErrUnauthenticated. It postpones the idle timeout
+// once more than an eighth of that has passed.
 func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine.Identity, error) {
 	who, activity, err := a.loadSession(ctx, secret)
 	if err != nil {

@@ -95,7 +95,7 @@ type Credentials struct {
 }
 
 // SignIn starts a session and returns the secret for its cookie. An unknown login, a wrong
-// password and a wrong code all return ErrUnauthenticated after the same time. It returns
+// password and a wrong code all return ErrUnauthenticated after about the same time. It returns
 // ErrDenied if the password is right but the officer has not set up the second factor that
 // their post requires.
 func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who engine.Identity, err error) {

@@ -122,7 +122,7 @@ func (c *Client) checkName(ctx context.Context, district, name string) error {
 	return c.checkNameForAdministrator(ctx, district, name)
 }
 
-// checkNameForOperator refuses a name under which an administrator has issued a token, until that is revoked.
+// checkNameForOperator refuses a name under which an administrator's token is still stored, even an expired one.
 func (c *Client) checkNameForOperator(ctx context.Context, district, name string) error {
 	tokens, err := c.access.listGrants(ctx, kv.Token, district)
 	if err != nil {

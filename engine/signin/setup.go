@@ -148,7 +148,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 }
 
 // SetupInvitation returns the invitation that [Access.SetUp] has made for an attempt, or "" if there is none
-// or it has been used.
+// or it has been used, has expired or cannot be read.
 func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) string {
 	titles, _ := a.engine.DistrictTitles(ctx) // none if it fails
 	if len(titles) != 1 {

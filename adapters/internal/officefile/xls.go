@@ -136,8 +136,8 @@ func continuedRecordAt(stream []byte, at int) (id int, parts [][]byte, next int)
 	return id, parts, next
 }
 
-// recordAt returns the record at an offset and the offset of the next, or -1 if the
-// record is truncated. Some writers pad the end with zeros.
+// recordAt returns the record at an offset and the offset of the next, or -1 if the record's data is truncated. A
+// remainder that is too short for a header is skipped, because some writers pad the end with zeros.
 func recordAt(stream []byte, at int) (id int, data []byte, next int) {
 	if at+4 > len(stream) {
 		return 0, nil, len(stream)

@@ -106,7 +106,7 @@ func (g *drawing) roleOf(c *column) string {
 		return c.state.Owner
 	}
 
-	// The opening goes to the first role that may open a case. Others who may, such as the applicant, have no lane.
+	// The opening goes to the first role that may open a case. The applicant and the parent case have no lane.
 	for _, by := range g.m.Open.By {
 		if g.m.Role(by) != nil {
 			return by

@@ -67,6 +67,7 @@ func (c *City) drawScript() (at site, script func(*process), ok bool) {
 }
 
 // scheduleArrival schedules one application on a day: at the desk in office hours, or online between 06:00 and 23:00.
+// One that is meant for the desk is dropped if the desk is closed or has no available officer.
 func (c *City) scheduleArrival(at site, midnight time.Time, script func(*process)) {
 	seconds := time.Duration(c.between(0, 59)) * time.Second
 	minutes := at.workingMinutes(midnight, midnight.AddDate(0, 0, 1))

@@ -232,8 +232,8 @@ func (p *process) labelUnfinishedRun(since time.Time, units []string) {
 	}
 }
 
-// findPeers runs the case until at least n other units of the holder's level may hold it, and returns them in random
-// order.
+// findPeers runs the case until it has been handed over and at least n other units of the holder's level may hold it.
+// It returns those units in random order.
 func (p *process) findPeers(n int) (units []string) {
 	p.runUntil(func() bool {
 		if !p.isWorkDue() || p.handedOverAt.IsZero() {

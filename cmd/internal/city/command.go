@@ -115,7 +115,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 		if field := at.Field(need.Name); field != nil && field.FromParent { // only a parent case may set it
 			continue
 		}
-		// Simulated officers give a reason whenever a move takes one. Other optional inputs vary from case to case.
+		// A reason is filled in whenever the move takes one. Other optional inputs vary from case to case.
 		isAlwaysGiven := !need.Optional || need.Name == procedure.NeedReason
 		if isAlwaysGiven || c.chance(50) {
 			c.addInput(cmd, at, need.Name)

@@ -197,7 +197,7 @@ func (w *workload) vacate() {
 	})
 }
 
-// fallIll puts one whole office, and all but the head of the other, on leave for a week. Some substitutes are ill too.
+// fallIll puts one whole office, and all but the head of the other, on leave for a week. One substitute is ill too.
 func (w *workload) fallIll() {
 	d, from := w.district, w.cal.DateOf(w.now)+1
 	for i, who := range []string{"chi", "dung", "en", "hai", "khoi"} {

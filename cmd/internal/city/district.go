@@ -231,7 +231,7 @@ func (c *City) grantLeave(d *district) {
 	c.err = c.reload(d)
 }
 
-// possibleLeaves returns a leave without dates for each officer and each colleague who could be the substitute.
+// possibleLeaves returns a leave without dates for each officer who may go and each colleague who could substitute.
 func (c *City) possibleLeaves(d *district) (leaves []organisation.Leave) {
 	for i := range d.units {
 		unit := &d.units[i]

@@ -255,7 +255,7 @@ func (w *workload) voidOld() {
 	})
 }
 
-// correctMistakes voids as many letters, on the day they arrive.
+// correctMistakes voids as many letters, soon after they arrive.
 func (w *workload) correctMistakes() {
 	w.scheduleVoided(func(p *process) {
 		p.require(p.takeOn())

@@ -221,7 +221,7 @@ func consultOthers(p *process) {
 	p.consult(1)
 }
 
-// consult consults the nth of the bound units and waits for the answer.
+// consult consults the nth of the bound units, or the last if there are too few, and waits for the answer.
 func (p *process) consult(n int) {
 	p.spend(10, 40)
 	p.mustMake(consults, func(cmd *engine.Command) {

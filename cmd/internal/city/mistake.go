@@ -306,7 +306,8 @@ func (p *process) correctionBy(event string, values map[string]string) engine.Co
 	return cmd
 }
 
-// mustCorrect has the desk ask for a correction, and the head confirm it at once. Neither touches the case.
+// mustCorrect has the desk ask for a correction and, if it needs that, a head confirm it at once. Neither counts as
+// touching the case.
 func (p *process) mustCorrect(event string, values map[string]string) {
 	touched := p.touchedAt
 	defer func() { p.touchedAt = calendar.Later(touched, p.activeSince) }()

@@ -309,9 +309,9 @@ func (p *process) minutesUntil(t time.Time) int { return p.workingMinutes(p.city
 // maxPause is the longest that a careful officer leaves a case alone, in working minutes.
 const maxPause = 3 * workingDay
 
-// timeLeft returns the working minutes that a careful officer plans with: those left in the visit, but at most half of
-// those left on any clock, because other units need time too. The result is at least an eighth of the visit's, because
-// an officer who gets a case late still does the work.
+// timeLeft returns the working minutes that a careful officer plans with: those left in the visit, up to maxPause, but
+// at most half of those left on any running clock that has not expired, because other units need time too. The result
+// is at least an eighth of the former, because an officer who gets a case late still does the work.
 func (p *process) timeLeft() int {
 	left := maxPause
 	if p.hasSupplement(&p.latest) {

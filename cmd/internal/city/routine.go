@@ -447,8 +447,8 @@ func (p *process) isUsualMove(mv *procedure.Move, nearest string) bool {
 	return false
 }
 
-// avoidsUnusualMove reports whether an unusual move is ruled out. In a working state each is made only once, and a
-// child case does not make its parent wait.
+// avoidsUnusualMove reports whether an unusual move is ruled out. In a working state each is made at most once, none
+// is made under mainPathOnly, and a child case does not make its parent wait.
 func (p *process) avoidsUnusualMove(mv *procedure.Move) bool {
 	if p.latest.WaitsFor != "" {
 		return p.isReturnByAgency(mv) // the simulated outside bodies always answer, and return nothing for rework
@@ -462,8 +462,8 @@ func (p *process) isReturnByAgency(mv *procedure.Move) bool {
 	return p.latest.WaitsFor == procedure.WaitsForAgency && sendsBack(mv)
 }
 
-// nextState returns the first state, in file order, that an option leads on to without a reason. It avoids repeating a
-// move into a wait.
+// nextState returns the first state, in file order, that an option leads on to without a reason, or "". It repeats a
+// move into a wait only if there is no other.
 func (p *process) nextState(options []casefile.Option) string {
 	best, again := "", ""
 	for _, o := range options {

@@ -128,7 +128,8 @@ var (
 	}
 )
 
-// scheduleStory schedules the scripted case in the first district, unless the simulation starts too late for it.
+// scheduleStory schedules the scripted case in the first district, unless its procedure is not published or the
+// simulation starts too late for it.
 func (c *City) scheduleStory() {
 	at := site{c.districts[0], c.models["house-construction-permit"]}
 	opening := storyOpening.timeIn(at.district)

@@ -129,7 +129,7 @@ var postgresModes = map[OpenMode]postgres.Mode{
 	Migrate:  postgres.Migrate,
 }
 
-// OpenEmptyStore opens a database with a virtual clock for a simulation. It refuses a database that holds data.
+// OpenEmptyStore opens a database with a virtual clock for a simulation. It refuses a database that has a district.
 func (a *App) OpenEmptyStore(ctx context.Context, db string) (store.Store, error) {
 	st, err := a.OpenStore(ctx, db, Create, true)
 	if err != nil {

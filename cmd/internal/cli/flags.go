@@ -78,7 +78,7 @@ func (f Flags) Require(value *string, flag string, msg i18n.Msg, args ...any) {
 	must(f.verb.MarkFlagRequired(f.Add(value, flag, msg, args...).Name))
 }
 
-// Choice declares a flag that takes only the words that it lists, as in "--format xes|ocel".
+// Choice declares a flag that takes only its default or the words that it lists, as in "--format xes|ocel".
 func (f Flags) Choice(value *string, flag string, msg i18n.Msg, args ...any) {
 	name, list, _ := strings.Cut(flag, " ")
 	words := strings.Split(list, "|")

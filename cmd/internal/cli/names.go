@@ -96,7 +96,8 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	return withSuggestion(i18n.T("unknown flag: --%s", typed), nearNames("--", typed, known))
 }
 
-// nearNames returns the known names that are close to the typed one or begin with it, each after the prefix.
+// nearNames returns the known names that are close to the typed one, have the same letters, or begin with it if it has
+// three bytes or more. Each follows the prefix.
 func nearNames(prefix, typed string, known []string) (near []string) {
 	letters := slices.Sorted(slices.Values([]rune(typed)))
 	for _, name := range known {

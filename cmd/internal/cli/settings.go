@@ -143,7 +143,7 @@ func printableValue(f *pflag.Flag) string {
 	}
 }
 
-// PrintSettings prints a heading and one line for each setting that was given, or nothing if all have their defaults.
+// PrintSettings prints a heading and one line for each setting that was given a value, or nothing if none was.
 func (a *App) PrintSettings(w io.Writer, all []Setting) {
 	isUnset := func(s Setting) bool { return s.Value == "" || s.Source == sourceDefault }
 	given := slices.DeleteFunc(slices.Clone(all), isUnset)

@@ -285,7 +285,7 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 		t.Line("  %s:", name)
 		for _, v := range c.Visits[name] {
 			held := ""
-			if v.Holding != nil { // nil for the last visit, or if a time is unknown
+			if v.Holding != nil { // nil unless a handover ended the visit and both times are known
 				held = t.number(float64(*v.Holding)/3600) + t.Say(" h")
 			}
 			mark := ""

@@ -141,7 +141,7 @@ func activity(e *Event, keys []string) string {
 	return strings.Join(parts, "+")
 }
 
-// sort orders the events by time. Ties keep file order, which is the only evidence.
+// sort orders the events by time. Ties keep the order of the file, or the one that addStarts has given them.
 func (l *timeline) sort() {
 	slices.SortStableFunc(l.events, func(a, b timedEvent) int { return cmp.Compare(a.sortKey, b.sortKey) })
 }

@@ -288,7 +288,7 @@ func (t *tally) countDeviation(kind DeviationKind, f DeviatingEvent) {
 	t.locations[key]++
 }
 
-// chargeTime charges the time since the previous event to the case's state, role and unit.
+// chargeTime charges the time since the last checked event to the case's state, role and unit, if the case is open.
 func (t *tally) chargeTime(cal *calendar.Calendar, c *casefile.Case, now time.Time, unit string) {
 	if !t.last.IsZero() && now.After(t.last) && c.Started() && !c.Ended() {
 		open := cal.Between(t.last, now)

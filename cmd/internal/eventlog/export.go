@@ -184,7 +184,8 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 	return titles, nil
 }
 
-// relatives returns the parent and the predecessor of a case, if they are exported too.
+// relatives returns the parent of a case, if the export covers its district, and the predecessor, whose district is not
+// checked. The export of a single case has no relatives.
 func (j *Export) relatives(c *casefile.Case) (relatives []relation) {
 	if j.Case != uuid.Nil {
 		return nil

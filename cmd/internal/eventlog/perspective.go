@@ -119,7 +119,7 @@ func (r *unitCounter) countMissing(position int, event *timedEvent) finding.Unit
 	return noUnit
 }
 
-// countVisit counts a visit that begins with the event m. began is the first event of
+// countVisit counts the handover, if there is one, of a visit that begins with the event m. began is the first event of
 // the previous visit.
 func (r *unitCounter) countVisit(u finding.UnitIndex, s finding.Visit, began, m *timedEvent) {
 	if !s.Handover {

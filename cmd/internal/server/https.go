@@ -45,8 +45,8 @@ func (s *Settings) checkHTTPS() (faults []i18n.Text) {
 		fault("--https and --acme cannot be used with --demo or --certificate")
 	}
 	public, hasPublicURL := httpapi.ParsePublicURL(s.PublicURL)
-	// The public URL is then that of this listener, which serves TLS and has the pages at its root. If there is none,
-	// ListenHTTPS fills it in, and checkAddresses reports one that is malformed.
+	// The public URL is then that of this listener, which serves TLS and has the pages at its root. Without ACME it may
+	// be empty, and ListenHTTPS fills it in. checkAddresses reports one that is malformed.
 	if hasPublicURL && (public.Scheme != "https" || public.Path != "") {
 		fault("with --https or --acme, --public-url must begin with https:// and have no path")
 	}

@@ -72,7 +72,7 @@ func writeAlerts(e exposition, alerts []view.Alert) {
 	}
 }
 
-// readTotals counts the cases of all districts, or returns nil. If the database fails, an alert says so.
+// readTotals returns the result of [report.Totals], or nil if that fails. If the database fails, an alert says so.
 func (s *Server) readTotals(ctx context.Context) *report.StoreTotals {
 	totals, err := report.Totals(ctx, s.Engine)
 	if err != nil {

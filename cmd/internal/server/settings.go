@@ -133,7 +133,7 @@ func isHostPort(address string) bool {
 	return err == nil
 }
 
-// WebhookSender returns the sender that WebhookRanges ask for. The settings must have no faults.
+// WebhookSender returns the sender that WebhookRanges ask for. If one range is malformed, all are ignored.
 func (s *Settings) WebhookSender() *httppost.Sender {
 	allowed, _ := parseRanges(s.WebhookRanges)
 	return httppost.NewSender(allowed)

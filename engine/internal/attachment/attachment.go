@@ -96,8 +96,8 @@ func (m *Marked) Remove(ctx context.Context, name string) error {
 	return m.Attachments.Remove(ctx, name)
 }
 
-// CheckForCopy returns nil only if the files are certainly those of the store, as a backup requires. Unlike the
-// other checks, it never falls back on marks that it has read before. A missing mark is an ErrUnavailable.
+// CheckForCopy returns nil only if the files have every mark that the store records now, as a backup requires. Unlike
+// check, it never falls back on marks that it has read before. A missing mark is an ErrUnavailable.
 func (m *Marked) CheckForCopy(ctx context.Context) error {
 	marks, err := m.readMarks(ctx)
 	if err != nil {

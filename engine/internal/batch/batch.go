@@ -129,7 +129,7 @@ func (b *batcher[Q, A]) ownLane(district string) *lane[Q, A] {
 	return b.own[district]
 }
 
-// startWorker starts a worker in a lane if none runs, or if the backlog justifies another. The
+// startWorker starts a worker in a lane that has queued jobs, if none runs or if the backlog justifies another. The
 // caller holds b.mu.
 func (b *batcher[Q, A]) startWorker(lane *lane[Q, A]) {
 	if len(lane.queue) == 0 {
@@ -144,8 +144,8 @@ func (b *batcher[Q, A]) startWorker(lane *lane[Q, A]) {
 	}
 }
 
-// abandon records that a job's caller no longer waits. A batch without waiting callers
-// counts as finished, so that a hung call blocks nobody.
+// abandon records that a job's caller no longer waits. When its last waiting caller leaves, a batch counts as
+// finished, so that a hung call blocks nobody.
 func (b *batcher[Q, A]) abandon(j *job[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

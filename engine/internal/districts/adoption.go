@@ -96,7 +96,7 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 }
 
 // RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to the registers of a lineage,
-// with one transaction for each register. It returns the open cases whose due dates have moved.
+// with one transaction for each register. It returns the cases that were adjusted, as in [Loaded].
 //
 // It writes the register of district last, because that register shows whether the work is complete. It returns
 // ErrInvalid if the district can no longer run a version, or if its own hours and closures do not fit the calendar, and
@@ -232,7 +232,7 @@ func (a *Adoption) facts(state *register.State) (facts []organisation.Fact) {
 	return facts
 }
 
-// jsonOf encodes a value that consists of strings and numbers, which cannot fail.
+// jsonOf encodes plain data, for which encoding cannot fail.
 func jsonOf(v any) string {
 	b, _ := json.Marshal(v)
 	return string(b)

@@ -78,8 +78,8 @@ func (o *organisations) updateBindings(file *organisation.File) {
 	}
 }
 
-// redirectOthers rebinds the other districts that send new cases to a district that the file continues, so that
-// they send those cases to the file's district. Their own files may go on naming the old district.
+// redirectOthers rebinds the other districts that bind a role to a unit of a district that the file continues, so that
+// their bindings name the file's district. Their own files may go on naming the old district.
 func (o *organisations) redirectOthers(file *organisation.File, by string) error {
 	if len(file.Continues) == 0 {
 		return nil

@@ -202,7 +202,7 @@ func (svc *Service) setPause(ctx context.Context, name string, dest *destination
 }
 
 // Parked returns the parked cases of a district, or of all districts for "", sorted by district and subscription.
-// Its errors are those of [Service.Items].
+// Its errors are those of [Service.Items], or that of an item that cannot be decoded.
 func (svc *Service) Parked(ctx context.Context, district string) ([]subscription.Parked, error) {
 	items, readErr := svc.Items(ctx, kv.Parked, district)
 	all, err := subscription.DecodeParked(items)
@@ -210,7 +210,7 @@ func (svc *Service) Parked(ctx context.Context, district string) ([]subscription
 }
 
 // DeadLetters returns the dead letters of a district, or of all districts for "", sorted by district. Its errors are
-// those of [Service.Items].
+// those of [Service.Items], or that of an item that cannot be decoded.
 func (svc *Service) DeadLetters(ctx context.Context, district string) ([]subscription.DeadLetter, error) {
 	items, readErr := svc.Items(ctx, kv.DeadLetter, district)
 	all, err := subscription.DecodeDeadLetters(items)

@@ -99,7 +99,7 @@ func loginOwners(people map[string]organisation.Person) (map[string]string, erro
 	return owners, nil
 }
 
-// logins returns the logins of the officers who serve in a district.
+// logins returns the logins of the officers who serve in a district, with "" for each who has none.
 func (o *organisations) logins(district string) (logins []string) {
 	o.service.names.Delete(district) // another engine may have changed a login
 	if org, people := o.withNames(district); org != nil {

@@ -86,8 +86,8 @@ func (svc *Service) registerAsListed(ctx context.Context, listed store.District)
 	return svc.registerToChange(ctx, listed.Name)
 }
 
-// namedRegister returns the register of the first district that a plan's file continues, or else that of its author.
-// If none of them exists, it returns own.
+// namedRegister returns the first register that exists, among those of the districts that a plan's file continues and
+// then that of its author. If none exists, it returns own.
 func (svc *Service) namedRegister(ctx context.Context, plan *Plan, own *register.State) (*register.State, error) {
 	continued := source.District(plan.Name, plan.File).Continues
 	for _, district := range append(continued, plan.Author.District) {

@@ -78,8 +78,8 @@ func (e *Entry) IsReturnToWait() bool {
 	return e.Kind == casefile.Reopened && e.Child.ID != "" && e.Actor != casefile.Parent
 }
 
-// IsActivity reports whether the entry shows that the case is not forgotten: it is an
-// arrival, or an officer made it. A correction does not show that.
+// IsActivity reports whether the entry shows that the case is not forgotten: it is an arrival, or an officer made it
+// and it is neither an annotation nor a correction.
 func (e *Entry) IsActivity() bool {
 	isOfficersWork := e.ByOfficer() && !e.Kind.IsAnnotation() && !e.Kind.IsCorrection()
 	return isOfficersWork || e.IsArrival()

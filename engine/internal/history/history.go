@@ -69,7 +69,7 @@ type History struct {
 
 // Of builds the history of a case from its journal, ignoring entries after until. It
 // keeps the entries, so the caller must not change them afterwards. Errors come from
-// casefile.Apply or from [History.FireTimers]. former are the versions that the case has migrated from.
+// [History.Append] or [History.FireTimers]. former are the versions that the case has migrated from.
 func Of(
 	register Register, machine *procedure.Machine, entries []casefile.Entry, until time.Time,
 	former ...*procedure.Machine,

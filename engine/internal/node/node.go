@@ -20,9 +20,9 @@
 //   - scheduler fires timers, delivers messages between cases and corrects cases, under a district's lease.
 //   - projection does the scheduler's work in memory, for a query.
 //
-// Three things must reach a later part from an earlier one, and [New] connects them. A commit is reported to the
-// scheduler. A clock that is trusted again lets package epoch finish a restore. And a store that went back in time
-// clears the caches of all parts, through Node.Caches.
+// Three things must reach a later part from an earlier one, and [New] connects them. Commits and damaged cases are
+// reported to the scheduler. A clock that is trusted again lets package epoch finish a restore. And a store that went
+// back in time clears the caches of all parts, through Node.Caches.
 //
 // A node knows no caller and checks no right. It holds no rules of procedures, which are in package casefile, and
 // presents nothing to people.

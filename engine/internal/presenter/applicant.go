@@ -13,7 +13,7 @@ import (
 // An applicant sees how their case stands, what they handed in and what was issued to them. They see no
 // officer, no finding, and nothing that the office wrote or filed for its own use.
 
-// WithoutOfficers returns a summary that names no person.
+// WithoutOfficers returns a summary that names no officer.
 func WithoutOfficers(doc view.Case) view.Case {
 	doc.Prompts = nil
 	doc.Doubt = ""
@@ -149,7 +149,8 @@ func (c *Case) issued(name string) *casefile.Document {
 	return issued
 }
 
-// ApplicantOptions keeps the options that are meant for the applicant, and names nobody else in them.
+// ApplicantOptions keeps the options that are meant for the applicant. Where By lists the applicant, it drops the other
+// actors.
 func ApplicantOptions(options []casefile.Option) []casefile.Option {
 	options = slices.DeleteFunc(options, func(o casefile.Option) bool {
 		isForApplicant := o.Refusal == nil || o.Event == casefile.EventOpen || slices.Contains(o.By, procedure.ByApplicant)

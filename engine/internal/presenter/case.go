@@ -175,7 +175,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 		doc.StepTarget = timeOrNull(file.Visit.Target)
 	}
 
-	// There may be no such timer while no clock is active, and one that is paused has no due date.
+	// There may be no such timer while no clock is active. One that was paused before it ran out has no due date.
 	if result := file.ResultTimer(); result != nil {
 		doc.ResultDue = timeOrNull(result.Due)
 		doc.ResultOverdue = result.Expired
@@ -439,7 +439,7 @@ func DependencyCycles(m *procedure.Machine, cycles []procedure.DependencyCycle, 
 	})
 }
 
-// stages returns the states that the case has entered, in order.
+// stages returns the states that the case has entered, in order. A voiding counts as a stage too.
 func (c *Case) stages() []view.Stage {
 	stages := []view.Stage{}
 	for i := range c.History.Entries {

@@ -41,7 +41,8 @@ func (c *Case) Child(i int) view.Child {
 	return doc
 }
 
-// childNumber returns the number of a child, which has a mark if it was requested after a restore.
+// childNumber returns the number of a child. It has a mark if work may have been lost, as in a restore, between the
+// opening of the case and the request for the child.
 func (c *Case) childNumber(i int) string {
 	requestedAt := c.requestingEntry(c.File.Children[i].ID)
 

@@ -77,7 +77,7 @@ func (c *Case) causes(e *casefile.Entry, change *casefile.TimerChange, t *casefi
 	case change.Kind == casefile.TimerRecount && (change.Past > 0 || change.Run != t.Run):
 		return nil // it concerns a limit that no longer applies
 	case !change.OldDue.Equal(change.Due), change.Kind == casefile.TimerExtend:
-		// An extension is explained even if the due date is the same, as it is for a paused timer, which has none.
+		// An extension is explained even if the due date is the same, as it is for a paused timer that has none.
 		why = c.moveCause(e, change)
 	}
 
@@ -105,7 +105,7 @@ func (c *Case) inheritedCauses(change *casefile.TimerChange) []string {
 	return causes
 }
 
-// restartCauses says that a clock counts from zero again, and which of its earlier limits had run out.
+// restartCauses says that a clock counts from zero again, and when it first ran out if an earlier run was late.
 func (c *Case) restartCauses(e *casefile.Entry, change *casefile.TimerChange, t *casefile.Timer) []string {
 	causes := []string{c.say("the limit had stopped, and counts again from zero")}
 	if why := c.startCause(e, change); why != "" {

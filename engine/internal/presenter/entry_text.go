@@ -97,7 +97,8 @@ func (c *Case) contentClauses(entry *casefile.Entry) []string {
 			}
 		}
 	}
-	// The case has moved on without this answer, so the answer's values are withheld. Say why it has no effect.
+	// The answer's values are withheld, because its request was replaced, or the case has acted on an earlier answer
+	// that was undone. Say why it has no effect.
 	if entry.Kind == casefile.ChildEnded && entry.Child.WasActedOn {
 		clauses = append(clauses, c.say("this answer is used only if the case returns to its wait for this request"))
 	}

@@ -94,7 +94,8 @@ func (c *Case) countStayed(doc *view.Migration, code, reason string) {
 
 var adviceOnStaying = i18n.T("A case that does not migrate continues under the old version, even if that version is withdrawn; tell its holder now.\nIf a step was renamed, map its state to the new name. To waive a step that the case has yet to reach, map it to an empty name.")
 
-// movedDues describes the dues that a migration moves. A paused timer has none, so it shows its limit.
+// movedDues describes the dues that a migration moves. A timer whose limit changes but whose due does not, such as a
+// paused one, shows its limits.
 func (c *Case) movedDues(e *casefile.Entry) []string {
 	var dues []string
 	for i := range e.TimerChanges {

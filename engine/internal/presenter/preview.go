@@ -65,7 +65,7 @@ func (c *Case) previewDues(doc *view.Preview, after *casefile.Case) {
 			oldText = c.formatDueOrNone(old.Due)
 			newText = c.formatDueOrNone(timer.Due)
 		case timer.Active && timer.Due.IsZero() && old.Limit != timer.Limit:
-			// A paused timer has no due date before or after, so show its limits.
+			// The timer has no due date before or after, as when it is paused, so show its limits.
 			oldText = old.Limit.Text().In(c.Lang)
 			newText = timer.Limit.Text().In(c.Lang)
 		default:

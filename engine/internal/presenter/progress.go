@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Progress describes the case to whoever holds its receipt. It names no person.
+// Progress describes the case to whoever holds its receipt. It leaves out the officers, and blanks the names that it
+// knows in their words.
 func (c *Case) Progress() view.Progress { return c.ProgressWith(c.FirstWaiting()) }
 
 // ProgressWith is Progress with what waiting needs from the applicant. That is the case itself or one of its Parts.
@@ -142,7 +143,8 @@ func (c *Case) refusal() (ending *casefile.Entry) {
 	return ending
 }
 
-// HasWordsForApplicant reports whether Progress quotes an officer, for which it needs Private.
+// HasWordsForApplicant reports whether Progress may quote an officer of this case, for which it needs Private. It does
+// not look at Parts.
 func (c *Case) HasWordsForApplicant() bool {
 	return !c.Machine.Confidential && (len(c.File.Lacks) > 0 || c.refusal() != nil)
 }

@@ -283,7 +283,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 		row.Notes = []string{c.say("Refused")}
 	}
 
-	// The register records how the result was handed over and paid for, and none of the case's other values.
+	// Of the remaining values, the register records only the result's number, and how it was handed over and paid for.
 	for _, field := range c.fields(c.Values()) {
 		switch field.Name {
 		case procedure.CollectedBy:

@@ -80,7 +80,7 @@ func isTakenIn(e *casefile.Entry) bool { return e.Opening != nil && strings.Cont
 // text matches it.
 func TakenInSearchText(district string) string { return "\x03" + district + "\x00" }
 
-// IsFieldSearchValue reports whether p is one of the [FieldSearchValues].
+// IsFieldSearchValue reports whether p is one of the [EntrySearchValues].
 func IsFieldSearchValue(p store.PrivateValue) bool {
 	return strings.HasPrefix(p.Name, store.SearchPrefix+fieldWordsMark) ||
 		strings.HasPrefix(p.Name, store.SearchPrefix+fieldExactMark)

@@ -100,7 +100,7 @@ func lateAfter(m *procedure.Machine, c *casefile.Case) time.Time {
 // timerLateAfter returns the instant after which a timer counts as late, or zero. lastEntry is the time of the case's
 // last entry.
 func timerLateAfter(timer *casefile.Timer, lastEntry time.Time) time.Time {
-	// A timer that has expired stays late, even if it has since been paused or extended.
+	// A timer that is still marked as expired is late, even if it has no due date before the last entry.
 	hasPastDue := !timer.Due.IsZero() && timer.Due.Before(lastEntry)
 	if timer.Expired && !hasPastDue {
 		return lastEntry.Add(-calendar.Tick)

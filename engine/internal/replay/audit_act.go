@@ -190,7 +190,7 @@ func (ca *caseAudit) calendarActs() []act {
 	var acts []act
 	for i, change := range changes {
 		undo := func(premises *casefile.Premises) {
-			// Acts are undone either alone or all together. So if an earlier change is undone too, all are.
+			// These changes are undone either alone or all together. So if an earlier one is undone too, all are.
 			if premises.Calendar != nil {
 				premises.Calendar = changes[0].before
 				return

@@ -67,7 +67,8 @@ func adoptedBefore(adoptions []adoption, later adoption) *procedure.Machine {
 	return nil
 }
 
-// copyActs returns the adoption of the case's procedure, if that is a copy with other limits than its original.
+// copyActs returns the adoptions before the opening that made the case's procedure a copy whose limits may differ from
+// those of its original.
 func (ca *caseAudit) copyActs() []act {
 	var acts []act
 	opening := &ca.entries[0]

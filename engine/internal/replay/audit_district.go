@@ -118,7 +118,7 @@ func (a *audit) auditRegister() error {
 	if broken, ok := errors.AsType[*journal.ChainError](err); ok {
 		return a.discrepancy("", broken.Seq, broken.Reason)
 	}
-	if err != nil { // With documents no other error, but one must not let the register pass
+	if err != nil { // no other error is documented, but one must not let the register pass
 		return a.discrepancy("", size, journal.Unreadable(err))
 	}
 

@@ -127,7 +127,7 @@ func (c *calendarChange) touches(from, to time.Time) bool {
 }
 
 // calendarWithout undoes the first of some changes. It returns the calendar before that change, with the closures and
-// hours that the others brought.
+// hours of those others that can be applied to it.
 func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	cal := changes[0].before
 	for _, later := range changes[1:] {
@@ -163,8 +163,8 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 	return calendar.New(data)
 }
 
-// describeDates describes the sorted dates that a calendar has changed, and says so if one had passed. today is when
-// the calendar was recorded, and isFirst is true for the district's first one.
+// describeDates describes the sorted dates that a calendar has changed. today is when the calendar was recorded. Unless
+// it is the district's first (isFirst), the text says so if one of the dates had passed by then.
 func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zone, isFirst bool) i18n.Text {
 	if i, _ := slices.BinarySearch(dates, today); isFirst && i < len(dates) {
 		dates = dates[i:] // the district had no cases before

@@ -52,8 +52,8 @@ func askersDiffer(got, want []string) i18n.Text {
 	return journal.Differs("askers", strings.Join(got, " "), strings.Join(want, " "))
 }
 
-// auditConsent checks that the district accepted requests for opinions when it took one. It cannot check whose, because
-// the mergers of the asking district are in other registers.
+// auditConsent checks that the district accepted requests for opinions when it took one, unless it was part of a merger
+// by then. It cannot check whose, because the mergers of the asking district are in other registers.
 func (ca *caseAudit) auditConsent(e *casefile.Entry) error {
 	org := ca.state.Timeline.At(e.At)
 	isMerged := org.ContinuedBy() != "" || len(org.Continues()) > 0

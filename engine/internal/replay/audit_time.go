@@ -132,8 +132,8 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	return failed(view.CheckOrder, a.entryDiscrepancy(leaf, why))
 }
 
-// brokenSealOver returns the earliest seal that a restore has broken, if the restore says that an entry
-// which it covered has survived at a position. That entry is then older than the seal.
+// brokenSealOver returns the earliest of the broken seals whose entry at a position is said to have survived the
+// restore, or nil. That entry must then be older than the seal.
 func (a *audit) brokenSealOver(position int64) *heldSeal {
 	for _, s := range a.times.broken {
 		if position <= s.survived {

@@ -89,7 +89,7 @@ func checkFormat(file []byte) error {
 	return errNoProof
 }
 
-// checkWitness checks that the proof's seal is among those that a witness has kept, and contradicts none.
+// checkWitness checks that the proof's seal is among those that a witness has kept, and contradicts no earlier one.
 func (v *verifier) checkWitness(kept []seal.Kept) error {
 	i := slices.IndexFunc(kept, func(k seal.Kept) bool { return k.Checkpoint == v.seal.Checkpoint && k.Key == v.seal.Key })
 	if i < 0 {

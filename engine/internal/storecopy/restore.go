@@ -101,7 +101,7 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 		return nil, err
 	}
 	// Entries from the future would stop the real clock for the other districts too. Without others, the restore holds
-	// up only its own districts, so it is allowed. A virtual clock has simply been advanced by run.
+	// up only its own districts, so it is allowed. If both stores have a virtual clock, run has simply advanced it.
 	isAhead := !owner.Virtual && c.result.At.Sub(now) >= clock.MaxJump
 	if isAhead && hasOthers {
 		return nil, ErrAhead

@@ -10,7 +10,7 @@ import (
 )
 
 // HasCodeOf reports whether two procedures share a national code at one level. A procedure without a level counts as a
-// commune's. A province's suffix to a code, as in "1.000001.H05", is ignored.
+// commune's. A code also matches itself with a province's suffix, as in "1.000001.H05".
 func (h Heading) HasCodeOf(other Heading) bool {
 	isSameLevel := cmp.Or(h.Level, "commune") == cmp.Or(other.Level, "commune")
 	if h.Code == "" || other.Code == "" || !isSameLevel {
@@ -387,7 +387,7 @@ func isSameLimit(a, b string) bool {
 	return isLimit && limitA == limitB
 }
 
-// dropNeeds removes the documents and fields that only a dropped step needed, because the opening would inherit them.
+// dropNeeds removes the documents and fields that only a dropped step needed, because the opening could inherit them.
 func dropNeeds(root, steps *node, needs []string) {
 	for _, need := range needs {
 		name := strings.TrimSuffix(need, "?")

@@ -115,9 +115,9 @@ func isTighter(items []organisation.TightenedLimit, limits []procedure.GuardedLi
 	return true
 }
 
-// neverLater reports whether a is never due later than b. It must be of the same kind, with no
-// larger number and no earlier cut-off, since a later cut-off lets more cases start counting
-// today.
+// neverLater reports whether a is never due later than b. It must be of the same kind. Unless only a is "same day", it
+// must also have the same unit, no larger number and no earlier cut-off, since a later cut-off lets more cases start
+// counting today.
 func neverLater(a, b calendar.Limit) bool {
 	if a.Unit.Kind() != b.Unit.Kind() {
 		return false

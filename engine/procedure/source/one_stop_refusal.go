@@ -11,8 +11,8 @@ import (
 
 // This file is the part of [oneStop] that refuses a case.
 
-// refuse returns the move with which step i proposes a refusal or, if the office has no other step that signs,
-// refuses. It notes a step that proposes among the proposers.
+// refuse returns the move with which step i proposes a refusal. The move refuses instead if the step decides, or if
+// [shortForm.ownSigner] finds no other step. It notes a step that proposes among the proposers.
 func (x *expansion) refuse(i int) procedure.MoveDef {
 	if x.steps[i].decides {
 		return x.refuseAsDecided()

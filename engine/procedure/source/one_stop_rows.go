@@ -51,7 +51,7 @@ func (s *shortForm) titleRoles() {
 	}
 }
 
-// isOnlyWritten reports whether a name under roles is a body or an outside role of the rows, and so owns no step.
+// isOnlyWritten reports whether a name under roles is a body or an outside role of the rows, and owns no step.
 func (s *shortForm) isOnlyWritten(name string) bool {
 	if s.ownsStep(name) {
 		return false
@@ -124,7 +124,7 @@ func (x *step) waitFor(agency i18n.Text) {
 	x.state.Duty = i18n.Pairf("Ghi nhận trả lời của %s", "Record the answer of %s", agency)
 }
 
-// addTimes returns the time of two outside rows together. A row without a time of its own adds none.
+// addTimes returns the time of two outside rows together. A row whose time is not a single amount adds none.
 func addTimes(a, b procedure.AllowanceDef) procedure.AllowanceDef {
 	minutesA := rowMinutes(a)
 	minutesB := rowMinutes(b)

@@ -53,7 +53,7 @@ type Row struct {
 }
 
 // Rows returns the steps of a short file as they are written, before the template joins any. It returns nil for the
-// long form and for a file with an error. The caller must not change them.
+// long form and for a file that an error has kept from being expanded. The caller must not change them.
 func (p *Parsed) Rows() []Row {
 	if p.short == nil {
 		return nil

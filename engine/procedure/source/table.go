@@ -131,7 +131,7 @@ func (t *Table) readDecider(root *node) {
 	owner := step.get("owner").String()
 
 	// The expansion also has titles for the roles that the file leaves undeclared. The fallbacks below are for an
-	// outside body, whose role the expansion does not keep, and for a file with errors, which is not expanded.
+	// outside body, whose role the expansion does not keep, and for a file that an error keeps from being expanded.
 	var roleTitle string
 	for _, role := range Read(t.text).Definition.Roles {
 		if role.Name == owner {

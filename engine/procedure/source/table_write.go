@@ -432,8 +432,8 @@ func putNeeds(root *node, all []string, changes map[string]string) {
 	}
 }
 
-// nameFor makes a name of the first words of a title, or else of the noun. It has at least two parts,
-// which no reserved word has.
+// nameFor makes a name of the first words of a title, or else of the noun. It has at least two parts, so it is never
+// one of the reserved names of a single word, such as collect.
 func nameFor(title, noun string, isTaken func(name string) bool) string {
 	const maxWords, maxWordLength = 5, 9
 	var parts []string

@@ -9,7 +9,7 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// This file edits the tree of a file and writes it again. Reading methods accept a nil node.
+// This file edits the tree of a file and writes it again. Most reading methods accept a nil node.
 
 // get returns the value of a key, or nil.
 func (n *node) get(key string) *node {

@@ -469,8 +469,8 @@ func capped[T any](r *reader, items []T, path string) []T {
 	return items[:maxItems]
 }
 
-// isDecimal reports whether every YAML reader takes s for the same whole number: decimal
-// digits without a leading zero.
+// isDecimal reports whether s is a whole number that every YAML reader reads alike: up to 18 decimal digits without a
+// leading zero.
 func isDecimal(s string) bool {
 	const maxDigits = 18 // so that the number fits in an int64
 	if s == "" || len(s) > maxDigits {

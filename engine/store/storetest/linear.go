@@ -295,7 +295,7 @@ func (c *caller) commit() error {
 		c.observe(opInput{key: changedKey(ch), change: ch}, called, opOutput{outcome: outcome}, returned)
 	}
 
-	// observe has already taken the case's seq from the conflict, so this read is only one more call for the model to
+	// observe has already taken the case's seq from the conflict, so this read mainly gives the model one more call to
 	// check.
 	if outcomes[0].Kind == store.Conflict {
 		return c.readRow(changedKey(&batch[0]))

@@ -183,7 +183,7 @@ var clockChecks = []Check{
 // start is the instant of the first register record of every district here.
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-// hour returns the instant n hours after start, which is that of entry n of every test case.
+// hour returns the instant n hours after start, which [change] gives to a case whose last entry is n.
 func hour(n int64) time.Time { return start.Add(time.Duration(n) * time.Hour) }
 
 var ctx = context.Background()
@@ -310,7 +310,7 @@ func collect[T any](t testing.TB, stream iter.Seq2[T, error]) []T {
 // same fails unless two values are equal. Nil equals empty.
 func same[T any](t testing.TB, what string, got, want T) {
 	t.Helper()
-	if reflect.DeepEqual(got, want) { // a hundred times faster than cmp.Diff
+	if reflect.DeepEqual(got, want) { // much faster than cmp.Diff
 		return
 	}
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {

@@ -78,7 +78,7 @@ func measureAudit(ctx context.Context, opts Options, db database, steps *progres
 	return result, err
 }
 
-// growWard adds cases with that many entries to the ward, and lets the readers catch up.
+// growWard adds cases with at least that many entries in all to the ward, and lets the readers catch up.
 func growWard(ctx context.Context, p database, entries int) error {
 	e, s, err := openEngine(ctx, p, nil)
 	if err != nil {

@@ -62,8 +62,8 @@ func (p *sqliteDB) openWithProgram(ctx context.Context) (store.Store, *sql.DB, e
 	return s, pool, nil
 }
 
-// openRaw opens a single connection that bypasses the store. Its settings are those of the store's
-// writer, apart from the given value of the pragma synchronous.
+// openRaw opens a single connection that bypasses the store. It has the journal, locking and cache settings of the
+// store's writer, and the given value of the pragma synchronous.
 func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {
 	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: p.address()}).EscapedPath()+
 		"?_pragma=journal_mode(WAL)&_pragma=synchronous("+synchronous+")"+

@@ -83,7 +83,7 @@ func printTimers(p *render.Printer, t *TimerResult) {
 	fmt.Fprint(p, p.Say("; full round of the engine: %.2f ms.\n", t.Round))
 }
 
-// printServed prints the server's latencies, one row per query.
+// printServed prints the server's start, its latencies, and the ratios of moves over HTTP to those through the library.
 func printServed(p *render.Printer, s *ServerResult) {
 	fmt.Fprint(p, p.Say("\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s",
 		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer))

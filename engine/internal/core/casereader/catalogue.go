@@ -66,7 +66,7 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 	return doc, nil
 }
 
-// catalogueDistricts returns the district to which the request is confined, or else all districts that answer.
+// catalogueDistricts returns the district to which the request is confined, or else one for each lineage that answers.
 func (r *Reader) catalogueDistricts(ctx context.Context) ([]districts.TitledDistrict, error) {
 	if !r.IsConfined {
 		return r.TitledDistricts(ctx)

@@ -61,7 +61,7 @@ func (r *Reader) addPartsFrom(
 		return nil
 	}
 
-	// The history is built only if the state of the case cannot rule it out.
+	// The history is built only if the state of the case suggests that it may need the applicant.
 	if presenter.MayNeedApplicant(stored.Case) {
 		part, err := r.Case(ctx, key)
 		if err != nil {

@@ -154,7 +154,7 @@ func (b *builder) collectTakenInFor(ctx context.Context, log, home string, recei
 }
 
 // hasDeskInProvince reports whether a district names a province, and an officer opens cases of any procedure in that
-// district. The worklists of all other officers read no other district.
+// district.
 func (b *builder) hasDeskInProvince(ctx context.Context, district, officer string) (bool, error) {
 	reg, err := b.rights.LineageInProvince(ctx, district)
 	if err != nil {

@@ -380,7 +380,7 @@ func (f *Finder) addPublished(
 	return nil
 }
 
-// addListed adds the units or officers that the lists of official systems name.
+// addListed adds the units or officers that hold an open external case, according to the lists of official systems.
 func (f *Finder) addListed(ctx context.Context, candidates *match.Candidates, noun errs.Noun, logs []string) error {
 	externalCases, err := f.visibleExternalCases(ctx, func() ([]string, error) { return logs, nil })
 	if err != nil {
@@ -389,7 +389,7 @@ func (f *Finder) addListed(ctx context.Context, candidates *match.Candidates, no
 
 	for i := range externalCases {
 		holder := externalCases[i].Summary().Holder
-		if holder == nil { // the case has ended, or its list names neither a unit nor an officer
+		if holder == nil { // the case has ended or is no longer listed, or its list names no unit and no officer
 			continue
 		}
 		// A list may name a unit without an officer, or an officer without a unit.

@@ -94,7 +94,7 @@ func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*pr
 	return s.described[pair], nil
 }
 
-// TitledDistricts returns all districts that answer, sorted by id.
+// TitledDistricts returns one district for each lineage that answers, sorted by id.
 func (s *Snapshot) TitledDistricts(ctx context.Context) ([]districts.TitledDistrict, error) {
 	logs, err := s.AnsweringLogs(ctx)
 	if err != nil {
@@ -197,7 +197,7 @@ type cachedDistrict struct {
 }
 
 // CachedResponse returns the part of the response for a district that is the same for all callers. Every page needs
-// it, and it grows with the procedures, so it is made only when something changed.
+// it, and it grows with the procedures, so it is cached for as long as the register, the names and runs are the same.
 func (s *Source) CachedResponse(district *presenter.District, runs []*procedure.Machine) view.District {
 	key := districtKey{district: district.Register.District, lang: district.Lang}
 	if cached, ok := s.districtCache.Get(key); ok {

@@ -92,9 +92,8 @@ func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) 
 	return all, nil
 }
 
-// CopyFrom adopts the compiled procedures of another cache. That is safe because a
-// rules hash means the same in every store; this store's definitions still decide which
-// procedures exist.
+// CopyFrom adopts the compiled procedures of another cache. That is safe because a rules hash means the same in every
+// store; this store's definitions still decide which versions are listed or found by name.
 func (m *Machines) CopyFrom(other *Machines) {
 	other.mu.RLock()
 	defer other.mu.RUnlock()

@@ -118,7 +118,7 @@ func (m *Machines) alreadyPublished(files []source.File) []Published {
 	return found
 }
 
-// put stores a publication. It fails if someone has taken a name and version meanwhile.
+// put stores a publication. It fails if someone has meanwhile given one of its versions other rules.
 func (m *Machines) put(ctx context.Context, pub *publication) error {
 	err := m.store.PutDefinitions(ctx, pub.pending)
 	if errors.Is(err, store.ErrConflict) {

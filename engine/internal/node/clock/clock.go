@@ -69,7 +69,8 @@ func New(config Config) *Clock {
 	}
 }
 
-// Of returns a new clock with the same settings for another store. It shares no cache with c, and reads nothing but s.
+// Of returns a new clock for another store, with the same settings except Config.WhenTrusted. It shares no cache with
+// c, and reads nothing but s.
 func (c *Clock) Of(s store.Store) *Clock {
 	registers := directory.NewRegisters(s, directory.CacheTTL(s))
 	return New(Config{

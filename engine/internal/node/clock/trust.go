@@ -283,8 +283,8 @@ func (c *Clock) writeTrust(ctx context.Context, item trustItem) error {
 	return kv.Clock.Put(ctx, c.store, kv.WholeStore, "", item)
 }
 
-// Trust makes the clock trusted again, here and in every node of the store, because somebody has confirmed that
-// the clock was right when it showed seen.
+// Trust makes the clock trusted again, here and in the nodes of the store whose clocks agree with it, because somebody
+// has confirmed that the clock was right when it showed seen.
 func (c *Clock) Trust(ctx context.Context, seen time.Time) error {
 	if err := c.writeTrust(ctx, trustItem{At: seen}); err != nil {
 		return err

@@ -198,7 +198,7 @@ func (r *Reader) yieldOwn(yield func(store.Record, error) bool) bool {
 	return true
 }
 
-// Fail marks the position of an entry of a case to be handled again by the next CatchUp.
+// Fail marks the position of an entry of a case to be handled again by a later CatchUp.
 func (r *Reader) Fail(position int64, id uuid.UUID) {
 	if r.failed == nil {
 		r.failed = map[int64]uuid.UUID{}

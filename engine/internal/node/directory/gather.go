@@ -52,7 +52,7 @@ func ReadInTime[T any](ctx context.Context, name string, read Read[T]) (T, error
 }
 
 // Ask reads a district for work that can go on without it. If the district fails, or does not
-// answer within a second, the error is a *MissingError.
+// answer within a second, the error is a *MissingError, unless ctx has ended.
 func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T, error) {
 	// A district that has timed out lately is not waited for again.
 	result := reply[T]{err: errUnreachable}
@@ -177,7 +177,7 @@ func readEach[T any](ctx context.Context, host string, names []string, read Read
 	first := names[:split]
 	rest := names[split:]
 
-	// If none of the first few answers, the host is down, and waiting for the rest would only take time.
+	// If none of the first few answers, a named host is taken to be down, and the rest are not waited for.
 	all.readConcurrently(ctx, first, read)
 	if len(all.values) == 0 && host != "" {
 		all.fail(all.failed[names[0]], rest...)

@@ -65,8 +65,8 @@ func CacheTTL(s store.Store) time.Duration {
 	return 0
 }
 
-// NewRegisters returns an empty cache of the registers in a store. ttl is the store's [CacheTTL] if the cache serves
-// queries, and 0 otherwise.
+// NewRegisters returns an empty cache of the registers in a store. ttl is the store's [CacheTTL], or 0 if
+// [Registers.Recent] is not to rely on an earlier read and [Registers.Append] is not to wait.
 func NewRegisters(s store.Registers, ttl time.Duration) *Registers {
 	return &Registers{
 		store:    s,
@@ -197,8 +197,8 @@ func (rs *Registers) Records(ctx context.Context, name string, after int64) ([]r
 }
 
 // Append appends records to the register that ends at state, and returns the new state. It fails with
-// store.ErrConflict if someone else has appended meanwhile. A query that begins after a successful Append has returned
-// sees the records, on whichever node it runs.
+// store.ErrConflict if someone else has appended meanwhile. If rs has the store's [CacheTTL], a query that begins after
+// a successful Append has returned sees the records, on whichever node it runs.
 func (rs *Registers) Append(
 	ctx context.Context, state *register.State, records []register.Record,
 ) (_ *register.State, err error) {

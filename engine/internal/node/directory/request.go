@@ -113,7 +113,7 @@ func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err 
 	return nil
 }
 
-// Recent is Refresh for queries: see [WithRegisterCache]. Commands must use Refresh.
+// Recent is Refresh for queries and other callers that can do with a slightly older state: see [WithRegisterCache].
 func (rs *Registers) Recent(ctx context.Context, name string) (*register.State, error) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
 	if !ok {
@@ -134,7 +134,7 @@ func (rs *Registers) Recent(ctx context.Context, name string) (*register.State, 
 }
 
 // refreshIfExpired is Refresh, unless a read began less than ttl ago. It still returns every record whose
-// Append has returned.
+// Append has returned, if that Append waited for ttl.
 func (rs *Registers) refreshIfExpired(ctx context.Context, name string) (*register.State, error) {
 	if at, ok := rs.readAt.Load(name); ok && time.Since(at.(time.Time)) < rs.ttl {
 		return rs.Get(ctx, name)

@@ -64,7 +64,7 @@ func (l *FailureLog) add(err error) (isNew bool) {
 	return isNew
 }
 
-// LogError logs a failure of background work, unless the cause is that ctx has ended.
+// LogError logs a failure of background work, unless ctx has ended.
 func LogError(ctx context.Context, log *slog.Logger, message, district string, err error) {
 	if ctx.Err() == nil {
 		log.ErrorContext(ctx, message, "district", district, "error", err)

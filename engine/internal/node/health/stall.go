@@ -71,7 +71,7 @@ func (m *Monitor) record(key stallKey, took time.Duration, err error) {
 		return
 	}
 
-	// A full disk is one stall, whatever work runs into it.
+	// A full disk is a stall of Growing, whatever work runs into it.
 	if errors.Is(err, store.ErrNoSpace) {
 		key = stallKey{work: Growing, district: key.district}
 		if m.directory.Host(key.district) == "" {

@@ -104,7 +104,7 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		hasParent: c.Parent.Case != "",
 	}
 	if !added.hasParent && len(c.Children) == 0 {
-		added.delivered = row.Seq // it has no recipient for a message
+		added.delivered = row.Seq // it has no relative that a message could reach
 	}
 	t.members = append(t.members, added)
 

@@ -196,7 +196,8 @@ func (s step) findLeave(
 	return found, nil
 }
 
-// atStartOf returns the step at the first instant of a leave that is not before the step's own instant.
+// atStartOf returns the step at the time of day at which a leave begins, on its first day that is not past. If that
+// is before the step's own instant, the step keeps its instant.
 func (s step) atStartOf(leave *organisation.Leave, zone calendar.Zone) step {
 	timeOfDay := 0
 	if len(leave.Hours) > 0 {

@@ -12,7 +12,7 @@ import (
 )
 
 // Progress returns the logs of the named districts that exist, sorted, or of all if none is named.
-// Its errors are those of [directory.Gather].
+// Its errors are those of [directory.Directory.Names] and [directory.Gather].
 func (s *Scheduler) Progress(ctx context.Context, names ...string) (logs []cursor.Log, err error) {
 	if len(names) == 0 {
 		names, err = s.directory.Names(ctx)

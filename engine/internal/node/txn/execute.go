@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Execute runs a transaction for the node's own work: a sweep (nil cmd) or a message
-// between cases. inherited are the sender's private values; those to which the command's
-// entry commits are stored with it.
+// Execute runs a transaction for the node's own work: the command of a message between cases or, if cmd is nil,
+// whatever is due from timers and from changes of the register. inherited are the sender's private values; those to
+// which the command's entry commits are stored with it.
 func (cs *Cases) Execute(
 	ctx context.Context, req Request, cmd *casefile.Command, inherited []store.PrivateValue,
 ) (Result, error) {
