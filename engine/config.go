@@ -208,8 +208,8 @@ func (c Config) disabledBuiltins() (disabled []string) {
 	return disabled
 }
 
-// validate returns one ErrInvalid that names every error that it finds, a line each, or nil. The configuration
-// must have its defaults. filesErr is the error of reading Config.Files, or nil.
+// validate returns one ErrInvalid that names every error that it finds, a line each, or nil. filesErr is the error
+// of reading Config.Files, or nil.
 func (c Config) validate(filesErr error) error {
 	var lines []i18n.Text
 	check := func(isWrong bool, msg i18n.Msg, args ...any) {

@@ -377,7 +377,8 @@ func (d *moveDescriber) describe(row int, move *procedure.Move) moveRule {
 }
 
 // describeTargets says where the branches of a move from a row lead, and reports whether one of them follows the
-// main path or ends in its result. It leaves out a branch that stays in the row.
+// main path or ends in its result. It leaves out a branch that refuses, stays in the row, or leads to an open state
+// that has no row.
 func (d *moveDescriber) describeTargets(row int, move *procedure.Move) (targets []string, onMainPath bool) {
 	rows := d.diagram.rows
 	for _, branch := range move.Branches {

@@ -43,7 +43,7 @@ Without arguments, the command shows a sample.`),
 }
 
 // run prints the daily report of the named lists, or of a sample if there are none. With a page or a message on
-// standard output, an explanation of the lists goes to standard error.
+// standard output, the explanation that --explain asks for goes to standard error.
 func (t *today) run(cmd *cobra.Command, names []string) error {
 	// JSON is not among the choices of --format, so any format that the user typed contradicts --json, even text.
 	if t.JSON && cmd.Flags().Changed("format") {
@@ -55,7 +55,8 @@ func (t *today) run(cmd *cobra.Command, names []string) error {
 	if err != nil {
 		return err
 	}
-	// A person could take the sample for real data. The note is deferred so that a long report does not scroll it away.
+	// A person could take the sample for real data. The note is only for them, so it is left out with --json, which is
+	// for programs. It is deferred so that a long report does not scroll it away.
 	if len(names) == 0 && !t.JSON {
 		defer fmt.Fprintln(t.Err, t.Say("This is sample data of an invented ward. To see your own lists, run motcua today FOLDER."))
 	}

@@ -187,6 +187,8 @@ func (x *act) check(ctx context.Context) error {
 	if err != nil {
 		return errmap.Wrap(err)
 	}
+	// If the call mixes procedures of the province with others, each may newly reach only districts of its own level.
+	// findTargets drops the others, so it needs this flag; see isOfOtherLevel.
 	x.hasBothLevels = slices.ContainsFunc(x.rollouts, func(r *rollout) bool {
 		return r.isOfProvince() != x.rollouts[0].isOfProvince()
 	})

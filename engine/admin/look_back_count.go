@@ -213,7 +213,7 @@ func (l *lookBackCounter) compareSteps(was *procedure.Machine) {
 	}
 }
 
-// result returns the result, without its period and districts.
+// result turns the counts into a LookBack. The caller adds the period and the districts.
 func (l *lookBackCounter) result() LookBack {
 	doc := l.doc
 	doc.RemovedMoves = []RemovedMove{}

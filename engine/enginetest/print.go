@@ -37,7 +37,6 @@ func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) error
 
 		cursor.seen = rec.Position
 		r.addChildren(entry.ChildRequests)
-		// The runner knows the case: openCase has added it or, for a child, the earlier entry that requested it.
 		c := r.caseByID(rec.Case.String())
 		c.isOpened = true
 

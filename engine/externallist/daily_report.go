@@ -44,8 +44,8 @@ type DailyReport struct {
 	// on which they can be finished in time: today, or the next one. That is the day before the
 	// due date if a case is due before the office opens, or on a day when it is closed.
 	FinishToday, FinishNext []Owed `json:"-"`
-	// NextIsSecond cases are open and have had one request for documents. Another would make
-	// the index count them as late.
+	// NextIsSecond cases are open, have had one request for documents, and no longer wait for them. Another
+	// request would make the index count them as late.
 	NextIsSecond []string `json:"-"`
 	// Signs are the findings about open cases.
 	Signs []Sign `json:"-"`
@@ -471,7 +471,8 @@ func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 	}
 
 	// The index counts a case as late from its second request for documents, so warn of it one request ahead too. After
-	// two requests that warning would come too late.
+	// two requests that warning would come too late. A request counts only when a case begins to wait, so one that still
+	// waits for its first documents cannot get a second request yet, and is warned of once it is back.
 	switch requests := supplementRequests(snapshots); {
 	case now.Condition == AwaitingDocuments && requests > 1:
 		m.SecondSupplement = append(m.SecondSupplement, now.Code)

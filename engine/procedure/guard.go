@@ -108,7 +108,7 @@ func (g *Guard) evalError(err error) *GuardError {
 	switch err.Error() {
 	case "division by zero", "modulus by zero":
 		return &GuardError{Guard: g.Source, Reason: DivisionByZero}
-	default: // the allowed operators cannot fail in any other way
+	default: // an overflow, or a type error that a list of mixed types has hidden from the type check
 		return &GuardError{Guard: g.Source, Reason: Overflow}
 	}
 }

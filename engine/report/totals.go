@@ -40,7 +40,6 @@ func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err er
 		return StoreTotals{}, err
 	}
 
-	// At each step, districts that do not answer are skipped: totals.Districts shows whether some are missing.
 	logs, err := host.Node.Districts.Logs(ctx)
 	if _, err = directory.Missing(err); err != nil {
 		return StoreTotals{}, errmap.Wrap(err)

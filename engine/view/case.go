@@ -35,7 +35,8 @@ type Case struct {
 	// DueIsTarget reports whether Due is the district's own target, which does not make the case overdue if it is
 	// missed.
 	DueIsTarget bool `json:"due_is_target"`
-	// StepDue is the due date of this step alone; null if it has none, or the case is suspended.
+	// StepDue is the due date of this step, or the earliest date of the clocks once the requested documents are
+	// supplied; null if there is none, or the case is suspended.
 	StepDue *time.Time `json:"step_due"`
 	// StepTarget is the district's own tighter date for this step, or null.
 	StepTarget *time.Time `json:"step_target"`

@@ -122,13 +122,13 @@ func (s *csvReader) read() error {
 // start sets up s.csv with the separator and the line ending that the beginning of the file shows.
 func (s *csvReader) start() error {
 	in := bufio.NewReaderSize(s.in, 64<<10)
-	magic, _ := in.Peek(4) // see Open about the error
+	magic, _ := in.Peek(4) // a later read is trusted to repeat the error
 	if problem := checkMagic(magic); problem != nil {
 		return problem.at(1, 1)
 	}
 	skipByteOrderMark(in)
 
-	head, _ := in.Peek(in.Size()) // see Open about the error
+	head, _ := in.Peek(in.Size()) // the error is left to a later read, as above
 	separator, declarationLength := declaredSeparator(head)
 	if declarationLength > 0 {
 		_, _ = in.Discard(declarationLength) // cannot fail after Peek
@@ -138,8 +138,8 @@ func (s *csvReader) start() error {
 		separator = guessSeparator(string(head))
 	}
 
-	// If the beginning of the file has no \n at all, its lines are taken to end in \r alone.
 	s.limiter = &recordLimiter{r: in, limit: s.o.Limits.Token}
+	// If the beginning of the file has no \n at all, its lines are taken to end in \r alone.
 	s.csv = csv.NewReader(&crEscaper{r: s.limiter, bareCR: !bytes.Contains(head, []byte("\n"))})
 	s.csv.Comma = separator
 	s.csv.ReuseRecord = true

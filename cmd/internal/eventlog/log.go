@@ -70,7 +70,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 const byteOrderMark = "\xef\xbb\xbf"
 
 func skipByteOrderMark(br *bufio.Reader) {
-	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // see Open about the error
+	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // an error is left to a later read
 		_, _ = br.Discard(len(byteOrderMark)) // cannot fail after Peek
 	}
 }

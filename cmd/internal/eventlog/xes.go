@@ -182,8 +182,8 @@ func (r *xesReader) readEvent() error {
 	return nil
 }
 
-// readEventAttribute appends the attribute whose start tag was just read to r.eventAttrs. Unless SkipTimes is set, the
-// first readable time:timestamp of the event sets event.At.
+// readEventAttribute appends the attribute whose start tag was just read to r.eventAttrs. Unless SkipTimes is set, a
+// time:timestamp sets event.At if the event has no time yet. A malformed one is then an error if it is a <date>.
 func (r *xesReader) readEventAttribute(event *Event) (err error) {
 	index := len(r.eventAttrs)
 	line, col := r.s.tagLine, r.s.tagCol // reading moves them on to the end tag

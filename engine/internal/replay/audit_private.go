@@ -124,7 +124,8 @@ func (ca *caseAudit) notePrivate() {
 }
 
 // auditAttachment compares the files of a document, if available, with the digests that were handed in. It does nothing
-// if the value is not a document's list of files. A document that a child got from its parent is checked again.
+// for a value that is not a document. A document whose value is not a list of files is a discrepancy. A document that a
+// child got from its parent is checked again.
 func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefile.Commitment) error {
 	inEntry, isDocument := ca.attachments[commitment]
 	if !isDocument {

@@ -90,8 +90,8 @@ func (r *Reader) addAdoptions(
 			continue
 		}
 
-		// Compile the procedure only where it is needed: a province's whole catalogue would take seconds.
 		adoption := view.Adoption{DistrictTitle: district.Title, Since: district.Adopted(run)}
+		// Compile the procedure only where it is needed: a province's whole catalogue would take seconds.
 		if run.Tightened != nil {
 			m, err := r.Node.Machines.Get(ctx, version.RulesHash)
 			if err != nil {
