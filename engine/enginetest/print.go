@@ -15,29 +15,48 @@ import (
 // printNewEntries prints the entries of all cases that were not printed yet, district by district, and within each in
 // commit order. It reads the store, so it shows only what is written.
 func (r *runner) printNewEntries(ctx context.Context) error {
-	for i := range r.logs {
-		if err := r.printNewEntriesOf(ctx, &r.logs[i]); err != nil {
-			return err
+	// A child's log may come before the log that requests it, so it can take several rounds to print everything.
+	for {
+		casesBefore := len(r.cases)
+		unfinished := ""
+		for i := range r.logs {
+			isFinished, err := r.printNewEntriesOf(ctx, &r.logs[i])
+			if err != nil {
+				return err
+			}
+			if !isFinished {
+				unfinished = r.logs[i].district
+			}
+		}
+
+		if unfinished == "" {
+			return nil
+		}
+		if len(r.cases) == casesBefore { // another round would stop at the same entry
+			return fmt.Errorf("the log of %s has a case that the scenario has neither opened nor requested", unfinished)
 		}
 	}
-	return nil
 }
 
 // printNewEntriesOf prints the entries of one log after a cursor, and advances the cursor. It also makes the requested
-// children known by name, and marks each case that has an entry as opened.
-func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) error {
+// children known by name, and marks each case that has an entry as opened. It stops before an entry whose case is not
+// known yet, and then returns false.
+func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) (isFinished bool, err error) {
 	for rec, err := range r.store.Log(ctx, cursor.district, cursor.seen) {
 		if err != nil {
-			return err
+			return false, err
+		}
+		c := r.caseByID(rec.Case.String())
+		if c == nil {
+			return false, nil
 		}
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			return err
+			return false, err
 		}
 
 		cursor.seen = rec.Position
 		r.addChildren(entry.ChildRequests)
-		c := r.caseByID(rec.Case.String())
 		c.isOpened = true
 
 		// The first case is the one that a line means by default, so only the others are named.
@@ -47,7 +66,7 @@ func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) error
 		}
 		fmt.Fprintf(&r.out, "  %s%s\n", prefix, r.describe(&entry))
 	}
-	return nil
+	return true, nil
 }
 
 // addChildren makes the children that an entry requests known by their names.
