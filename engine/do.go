@@ -180,8 +180,8 @@ func (x executor) doOwn(ctx context.Context, req *request) (Result, error) {
 	return result, nil
 }
 
-// findCaseToChange is Find.OwnCase for a command. An id in the client's own lineage is not looked up, because the
-// command finds out whether the case exists.
+// findCaseToChange is Find.OwnCase for a command. For an id in the client's own lineage, it only finds out which log to
+// use, which needs no read of the case if there is just one. The command finds out whether the case exists.
 func (x executor) findCaseToChange(ctx context.Context, ref string) (store.Key, error) {
 	id, err := uuid.Parse(ref)
 	isID := err == nil

@@ -29,9 +29,9 @@ func (e *Engine) Run(ctx context.Context) error {
 	return nil
 }
 
-// RunOnce does the work of [Engine.Run] once, until nothing is left. Whether and when it is called affects only when
-// entries are written, never the due dates that they state. It continues after an error and returns all errors
-// together.
+// RunOnce does the work of [Engine.Run] once, until nothing is left. A timer takes effect at its own time, however late
+// RunOnce is called, but a message between cases, such as a child's ending, normally does so when it is delivered.
+// RunOnce continues after an error and returns all errors together.
 func (e *Engine) RunOnce(ctx context.Context) error {
 	if _, err := e.core.Node.Clock.Now(ctx); err != nil {
 		return errmap.Wrap(err)

@@ -45,7 +45,8 @@ type Upload struct {
 // may be ErrInvalid if the case no longer waits for those documents.
 //
 // If a descendant of the case asks for the documents, the move is made there. Of several that wait, it is made in the
-// one that base belongs to, so files never reach another office than the applicant meant.
+// one that base belongs to, so that the files reach the office that the applicant meant. Without a base, it is made in
+// the one whose wait the progress shows.
 //
 // Each of the uploads needs at least one file, which is a picture or a PDF. Anything else, or more than the limits
 // allow, is an ErrInvalid or an ErrQuota, and leaves the case unchanged. An error of files is returned as it is.

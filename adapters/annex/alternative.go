@@ -52,7 +52,7 @@ func (s *step) condition() string {
 	return words(duty)
 }
 
-// joinAlternatives makes one step of each run of rows whose conditions exclude each other: see countAlternatives. If
+// joinAlternatives makes one step of each run of conditional rows whose conditions differ: see countAlternatives. If
 // different people act in them, the table needs a branch, which the short form lacks, and the error says so.
 func (t *table) joinAlternatives(steps []step) (joined []step, err error) {
 	above := "" // who acts in a row that names nobody

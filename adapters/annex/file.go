@@ -63,8 +63,9 @@ type omission struct {
 
 var errFormat = i18n.NewError("this kind of file cannot be read; save it as .docx, .xlsx or .csv, without a password")
 
-// readSheets returns the rows of each sheet of a file. It skips hidden sheets and rows, so that nothing is published
-// which the person who imports the file cannot see in it. It lists them, in case they were hidden by mistake.
+// readSheets returns the rows of each sheet of a file. It skips hidden sheets and rows, because the person who imports
+// the file does not see them, and lists them, in case they were hidden by mistake. Hidden columns and Word's hidden
+// text are not detected, and are read like the rest.
 func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) {
 	book, err := readBook(content)
 	if err != nil {
@@ -73,6 +74,7 @@ func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) 
 
 	count := 0
 	for _, sheet := range book.Sheets {
+		// The limit is on the size of the whole file, so hidden sheets count too: readBook holds them like the others.
 		count += len(sheet.Rows)
 		if count > maxRows {
 			return nil, nil, officefile.ErrLarge

@@ -29,7 +29,7 @@ var binaryContent = map[string]*huma.MediaType{
 	"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}},
 }
 
-// mountUpload mounts the upload of an attachment. The body is streamed, never held in memory.
+// mountUpload mounts the upload of an attachment. The body is streamed to the store of attachments, not buffered here.
 func mountUpload(s *server, op huma.Operation) {
 	op.RequestBody = &huma.RequestBody{Required: true, Content: binaryContent}
 	op.DefaultStatus = http.StatusCreated

@@ -61,7 +61,7 @@ func (c *call) showReceiptCode(in *struct{ wire.CaseParam }) (doc view.ReceiptCo
 	return c.client.ReceiptCode(c.ctx(), in.Case)
 }
 
-// lookUp takes the code in the body, so that no proxy logs it.
+// lookUp takes the code in the body, to keep it out of the URL, which proxies log.
 func (c *call) lookUp(in *struct{ Body view.ReceiptCode }) (doc view.Progress, err error) {
 	return c.Access.Receipt(c.ctx(), in.Body.Number, in.Body.Code, c.r.RemoteAddr, c.lang)
 }

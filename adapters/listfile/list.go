@@ -278,8 +278,8 @@ func (r *parser) readCase(code string, sheet *officefile.Sheet, row officefile.R
 	return found
 }
 
-// text cleans and interns a text, so that all lists share one copy and none retains the
-// line that it came from.
+// text cleans and interns a text, so that the rows of a file share one copy, which does not retain the line that it
+// came from.
 func (r *parser) text(raw string) string {
 	s, ok := r.texts[raw]
 	if !ok {

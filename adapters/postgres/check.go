@@ -22,7 +22,7 @@ var _ store.Checker = (*Store)(nil)
 //   - gaps in the numbering of definitions, and an invalid virtual clock.
 //
 // It cannot detect plausible values, such as another lease owner or another cursor within the log.
-// It reads keys page by page, so that no statement runs long and no snapshot stays open.
+// It reads keys page by page, to keep its statements and their snapshots short.
 func (s *Store) Check(ctx context.Context) error {
 	if err := s.checkAllStrays(ctx); err != nil {
 		return err

@@ -57,7 +57,7 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 		return outcomes, nil
 	}
 
-	// Every writer locks districts in this order, so none deadlocks.
+	// Every commit locks districts in this order, so that two commits do not deadlock over them.
 	slices.SortStableFunc(batch, func(a, b pending) int { return cmp.Compare(a.district, b.district) })
 
 	// On Citus each district has its own transaction; see MixesDistricts. If one of them fails, Commit returns no

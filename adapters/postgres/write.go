@@ -42,7 +42,7 @@ func (s *Store) Append(ctx context.Context, district string, expect int64, recor
 	}
 
 	// On Citus the coordinator keeps a directory of the districts, and listing a new one there is a write of its own.
-	// It comes first, so that no district is ever missing from the directory.
+	// It comes first, so that a failure between the two writes does not leave a district that the directory lacks.
 	isNewDistrict := expect == 0
 	if s.distributed && isNewDistrict {
 		if _, err := call[string](ctx, s, sqlEnlist, id, district); err != nil {

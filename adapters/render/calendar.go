@@ -118,7 +118,7 @@ func NewYear(cal *calendar.Calendar, year calendar.Year) Year {
 		Counter:     mapSlice(data.Counter, withHours),
 		Closures:    nonNil(year.Closures),
 		Worked:      nonNil(year.Worked),
-		Source:      nonNil(slices.Clone(data.Source)), // the calendar's own list must not be changed
+		Source:      nonNil(slices.Clone(data.Source)), // a copy, in case a caller changes it
 		Grid:        year,
 	}
 }

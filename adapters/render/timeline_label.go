@@ -73,7 +73,7 @@ func (d *drawing) layOutColumns() {
 	}
 }
 
-// columnWidth returns the room that a lane needs in an upright drawing, so that no word of its name is cut.
+// columnWidth returns the room for a lane in an upright drawing: that of the longest word of its name, within limits.
 func columnWidth(lane swimlane.Lane) int {
 	const narrowest, widest = 62, 90
 	width := narrowest

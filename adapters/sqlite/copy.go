@@ -63,8 +63,8 @@ func readCopyMark(ctx context.Context, db *sqlx.DB) (store.Copy, error) {
 // a temporary folder next to config.Path. Once that is on disk, check gets it read-only, and then it is
 // renamed to config.Path.
 //
-// An existing file is replaced only if it is a copy, and a full copy is never replaced by one for
-// audit. Otherwise the error is fs.ErrExist.
+// A file that exists when the call begins is replaced only if it is a copy, and not if it is a full copy and the new
+// one is for audit. Otherwise the error is fs.ErrExist.
 //
 // It also removes the temporary folders next to config.Path that are more than a day old.
 func WriteAtomically(ctx context.Context, config Config, forAudit bool, fill, check func(*Store) error) error {

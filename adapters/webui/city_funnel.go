@@ -87,7 +87,7 @@ func newFunnelPlot(districts []plotted, funnel report.Funnel, decimal func(float
 		plot.Rows = append(plot.Rows, plotTick{formatPercent(scale.y(ratio)), "×" + decimal(ratio)})
 	}
 
-	// Those that stand out come last, so that no other dot covers them.
+	// Those that stand out come last, so that they are drawn over the ordinary ones.
 	districts = slices.Clone(districts)
 	slices.SortStableFunc(districts, func(a, b plotted) int { return btoi(a.standsOut()) - btoi(b.standsOut()) })
 	for _, district := range districts {

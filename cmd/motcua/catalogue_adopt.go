@@ -165,7 +165,7 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 		return err
 	}
 	// Without a version, --cancel and --withdraw apply to every version of the procedure. An adoption gets no default
-	// here, so that nobody puts a version in force without naming it.
+	// here, so that a bare name does not put in force a version that the user did not mean.
 	if !o.Cancel && !o.Withdraw {
 		return cli.BadInput("name the version, as in %s@2; see motcua catalogue list", name)
 	}

@@ -83,7 +83,7 @@ func acceptsInputOrExtra(m *procedure.Machine, c *Case, mv *procedure.Move, name
 }
 
 // isSpared reports whether a move can do without a document that it needs. It can if the case has the document, has not
-// requested it again, and waits for extra documents, so that nobody must bring again what was not asked for.
+// requested it again, and waits for extra documents: whoever brings those need not bring this one again.
 func (d *decider) isSpared(name string) bool {
 	awaitsExtraDocuments := slices.ContainsFunc(d.c.Lacks, d.c.hasExtraDocument)
 	return awaitsExtraDocuments && !slices.Contains(d.c.Lacks, name) && findDocument(d.c.Documents, name) != nil

@@ -72,7 +72,7 @@ func newNetwork(traffic *finding.Traffic) *Network {
 	}
 }
 
-// unranked sorts officers by id and clears their ranks: people are never ranked.
+// unranked sorts officers by id and clears their ranks, because the network is not meant to rank people.
 func unranked(doc NetworkLevel) NetworkLevel {
 	slices.SortFunc(doc.Members, func(a, b NetworkMember) int { return cmp.Compare(a.ID, b.ID) })
 	slices.SortFunc(doc.Pairs, func(a, b NetworkPair) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })

@@ -100,7 +100,8 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 	return standing
 }
 
-// describeTimeLeft says whose time is running, so that nobody takes another deadline for the applicant's due date.
+// describeTimeLeft says what the time is left for, if deadline is that of a wait, or of a step in a case whose result
+// has another due date. It could otherwise be taken for the applicant's due date.
 func (c *Case) describeTimeLeft(span i18n.Text, deadline time.Time) i18n.Text {
 	switch {
 	case deadline.Equal(deref(c.ResultDue)):

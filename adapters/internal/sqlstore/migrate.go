@@ -73,7 +73,7 @@ func (m Migrations) IsComplete(ctx context.Context, applied int64, get Query) (b
 const notForReaders = "-- Readers do not need this migration.\n"
 
 // CheckReadable returns ErrOlder unless a database, given the number of migrations applied to it, can be read as it
-// is. Backups and audit copies are never migrated, so they stay usable only while that holds.
+// is. Reading a backup or an audit copy does not migrate it, so it stays readable only while that holds.
 func (m Migrations) CheckReadable(applied int64) error {
 	files, err := fs.Glob(m, "migration/*.sql")
 	if err != nil {

@@ -30,7 +30,7 @@ func CitusDatabase(t testing.TB) string {
 		return OwnCitus(t).Address("motcua")
 	}
 
-	// This fails if the schema exists, so that the cleanup never drops somebody's cases.
+	// This fails if the schema exists, so that the cleanup does not drop cases that were there before the test.
 	if err := Exec(address, `create schema motcua; drop schema motcua`); err != nil {
 		t.Fatalf("%s: %v", EnvCitusDSN, err)
 	}

@@ -301,8 +301,8 @@ func Exec(address, statement string, args ...any) error {
 	return err
 }
 
-// FreePort returns an unused loopback port. It is below the ephemeral range, so that no outgoing
-// connection takes it before the server does.
+// FreePort returns an unused loopback port. It is below the usual ephemeral range, from which an outgoing
+// connection could take it before the server does.
 func FreePort() (int, error) {
 	for {
 		port := 20000 + rand.IntN(10000)

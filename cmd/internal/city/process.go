@@ -350,8 +350,9 @@ type clockRun struct {
 	pauses         []calendar.Pause
 }
 
-// trackClocks updates p.runs from an observation. A pause or an end is dated by the latest entry at the time that it
-// is first seen.
+// trackClocks updates p.runs from an observation. Labels and scripts measure a clock by this record, which is the
+// simulator's own view of it: a pause or an end is dated by the latest entry at the time that it is first seen, and
+// not by the timer's Pauses and Stopped.
 func (p *process) trackClocks(v *observation) {
 	for i := range v.Clocks {
 		k := &v.Clocks[i]

@@ -208,7 +208,7 @@ func restoreCommand(ctx context.Context, folder, db string, matches func(cli.Bac
 // BeforeConfirmLayout is the name, as a layout of package time, of the backup that is made before a clock is confirmed.
 const BeforeConfirmLayout = "motcua-before-2006-01-02-1504.db"
 
-// beforeConfirm makes a backup that is never removed, if any are made.
+// beforeConfirm makes a backup that is exempt from the removal of old ones, if any are made.
 func (b *Backups) beforeConfirm(ctx context.Context) error {
 	if b.Folder == "" {
 		return nil

@@ -144,7 +144,7 @@ func (a *Account) setAllowance(row *Row, earlier []*Row) {
 }
 
 // restOfTotal returns the total, less what earlier steps used of it within their allowances. Their excess is not taken
-// off, so that nobody is charged for the delay of others. last is the last span of the row that gets the rest.
+// off, so that their delay does not shorten the rest. last is the last span of the row that gets the rest.
 func (a *Account) restOfTotal(last *Span, earlier []*Row) time.Duration {
 	total := last.Visit.total
 	cal := a.history.Calendar

@@ -68,7 +68,7 @@ func changeKeys(c *store.Change) []batchKey {
 }
 
 // Commit makes a change durable. After store.ErrUnavailable the outcome is unknown; any other
-// error means that the change can never succeed. When ctx ends, the change may still be committed.
+// error is the store's, and is not retried. When ctx ends, the change may still be committed.
 func (c *Committer) Commit(ctx context.Context, change store.Change) (store.Outcome, error) {
 	outcome, err := c.do(ctx, change.Row.District, change)
 	if err != nil {

@@ -115,7 +115,8 @@ func (h *History) Append(entry *casefile.Entry) error {
 		return h.takeBack(entry)
 	}
 
-	// Apply has not checked the entry yet, so the sequence numbers in it may be out of range.
+	// Apply has not checked the entry yet, so the sequence numbers that it refers to may be out of range. Its own Seq
+	// is trusted here: isEarlier keeps an index within h.Entries only if that is right.
 	isEarlier := func(seq int64) bool { return 0 < seq && seq < entry.Seq }
 	// A reopening undoes the move TakesBack and every later one.
 	if entry.Kind == casefile.Reopened && isEarlier(entry.TakesBack) {
@@ -265,7 +266,7 @@ func (h *History) cancel(entries []Entry) {
 	}
 }
 
-// blankEnding blanks an ending that proved false, so that no count, finding or slip rests on it.
+// blankEnding blanks an ending that proved false, so that readers of h.Entries do not take it for an ending.
 // Nobody holds the case from then until it is reopened.
 func blankEnding(ending *Entry) {
 	blank := blankCopy(ending.Entry, ending.Seq)

@@ -51,7 +51,8 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 	return doc
 }
 
-// previewDues adds the due dates that a correction would move. after is the case as the correction would leave it.
+// previewDues adds the due dates that a correction would move, and the limits that it would change on active timers
+// without a due date. after is the case as the correction would leave it.
 func (c *Case) previewDues(doc *view.Preview, after *casefile.Case) {
 	for _, timer := range append(slices.Clip(after.Clocks), after.Visit) {
 		old := c.File.Timer(timer.Name)

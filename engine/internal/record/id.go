@@ -88,7 +88,7 @@ func CompareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
 // KeyOf returns the key of the case in a row.
 func KeyOf(row *store.Row) store.Key { return store.Key{District: row.District, Case: row.Case} }
 
-// CaseKey returns the key of a case that a journal names. Such an id is always a UUID.
+// CaseKey returns the key of a case that a journal names. Unlike [RelativeKey], it does not report a malformed id.
 func CaseKey(district, id string) store.Key {
 	parsed, _ := uuid.Parse(id)
 	return store.Key{District: district, Case: parsed}

@@ -92,7 +92,7 @@ func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, moves ..
 }
 
 // sendRefusalBack returns the move with which the signer rejects a proposed refusal. It leads to the last of the
-// proposing steps that the case has reached, so that no row is skipped.
+// proposing steps that the case has reached, because going to a later one would skip the rows in between.
 func (x *expansion) sendRefusalBack() procedure.MoveDef {
 	first := x.steps[x.proposers[0]].state.Name
 	move := sendBackTo(first)

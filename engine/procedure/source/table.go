@@ -119,8 +119,7 @@ func (t *Table) readSteps(root *node, notes comments) {
 	}
 }
 
-// readDecider sets t.Decider, if exactly one step decides. It takes the first that exists of the title of the step's
-// role, the table's own words for who acts, the title of the role's body, and the cell Who.
+// readDecider sets t.Decider, if exactly one step decides.
 func (t *Table) readDecider(root *node) {
 	i := t.decidingStep()
 	if i < 0 {

@@ -150,7 +150,7 @@ func (t *Table) putSteps(root *node, classify func(string) string) {
 // takeRows returns the file's entry for each step of the table: one taken out of old, a new one, or the zero pair
 // for an empty step. So the entries that remain in old are those of removed steps.
 func (t *Table) takeRows(old *node) []pair {
-	// A new step never gets the name of a removed one, because versions are compared by name.
+	// A new step does not get the name of one that this edit removes, because versions are compared by name.
 	taken := &node{pairs: slices.Clone(old.pairs)}
 	isTaken := func(name string) bool { return taken.hasKey(name) }
 

@@ -94,8 +94,8 @@ func growWard(ctx context.Context, p database, entries int) error {
 	return errors.Join(e.RunOnce(ctx), p.vacuum(ctx))
 }
 
-// takeSeal seals the ward, and returns the seal and the time that sealing took. It uses a new engine, so that nothing
-// left in memory by earlier work can shorten that time. Unless last is the zero Seal, it also checks the proof that the
+// takeSeal seals the ward, and returns the seal and the time that sealing took. It uses a new engine, so that the
+// caches of an earlier engine cannot shorten that time. Unless last is the zero Seal, it also checks the proof that the
 // new seal extends last.
 func takeSeal(ctx context.Context, db database, last seal.Seal) (seal.Seal, time.Duration, error) {
 	eng, st, err := openEngine(ctx, db, nil)

@@ -240,8 +240,6 @@ func (b *builder) parseOrder() error {
 	return nil
 }
 
-// checkFilters returns an ErrInvalid if a query asks for cases that are both open and ended, or has an unknown wait, an
-// unknown outcome or a negative limit.
 func checkFilters(q *view.Query) error {
 	if q.Open && q.Ended {
 		return errs.New(errs.ErrInvalid, "a case cannot be both open and ended; choose one")

@@ -171,8 +171,8 @@ func (d *Directory) setUnreachable(isUnreachable bool, names ...string) {
 }
 
 // Probe asks one unreachable district of each host, and lets the result stand for the others. So a
-// running node finds out that they are back, and no request has to wait for them meanwhile. The results are always
-// false and nil; they are there because the scheduler runs Probe as a job.
+// running node finds out that they are back, and renews the mark that spares requests a wait for those that are not.
+// The results are always false and nil; they are there because the scheduler runs Probe as a job.
 func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	byHost := map[string][]string{}
 	d.mu.Lock()

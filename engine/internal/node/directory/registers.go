@@ -56,7 +56,7 @@ func (p *sharedPool) Framework(body string) (*finding.Framework, i18n.Text) {
 
 // CacheTTL returns how long a node relies on a register or a token that it has read from a server, so
 // that a program's every request need not read both again. Whoever changes one waits as long before
-// saying that it is done, so no node acts on what is known to be changed. For a store in this
+// saying that it is done, so a request that begins after that does not get the old one. For a store in this
 // process, where reading is cheap, it is 0.
 func CacheTTL(s store.Store) time.Duration {
 	if _, isServer := s.(store.WallClock); isServer {

@@ -299,8 +299,8 @@ func (s *Scheduler) keepLease(ctx context.Context, w *districtWorker) error {
 	return s.lease(ctx, w)
 }
 
-// releaseLeases saves the delivery cursors and gives up all leases, so that no other node
-// has to wait for them.
+// releaseLeases saves the delivery cursors and gives up the leases, so that other nodes need not wait
+// for them to run out. It allows the store one second for all of that.
 func (s *Scheduler) releaseLeases(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
