@@ -125,7 +125,8 @@ func (l *lookBackCounter) addRemovedMoves(c *presenter.Case) {
 	state := ""
 	// A move that was undone no longer stands, so it is not counted as one that the case has made.
 	for _, entry := range casefile.WithoutTakenBack(c.Entries) {
-		// These are the kinds of entries that a move of the procedure writes, whether or not it changes the state.
+		// These are the kinds of entries that a move of a state writes. The opening belongs to no state, so it would
+		// count as removed in every case.
 		isMove := entry.Kind == casefile.Moved || entry.Kind == casefile.Stayed || entry.Kind == casefile.Suspended
 		if isMove && !l.draftHasMove(state, entry.Event) {
 			used[[2]string{state, entry.Event}] = true

@@ -88,15 +88,15 @@ func (m DailyReport) workItems() []WorkItem {
 	return items
 }
 
-// Origin says where an overdue case became late. It is zero if that was with its holder, if the case is doubted, or if
-// no list has it.
+// Origin says where an overdue case became late. It is zero if the case was then in progress with its holder, if it is
+// doubted, or if no list has it.
 func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
 	inherited, ok := m.Inherited(owed)
 	if !ok {
 		return i18n.Text{}
 	}
 
-	// After is the day of the last list before the present holder got the case. The exact day of the handover is
+	// After is the day of the last list before the present holder got or resumed the case. The exact day of that is
 	// unknown, so "yesterday" is said only if that list is from yesterday.
 	received := i18n.T("received since %s", ShortDate(inherited.After))
 	if inherited.After == m.Today()-1 {

@@ -46,7 +46,7 @@ func (c *Checker) checkService(ctx context.Context) error {
 	return nil
 }
 
-// checkServedOfficer is checkService for an officer.
+// checkServedOfficer refuses a service that acts for somebody who works on no cases, or for a head without the grant.
 func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	who := c.Who
 	post, err := c.post(ctx, who.District)

@@ -40,7 +40,7 @@ func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register
 		if err := WriteRestoreItem(ctx, db, epoch); err != nil {
 			return err
 		}
-		// The real occasion is saved for those later epochs. If this one had it, lacksEpoch would find them needless.
+		// With a constant occasion, lacksEpoch skips the repeated calls that come while the clock stays untrusted.
 		epoch.Occasion = untrustedClockOccasion
 	}
 
