@@ -296,11 +296,12 @@ func (a *audit) run() error {
 func (a *audit) auditDistrict(district store.District) error {
 	a.districtScope = newDistrictScope(district)
 
-	// The order matters: a step uses what the earlier ones have left in the district's scope.
+	// The order matters: a step uses what the earlier ones have left in the district's scope. The kind of clock comes
+	// before the cases, because under a clock that was swapped their summaries would seem wrongly dated.
 	err := inOrder(
-		a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursors,
+		a.auditSecret, a.auditRegister, a.auditKindOfClock, a.readSeals, a.readSummaryCursors,
 		a.auditCases, a.auditLog, a.auditLastInstant, a.auditCaseKeys,
-		a.auditSeals, a.auditTimes, a.auditKindOfClock,
+		a.auditSeals, a.auditTimes,
 		a.auditNames, a.auditMetadata, a.auditLists, a.auditPlans, a.auditTotals,
 	)
 	if err != nil {
