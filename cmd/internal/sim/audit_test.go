@@ -119,6 +119,12 @@ func (f *forgery) run(w *world, accepted []string) {
 		if c.undo(); shown != nil && honest == nil {
 			honest = w.everythingShown(address)
 		}
+		// Law 5 lets an overview of several districts count an open case as of its stored summary. These columns can have
+		// the case counted afresh. The overview of each single district must stay the same even then.
+		isCursor := strings.HasPrefix(column, "reader.")
+		if isCursor || column == "summary.edition" || column == "summary.again_at" {
+			delete(shown, "the overview")
+		}
 		for _, what := range sortedKeys(shown) {
 			if got, want := shown[what], honest[what]; got != want {
 				from := 0
@@ -152,6 +158,7 @@ func (w *world) everythingShown(address string) map[string]string {
 	show("the metrics")(report.Totals(w.ctx, eng))
 	for _, district := range sortedKeys(w.districts) {
 		client := eng.Operator().Within(district)
+		show("the overview of " + district)(report.For(client).Overview(w.ctx, report.OverviewQuery{}))
 		show("the report of " + district)(report.For(client).Report(w.ctx, report.ReportQuery{}))
 		show("the history of " + district)(admin.For(client).DistrictHistory(w.ctx))
 		for _, q := range []engine.Query{{}, {Open: true}, {Overdue: true}, {Circulating: true}, {Late: true}, {Procedure: "permit"}, {Text: "0001"}} {
