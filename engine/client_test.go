@@ -299,6 +299,9 @@ func (p *probed) questions() []question {
 		{"Inspect, between two units", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return report.For(c).Inspect(ctx, report.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})
 		}},
+		{"Procedure, its figures", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return report.For(c).Procedure(ctx, "permit", "")
+		}},
 		{"Cases, a sample", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Cases(ctx, engine.Query{Sample: &view.Sampling{Size: 5, Seed: "1"}})
 		}},

@@ -330,6 +330,12 @@ func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
 		if d := doc.Districts[0]; (d.Cases.Received > 0) != (want > 0) || (len(d.Findings) > 0) != (want > 0) {
 			t.Errorf("the report of %s on the procedure counts %+v, with %d findings", officer, d.Cases, len(d.Findings))
 		}
+
+		figures, err := report.For(with.AsOfficer("ward", officer)).Procedure(t.Context(), "secret", "2026")
+		Must(t, err)
+		if (len(figures.Moves) > 0) != (want > 0) || (figures.Pending > 0 && want == 0) {
+			t.Errorf("the map of %s counts %d pending cases, and the moves %+v", officer, figures.Pending, figures.Moves)
+		}
 	}
 	audited := func(officer string) int {
 		doc, err := audit.For(with.AsOfficer("ward", officer)).Audit(t.Context(), "")

@@ -326,7 +326,9 @@ func (x executor) execute(ctx context.Context, req *request) (Result, error) {
 			return Result{}, x.requestError(ctx, req, err)
 		}
 
-		tx.Decide(cmd)
+		if err := x.decide(limited, tx, cmd, req.now); err != nil {
+			return Result{}, x.requestError(ctx, req, err)
+		}
 		done, err = tx.Commit(limited, req.private)
 		if err != nil {
 			return Result{}, x.requestError(ctx, req, err)
@@ -418,6 +420,10 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 	if req.cmd.Actor == Program && req.cmd.Base == "" && !isOpening {
 		refusal := &casefile.Refusal{Code: casefile.CodeNoBase, Event: req.cmd.Event, Reason: baseIsRequired}
 		return nil, x.Refused(req.key.District, req.key.Case.String(), refusal)
+	}
+
+	if err := x.findNumberHolder(ctx, req, machine, loaded.Case); err != nil {
+		return nil, err
 	}
 
 	cmd, err := req.prepare(loaded.Case, machine, loaded.Calendar)

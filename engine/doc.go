@@ -94,7 +94,7 @@
 //     row is only an index, which an audit recomputes.
 //  3. Someone always holds it. Every open case has one holder, one duty, and either one
 //     due time or one stated wait.
-//  4. Owner is not actor. A case returns to its last officer, and only a claim or an
+//  4. Owner is not actor. A case returns to its last officer, and only a claim or a head's
 //     assignment locks it. An act is charged to whoever did it. Time is charged by one account
 //     of the case, which shares lateness among those who caused it. Every page, finding and
 //     report only filters and adds accounts.

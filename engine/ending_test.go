@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -55,9 +56,12 @@ type beesCase struct {
 	now time.Time
 }
 
-func openBees(t *testing.T, file string) *beesCase {
+func openBees(t *testing.T, file string) *beesCase { return openBeesWith(t, file, nil) }
+
+// openBeesWith is openBees in an engine that keeps attachments, unless those are nil.
+func openBeesWith(t *testing.T, file string, attachments store.Attachments) *beesCase {
 	s := memory.New(memory.Config{Virtual: true})
-	c := &beesCase{City: testcity.OpenCity(t, engine.Config{Store: s, Calendars: procedures.Calendar, Files: fstest.MapFS{"bees.yaml": {Data: []byte(file)}}})}
+	c := &beesCase{City: testcity.OpenCity(t, engine.Config{Store: s, Attachments: attachments, Calendars: procedures.Calendar, Files: fstest.MapFS{"bees.yaml": {Data: []byte(file)}}})}
 	_, err := c.TryLoad(beesWard, admin.LoadOptions{})
 	testcity.Must(t, err)
 	cal, err := c.Calendar(t.Context(), "")

@@ -234,7 +234,7 @@ func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject 
 	return true, nil
 }
 
-// loadForms looks up what the built-in events need besides the case, as Do would, and then returns the forms of a
+// loadForms looks up what the events need besides the case, as Do would, and then returns the forms of a
 // request.
 func (x executor) loadForms(ctx context.Context, req *request, subject *presenter.Case) ([]casefile.Option, error) {
 	event := req.cmd.Event
@@ -253,6 +253,10 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 		}
 	}
 	if err := x.loadCorrectionInputs(ctx, req, subject.File); err != nil {
+		return nil, err
+	}
+
+	if err := x.findNumberHolder(ctx, req, subject.Machine, subject.File); err != nil {
 		return nil, err
 	}
 

@@ -52,6 +52,8 @@ type request struct {
 	duplicateOf string                     // the number of the case that the value DuplicateOf names; only for Void
 	migration   *casefile.MigrationRequest // only for Migrate
 
+	numberTakenBy string // see [executor.findNumberHolder]
+
 	// These are only looked up if they may matter; see [executor.loadCorrectionInputs].
 	isFollowed, isOriginalVoided bool
 	versions                     casefile.ReceiptVersions
@@ -312,6 +314,7 @@ func (r *request) prepare(
 		Lacks:            r.cmd.Lacks,
 		Questions:        r.questions,
 		DuplicateOf:      r.duplicateOf,
+		NumberTakenBy:    r.numberTakenBy,
 		IsFollowed:       r.isFollowed,
 		IsOriginalVoided: r.isOriginalVoided,
 		Migration:        r.migration,

@@ -57,14 +57,14 @@ func (c call) checkSample(query *Query) error {
 
 // filtersByChangingData reports whether a case can enter or leave the result of a query after it was opened.
 func filtersByChangingData(query *Query) bool {
-	byState := query.State != "" || query.Outcome != "" || query.WaitsFor != "" || query.Settled != ""
+	byState := query.State != "" || query.Outcome != "" || query.WaitsFor != ""
 	byStatus := query.Open || query.Ended || query.Overdue || query.Suspended
 	byHolder := query.Unit != "" || query.Officer != ""
 	byTime := query.Due != view.TimeRange{} || query.Changed != view.TimeRange{}
 	if byState || byStatus || byHolder || byTime {
 		return true
 	}
-	return listing.AsksForLoops(query)
+	return listing.AsksForLoops(query) || listing.AsksForFigure(query)
 }
 
 // lot is a case that a sample may draw. The lots with the lowest ranks are drawn.

@@ -85,6 +85,9 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 	query.External = in.External
 	query.Circulating = in.Circulating
 
+	query.Pending = in.Pending
+	query.ResultOverdue = in.ResultOverdue
+	query.MissedIn = view.Period(in.MissedIn)
 	query.Settled = view.Period(in.Settled)
 	query.OnTime = in.OnTime
 	query.Late = in.Late

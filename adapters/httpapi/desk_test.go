@@ -39,7 +39,7 @@ var deskRights = map[deskRight][]string{
 		"procedure-look-back", "procedure-adopt", "case-list", "case-reassign", "case-migrate", "external-load", "external-show",
 		"mine", "find", "work-log", "feed", "webhook-list", "webhook-add", "webhook-change", "webhook-remove", "webhook-retry",
 		"token-list", "token-revoke", "approval-show", "approval-give", "invitation-new",
-		"overview", "report", "report-cases", "audit-request", "audit-latest", "case-audit",
+		"overview", "report", "report-cases", "report-procedure", "audit-request", "audit-latest", "case-audit",
 	},
 }
 

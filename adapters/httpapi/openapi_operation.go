@@ -53,10 +53,12 @@ var operationDescriptions = map[string]string{
 	"mine": "Takes the same filters and paging parameters as the list of cases. `why` explains why each case is in the officer's work list.",
 	"find": "Takes the same filters and paging parameters as the list of cases. Applicants' names are included if the caller may read them.",
 	"overview": "Reads precomputed summaries, so it is fast even for many districts. To get the cases behind a figure, list cases " +
-		"with the filters `excess_in`, `settled`, `overdue` or `circulating`. " +
+		"with the filters `pending`, `result_overdue`, `missed_in`, `excess_in`, `settled` or `circulating`. " +
 		"The page `/city/excel` has the same figures as a workbook.",
 	"report-cases": "Reads the journals, as a report does. The page `/audit/cases?format=csv` has the same table as CSV.",
-	"work-log":     "Each item is a case received, or a step that the officer held or ended, with its times from the case's account.",
+	"report-procedure": "Has the figures of the process map. The queues are those of now, whatever the period. " +
+		"If the period includes today, the times and moves also cover every open case, as if its step ended now.",
+	"work-log": "Each item is a case received, or a step that the officer held or ended, with its times from the case's account.",
 	"feed": "The stream stays open, and contains no personal values. Positions count from 1 without gaps, " +
 		"so a client that reconnects with the id of the last event that it handled gets every later event.",
 

@@ -260,6 +260,11 @@ var operations = []operation{
 		i18n.T("List the cases with a finding, or in a loop between two units"),
 	},
 	{
+		"report-procedure", http.MethodGet, "/reports/{district}/procedures/{name}", auth.OpReport,
+		handle((*call).showProcedureMap),
+		i18n.T("Show where a procedure's cases queue, and how long each step takes"),
+	},
+	{
 		"audit-request", http.MethodPost, "/districts/{district}/audits", auth.OpAudit, handle((*call).requestAudit),
 		i18n.T("Audit a district: replay every entry of its journals"),
 	},

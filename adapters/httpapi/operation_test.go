@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -43,12 +44,14 @@ func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
 	called, exists := clientCalls(t), map[string]bool{}
 	for _, client := range []any{&engine.Client{}, admin.Client{}, audit.Client{}, external.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
 		for method := range reflect.TypeOf(client).Methods() {
-			if exists[method.Name] {
-				t.Errorf("two clients have a method %s, so clientCalls cannot tell which one a route calls", method.Name)
+			// The engine's client comes first. A feature's method of the same name must be called on that feature.
+			name := method.Name
+			if exists[name] {
+				name = strings.TrimSuffix(fmt.Sprintf("%T", client), "Client") + name
 			}
-			exists[method.Name] = true
-			if reason := notServed[method.Name]; called[method.Name] == (reason != "") {
-				t.Errorf("%T.%s: called by a route: %t; reason why not: %q", client, method.Name, called[method.Name], reason)
+			exists[name] = true
+			if reason := notServed[name]; called[name] == (reason != "") {
+				t.Errorf("%T.%s: called by a route: %t; reason why not: %q", client, method.Name, called[name], reason)
 			}
 		}
 	}
@@ -59,7 +62,8 @@ func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
 	}
 }
 
-// clientCalls returns the methods that the package's source calls on a client.
+// clientCalls returns the methods that the package's source calls on a client. One that is called on a feature's For is
+// also listed with that feature, as in "report.Procedure".
 func clientCalls(t *testing.T) map[string]bool {
 	t.Helper()
 	isClient := regexp.MustCompile(`^(client$|c\.client\b|c\.within\(|s\.engine\.As\(|\w+\.For\()`)
@@ -76,6 +80,9 @@ func clientCalls(t *testing.T) map[string]bool {
 		for node := range ast.Preorder(f) {
 			if s, ok := node.(*ast.SelectorExpr); ok && isClient.MatchString(types.ExprString(s.X)) {
 				called[s.Sel.Name] = true
+				if feature, _, isFeature := strings.Cut(types.ExprString(s.X), ".For("); isFeature {
+					called[feature+"."+s.Sel.Name] = true
+				}
 			}
 		}
 	}

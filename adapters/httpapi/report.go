@@ -25,7 +25,7 @@ func (c *call) showOverview(
 	in *struct {
 		wire.AsOfParam
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to all on which the caller may report"`
-		Period   string `query:"period" maxLength:"7" doc:"The month, quarter or year whose results are counted; defaults to the current month" example:"2026-Q4"`
+		Period   string `query:"period" maxLength:"18" doc:"The month, quarter or year whose results are counted or, for one district, a week such as 2026-W50 or a range such as 2026-W38..2026-W50; defaults to the current month" example:"2026-Q4"`
 	},
 ) (doc report.City, err error) {
 	return report.For(c.client.Within(in.District)).Overview(c.ctx(), report.OverviewQuery{Period: view.Period(in.Period)})
@@ -48,6 +48,17 @@ func (c *call) showReport(
 		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
 		Network: in.Network, Designed: in.Designed,
 	})
+}
+
+func (c *call) showProcedureMap(
+	in *struct {
+		wire.DistrictParam
+		wire.AsOfParam
+		Name   string `path:"name" maxLength:"64" doc:"The name of a procedure that the district runs" example:"certified-copy"`
+		Period string `query:"period" maxLength:"18" doc:"The week, range of weeks, month, quarter or year whose cases are measured; defaults to the last 13 weeks" example:"2026-W38..2026-W50"`
+	},
+) (doc report.ProcedureMap, err error) {
+	return report.For(c.within(in.District)).Procedure(c.ctx(), in.Name, view.Period(in.Period))
 }
 
 func (c *call) inspect(

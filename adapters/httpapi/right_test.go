@@ -73,6 +73,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"overview":            {http.MethodGet, "/overview?district={district}", ""},
 	"report":              {http.MethodGet, "/reports/{district}", ""},
 	"report-cases":        {http.MethodGet, "/reports/{district}/cases?finding=ping-pong", ""},
+	"report-procedure":    {http.MethodGet, "/reports/{district}/procedures/extract", ""},
 	"audit-request":       {http.MethodPost, "/districts/{district}/audits", ""},
 	"audit-latest":        {http.MethodGet, "/districts/{district}/audits/latest", ""},
 	"case-audit":          {http.MethodGet, "/cases/{case}/audit", ""},

@@ -171,6 +171,11 @@ func (s *Sender) compose(notification view.Notification) (*mail.Msg, error) {
 		return nil, errRecipient
 	}
 
+	if notification.ReplyTo != "" {
+		// An address that the library rejects sets no header. That must not keep the message from the applicant.
+		_ = message.ReplyTo(notification.ReplyTo)
+	}
+
 	message.Subject(notification.Subject)
 	message.SetMessageIDWithValue(notification.ID + "@" + s.domain())
 	message.SetGenHeader("Auto-Submitted", "auto-generated") // so that nobody's absence note answers

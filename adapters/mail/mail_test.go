@@ -21,6 +21,7 @@ func TestANotificationArrivesAsItWasWritten(t *testing.T) {
 		}
 		return sender.SendNotification(t.Context(), view.Notification{
 			ID: "xa-a_1", Sender: "Xã A", To: view.Recipient{Email: to}, Language: "vi", Subject: "Hồ sơ đã có kết quả", Text: "Kính gửi\n.\nông, bà\n",
+			ReplyTo: "desk@ward.example",
 		})
 	}
 	if err := send(server.URL, "lan@home.example"); err != nil {
@@ -28,6 +29,7 @@ func TestANotificationArrivesAsItWasWritten(t *testing.T) {
 	}
 	want := mailtest.Message{
 		ID: "<xa-a_1@ward.example>", From: "Xã A <motcua@ward.example>", To: "lan@home.example", Subject: "Hồ sơ đã có kết quả", Text: "Kính gửi\n.\nông, bà\n",
+		ReplyTo: "<desk@ward.example>",
 	}
 	if got := server.Messages(); len(got) != 1 || got[0] != want {
 		t.Errorf("%+v", got)

@@ -106,6 +106,9 @@ func (p *Printer) describeHolder(c *view.Case) string {
 	if c.Holder.Returned {
 		text += p.Say("; returned, not locked")
 	}
+	if c.Holder.AutoAssigned {
+		text += p.Say("; assigned automatically, not locked")
+	}
 	return text + p.absenceNote(c)
 }
 

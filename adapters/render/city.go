@@ -9,16 +9,21 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxOverdue is how many cases the text lists.
-const maxOverdue = 20
+const (
+	maxOverdue = 20 // how many cases the text lists
+	maxShares  = 2  // how many shares it names for each
+)
 
-// cityText returns the results, the comparisons, where the time was lost, the worst loop and
-// the overdue cases with their holders.
+// cityText returns the results, a single district's weeks, queues and workloads, the comparisons, where the time was
+// lost, the worst loop and the overdue cases with their holders.
 func cityText(city report.City, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(city.Missing, lang) + damagedText(city.Damaged, lang))
 	p.writeCityTotals(&city)
 	p.writeResults(&city)
+	p.writeWeeks(&city)
+	p.writeQueues(&city)
+	p.writeWorkloads(&city)
 	p.writeComparisons(&city)
 	p.writeBottlenecks(&city)
 	p.writeLost(&city)
@@ -142,7 +147,8 @@ func (p *Printer) trendSheet(v *report.City) sheet {
 	return sheet{name: p.Say("By month"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Month")))}
 }
 
-// writeOverdue lists the most urgent of the overdue cases with their holders, and counts the rest.
+// writeOverdue lists the most urgent of the overdue cases with their holders and their largest shares, and counts the
+// rest.
 func (p *Printer) writeOverdue(city *report.City) {
 	if len(city.Overdue) == 0 {
 		return
@@ -159,11 +165,23 @@ func (p *Printer) writeOverdue(city *report.City) {
 		}
 
 		standing := c.Standing(c.Calendar, city.Until)
-		rows.Row(standing.Headline.In(p.Lang), standing.Due.In(p.Lang), c.Number, truncate(c.Title, 32), where)
+		rows.Row(
+			standing.Headline.In(p.Lang), standing.Due.In(p.Lang), c.Number, truncate(c.Title, 32),
+			where, p.largestShares(c.Shares),
+		)
 	}
 	p.Table("  ", len(rows[0]), rows...)
 
 	if more := total - len(rows); more > 0 {
 		p.Line("%s", p.Say("  and %d more", more))
 	}
+}
+
+// largestShares says whose time most of a case's lateness was, or returns "" if it has no shares.
+func (p *Printer) largestShares(shares []view.Share) string {
+	if len(shares) == 0 {
+		return ""
+	}
+	describe := func(share view.Share) string { return share.Party.Title + " " + share.PercentText() }
+	return p.Say("whose time: %s", joinMapped(firstN(shares, maxShares), ", ", describe))
 }

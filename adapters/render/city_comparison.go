@@ -34,7 +34,10 @@ func (p *Printer) writeComparisons(city *report.City) {
 }
 
 func (p *Printer) writeUnits(city *report.City) {
-	if len(city.Units) == 0 {
+	// A unit that only holds cases now has no steps to compare.
+	hasNoSteps := func(unit report.UnitCount) bool { return unit.Steps == report.Steps{} }
+	units := slices.DeleteFunc(slices.Clone(city.Units), hasNoSteps)
+	if len(units) == 0 {
 		return
 	}
 
@@ -42,7 +45,7 @@ func (p *Printer) writeUnits(city *report.City) {
 		p.Say("Unit"), p.Say("Verdict"), p.Say("count::Steps"),
 		p.Say("Over the limit"), p.Say("Expected"), p.Say("Hours over"),
 	}}
-	for _, unit := range city.Units {
+	for _, unit := range units {
 		rows.Row(
 			unit.Label().In(p.Lang), unit.Comparison.Verdict.Title().In(p.Lang), FormatCount(unit.Count),
 			p.fractionalCount(unit.Over), p.decimal(unit.Comparison.Expected), excessHours(unit.ExcessSeconds),

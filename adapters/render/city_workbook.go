@@ -13,10 +13,10 @@ import (
 )
 
 // Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their sources and definitions,
-// the results and the comparison of the districts unless there is exactly one, the units, the bottlenecks, the time
-// lost, and the results by month. If the overview has rows, the totals are followed by the periodic report by field and
-// procedure, and by a row for each case. If it has readings, the last sheet has those rates and indices. The first
-// sheet names any districts that could not be read.
+// the workloads of a single district or else the results and the comparison of the districts, the units, the
+// bottlenecks, the time lost, and the results by month. If the overview has rows, the totals are followed by the
+// periodic report by field and procedure, and by a row for each case. If it has readings, the last sheet has those
+// rates and indices. The first sheet names any districts that could not be read.
 // Workbook fails only if writing to out fails.
 func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	p := NewPrinter(lang)
@@ -24,7 +24,9 @@ func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	if v.Rows != nil {
 		sheets = append(sheets, p.periodicSheet(v.Rows), p.caseSheet(v.Rows))
 	}
-	if len(v.Districts) != 1 {
+	if len(v.Districts) == 1 {
+		sheets = append(sheets, p.workloadSheet(&v))
+	} else {
 		sheets = append(sheets, p.resultSheet(&v), p.comparisonSheet(&v))
 	}
 	sheets = append(sheets, p.unitSheet(&v), p.bottleneckSheet(&v), p.lostSheet(&v), p.trendSheet(&v))

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/externallist"
@@ -26,7 +27,7 @@ type message struct {
 	lines   []messageLine
 }
 
-// messageLine holds the cases of one holder and one urgency.
+// messageLine holds the cases of one urgency that are listed under one name, which is usually their holder's.
 type messageLine struct {
 	urgency view.Urgency
 	holder  string
@@ -106,7 +107,8 @@ func ChatMessage(report view.DailyReport, lang i18n.Lang) string {
 }
 
 // OverviewMessage is [ChatMessage] for the own and external cases of one district. The overview must have its urgent
-// cases. An external case whose due date has passed only since its latest list is not put under its holder.
+// cases. An overdue own case is put under the party with the largest share of its lateness, and says who holds it now.
+// An external case whose due date has passed only since its latest list is not put under its holder.
 func OverviewMessage(city report.City, lang i18n.Lang) string {
 	var doubts []string
 	for _, system := range city.Systems {
@@ -120,24 +122,7 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 	}
 
 	for i := range city.Overdue {
-		c := &city.Overdue[i]
-		holder := worklistName(&c.Case, lang)
-		// The case may have been finished on time since its latest list was made.
-		if c.External != nil && !externallist.ListTime(c.Calendar, c.External.Listed).After(c.PassedAt) {
-			holder = view.Worklist{IsDoubted: true}.Name().In(lang)
-		}
-
-		standing := c.Standing(c.Calendar, city.Until)
-		urgency := view.Overdue
-		note := standing.Headline
-		// The headline would repeat the title of the group "Step late". The applicant's due date says more: how long
-		// there is to make up for the delay.
-		if c.IsStepLate() {
-			urgency = view.StepLate
-			note = standing.Due
-		}
-		// The Origin of an external case says that its holder inherited the delay, and replaces the note.
-		msg.add(urgency, holder, c.Number, cmp.Or(deref(c.External).Origin, view.Uncapitalise(note.In(lang))))
+		msg.addLate(&city.Overdue[i], city.Until, lang)
 	}
 
 	addCases := func(urgency view.Urgency, cases []view.Case) {
@@ -148,6 +133,29 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 	addCases(view.DueToday, city.DueToday)
 	addCases(view.DueTomorrow, city.DueNext)
 	return msg.text(lang)
+}
+
+// addLate adds a case that is overdue or late in a step.
+func (m *message) addLate(c *view.OverdueCase, now time.Time, lang i18n.Lang) {
+	holder := worklistName(&c.Case, lang)
+	// The case may have been finished on time since its latest list was made.
+	if c.External != nil && !externallist.ListTime(c.Calendar, c.External.Listed).After(c.PassedAt) {
+		holder = view.Worklist{IsDoubted: true}.Name().In(lang)
+	}
+
+	standing := c.Standing(c.Calendar, now)
+	delay := view.Uncapitalise(standing.Headline.In(lang))
+	switch {
+	case c.IsStepLate():
+		// The headline would repeat the title of the group "Step late". The applicant's due date says more: how long
+		// there is to make up for the delay.
+		m.add(view.StepLate, holder, c.Number, view.Uncapitalise(standing.Due.In(lang)))
+	case len(c.Shares) > 0:
+		m.add(view.Overdue, c.Shares[0].Party.Title, c.Number, i18n.T("%s; now with %s", delay, holder).In(lang))
+	default:
+		// An external case has no shares. Its Origin says that its holder inherited the delay, and replaces the note.
+		m.add(view.Overdue, holder, c.Number, cmp.Or(deref(c.External).Origin, delay))
+	}
 }
 
 // overviewHeading returns the first lines of [OverviewMessage]: the place and date, the counts, and what the message

@@ -127,6 +127,11 @@ func (p *reportPrinter) backlogs(district *report.DistrictReport) {
 	}
 	p.Table("  ", 3, rows...)
 
+	if slices.ContainsFunc(shown, func(b report.Backlog) bool { return b.ResultOverdue > 0 }) {
+		p.Line("  %s", p.Say("Here a case stays overdue once it has missed a due date, even if its clock has restarted."))
+		p.Line("  %s", p.Say("The overview's «overdue now» counts only those that are past their present due date."))
+	}
+
 	// These notes keep the table from blaming a unit for time that was lost elsewhere.
 	for _, b := range shown {
 		if len(b.Awaited) > 0 {

@@ -65,6 +65,35 @@ func TestTheReportOfAPastPeriodSaysUntilWhenItsHoursCount(t *testing.T) {
 	}
 }
 
+func TestAReportSaysHowItsOverdueCasesDifferFromTheOverviews(t *testing.T) {
+	for overdue, wantsNote := range map[int]bool{0: false, 1: true} {
+		district := report.DistrictReport{
+			Indicators: new("x"), Zone: calendar.Vietnam.Zone(),
+			Backlogs: []report.Backlog{{Cases: 1, Late: 1, ResultOverdue: overdue}},
+		}
+		text := Text(report.Report{Districts: []report.DistrictReport{district}, Query: report.ReportQuery{Top: 3}}, i18n.EN)
+		if strings.Contains(text, "even if its clock has restarted") != wantsNote {
+			t.Errorf("with %d overdue:\n%s", overdue, text)
+		}
+	}
+}
+
+func TestAWorkLogExplainsTwoTotalsOfExcessThatDiffer(t *testing.T) {
+	log := report.WorkLog{Period: "2026-11", ExcessSeconds: 5 * 3600}
+	log.Count = 1
+	log.Items = []report.CompletedWork{{Excess: 2 * 3600, Zone: calendar.Vietnam.Zone()}}
+
+	text := workLogText(log, i18n.EN)
+	if !strings.Contains(text, "2 h is the excess of the steps below") || !strings.Contains(text, "5 h is the overview's") {
+		t.Errorf("the totals are not explained:\n%s", text)
+	}
+
+	log.ExcessSeconds = 2 * 3600
+	if text := workLogText(log, i18n.EN); strings.Contains(text, "overview's") {
+		t.Errorf("equal totals are explained:\n%s", text)
+	}
+}
+
 func TestTheTextAndTheWorkbookExpectTheSameWithoutAVerdict(t *testing.T) {
 	comparison := report.Comparison{Cases: 3, Expected: 1.5, Verdict: report.TooFew}
 	district := report.DistrictCount{Comparison: report.DistrictComparison{Comparison: comparison}}

@@ -2,6 +2,7 @@ package render
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -76,7 +77,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 	}
 	if s.ResultOverdue { // how late the result is matters most, so the date moves down to the detail
 		due.Detail = due.Answer
-		due.Answer = s.Standing(s.Calendar, s.AsOf.At).Headline.In(lang)
+		due.Answer = OverdueBy(&s.CaseDetail).In(lang)
 	}
 
 	// A punctual case has no shares of lateness, and some readers get no account. The heading of the picture is the
@@ -88,4 +89,19 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		lost.Detail = p.Say("%s over, %s of the delay", accountHours(largest.Seconds, lang), largest.PercentText())
 	}
 	return []StoryFact{holder, due, lost}
+}
+
+// OverdueBy says how late an overdue case is, in the working hours of its picture and its account. Lists count a day
+// that has only begun as a whole one, which beside the picture would look like a mistake.
+func OverdueBy(c *view.CaseDetail) i18n.Text {
+	now := c.AsOf.At
+	hasTimesOfItsOwn := c.External == nil && c.ResultDue != nil
+	if hasTimesOfItsOwn {
+		if late := c.Calendar.Between(*c.ResultDue, now); late >= time.Minute {
+			return i18n.T("Overdue by %s of working time", view.Hours(late))
+		}
+	}
+
+	// An official list counts in days, and a due date that passed as the office closed has no working time after it yet.
+	return c.Standing(c.Calendar, now).Headline
 }

@@ -27,7 +27,7 @@ type Response interface {
 		backup.Epochs |
 		external.ExternalLists | external.StoredList |
 		notification.NotificationSettings |
-		report.City | report.Inspection | report.Report | report.WorkLog |
+		report.City | report.Inspection | report.ProcedureMap | report.Report | report.WorkLog |
 		webhook.Webhook | webhook.Webhooks |
 		Backup | Database | Demo | Export | ProcedureDiff | ProofFile | Seals | UploadedAttachment | Verification |
 		Witnessed | WorkingTime | Year
@@ -135,6 +135,8 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return cityText(response, lang), true
 	case report.Inspection:
 		return inspectionText(response, lang), true
+	case report.ProcedureMap:
+		return procedureFiguresText(response, lang), true
 	case report.Report:
 		return reportText(response, lang), true
 	case report.WorkLog:

@@ -14,22 +14,12 @@ import (
 func workLogText(log report.WorkLog, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(incompleteText(log.AsOf, lang))
-	month := p.Say("month %s-%s", log.Month[:4], log.Month[5:])
-	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), month, p.Say("%d {work item|work items}", log.Count))
-	if median := log.UnitMedianSteps; median != nil { // an officer with no role that month has no unit to compare with
-		p.Line("%s", p.Say("Steps: %d; the median in their unit is %s", log.Steps, p.decimal(*median)))
-	}
-	p.Line("%s", p.Say("A step that the officer did not finish is listed in the month in which they last held it."))
+	p.writeOfficerFigures(&log)
 	if log.Count == 0 { // the rest would be zeros and empty tables
 		return p.String()
 	}
 
-	var excess time.Duration
-	for _, work := range log.Items {
-		excess += fromSeconds(work.Excess)
-	}
-	p.Line("%s", p.Say("Without an excess of their own %d, with one %d, without a limit %d; excess in all: %s",
-		log.InTime, countOver(log.WorkTotals), log.NoDue, view.Hours(excess).In(lang)))
+	p.writeWorkTotals(&log)
 
 	kinds := Table{{p.Say("PROCEDURE"), p.Say("WORK"), p.Say("COUNT"), p.Say("NO OWN EXCESS"), p.Say("OWN EXCESS")}}
 	for _, kind := range log.Kinds {
@@ -42,6 +32,42 @@ func workLogText(log report.WorkLog, lang i18n.Lang) string {
 	p.Line("")
 	p.writeCompletedWork(log.Items)
 	return p.String()
+}
+
+// writeOfficerFigures writes the head of a work log.
+func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
+	period := log.Period.Title().In(p.Lang)
+	if log.Month != "" {
+		period = p.Say("month %s-%s", log.Month[:4], log.Month[5:])
+	}
+	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), period, p.Say("%d {work item|work items}", log.Count))
+
+	if median := log.UnitMedianSteps; median != nil { // an officer with no role in the period has no unit to compare with
+		p.Line("%s", p.Say("Steps: %d; the median in their unit is %s", log.Steps, p.decimal(*median)))
+	}
+	p.Line("%s", p.Say("Holds now: %d pending, %d overdue", log.Pending, log.ResultOverdue))
+	p.Line("%s", p.Say("Cases sent back: %d; excess in the cases that count in the period: %s",
+		log.Returns, p.stepTime(&log.ExcessSeconds)))
+	p.Line("%s", p.Say("A step that the officer did not finish is listed in the period in which they last held it."))
+}
+
+// writeWorkTotals adds up the pieces of work. If their excess is not that of the head of the log, it says what each
+// counts.
+func (p *Printer) writeWorkTotals(log *report.WorkLog) {
+	var excess time.Duration
+	for _, work := range log.Items {
+		excess += fromSeconds(work.Excess)
+	}
+	ofSteps := view.Hours(excess).In(p.Lang)
+	ofCases := p.stepTime(&log.ExcessSeconds)
+
+	p.Line("%s", p.Say("Without an excess of their own %d, with one %d, without a limit %d; excess in all: %s",
+		log.InTime, countOver(log.WorkTotals), log.NoDue, ofSteps))
+	if ofSteps != ofCases {
+		p.Line("%s", p.Say("%s is the excess of the steps below, which count when the officer last held them.", ofSteps))
+		p.Line("%s", p.Say("%s is the overview's: a case counts whole when it first misses a due date, or else is settled.",
+			ofCases))
+	}
 }
 
 // countOver returns how many pieces of work have an excess.

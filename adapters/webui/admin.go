@@ -308,7 +308,7 @@ func (a *administration) wardSection() adminSection {
 		row.Detail += a.say("; chair: %s", a.district.OfficerName(chair))
 	}
 	row.Actions = []link{a.link("Edit", "/admin/district")}
-	return adminSection{Title: a.say("The district"), Rows: []adminRow{row}}
+	return adminSection{Title: a.say("The district"), Rows: []adminRow{row, a.hoursRow()}}
 }
 
 func (a *administration) staffSection() adminSection {

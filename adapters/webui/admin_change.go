@@ -31,6 +31,7 @@ var changes = map[string]func(*change) error{
 	"names":      (*change).matchNames,       // admin_names.go
 	"unit":       (*change).editUnit,         // admin_staff.go
 	"merger":     (*change).mergeUnit,        // admin_staff.go
+	"hours":      (*change).editHours,        // admin_hours.go
 	"closure":    (*change).closeDays,        // admin_calendar.go
 	"reopening":  (*change).reopenDay,        // admin_calendar.go
 	"year":       (*change).editYear,         // admin_calendar.go
@@ -333,6 +334,8 @@ func (c *change) inWords(message i18n.Text) string {
 		switch arg := arg.(type) {
 		case organisation.Mention:
 			return arg.Names()
+		case calendar.Weekdays:
+			return c.weekdayNames(arg)
 		case string:
 			return c.titleOfID(arg)
 		}

@@ -171,6 +171,26 @@ func (in *input) date() calendar.Date {
 	return d
 }
 
+// hours returns the answer as the hours of a day, in order. It returns nil if the answer is empty or faulty.
+func (in *input) hours() []calendar.Session {
+	if in.Value() == "" {
+		return nil
+	}
+
+	var hours []calendar.Session
+	plain := strings.NewReplacer(" ", "", "–", "-").Replace(in.Value())
+	for typed := range strings.SplitSeq(plain, ",") {
+		span, ok := calendar.ParseSession(typed)
+		startsTooEarly := len(hours) > 0 && span.From < hours[len(hours)-1].To
+		if !ok || startsTooEarly {
+			in.refuse("Write the hours like 08:00-12:00.")
+			return nil
+		}
+		hours = append(hours, span)
+	}
+	return hours
+}
+
 // title returns the answer as a title. If it says what old does, it keeps the other language.
 func (in *input) title(old i18n.Text) i18n.Text {
 	if in.Value() == old.In(in.form.language) {

@@ -3,6 +3,7 @@ package webui
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -89,6 +90,10 @@ var outsideTitle = i18n.T("Outside bodies")
 // fillRoles asks who has each role of some procedures that nobody has yet. An answer is a unit, for all its
 // officers; a unit and an officer, with a space between; or outsideUnit. suggest returns the one to offer, or "".
 func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string) {
+	if slices.ContainsFunc(list, func(d *procedure.Definition) bool { return d.Name == taskProcedure }) {
+		c.fillTaskRoles()
+	}
+
 	outside := view.Choice{Value: outsideUnit, Title: outsideTitle.In(c.lang)}
 	units := c.units(outsideUnit)
 	posts := c.posts()
@@ -140,6 +145,36 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	}
 
 	c.fillOutside(ofOutside, suggest)
+}
+
+// taskProcedure is the shipped procedure by which the leaders give a task to a unit.
+const taskProcedure = "assigned-task"
+
+// fillTaskRoles lets any unit but the leaders' lead or support a task, by giving both roles to all its officers. It
+// leaves a role alone that the district has bound already.
+func (c *change) fillTaskRoles() {
+	for _, role := range []string{"lead", "supporter"} {
+		if c.boundTo(role) != nil {
+			continue
+		}
+
+		for _, unit := range c.file.Units {
+			if unit.ID == outsideUnit || c.isLeadersUnit(&unit) {
+				continue
+			}
+			for _, officer := range unit.Officers {
+				c.addRole(unit.ID, officer.ID, role)
+			}
+		}
+	}
+}
+
+// leadersName matches the folded title of the leaders' unit.
+var leadersName = regexp.MustCompile("lanhdao|thuongtruc|chutich|leader|chair")
+
+// isLeadersUnit reports whether a unit is the top unit, or has a title like that of the leaders.
+func (c *change) isLeadersUnit(unit *organisation.Unit) bool {
+	return unit.ID == deref(c.topUnit()).ID || leadersName.MatchString(i18n.Fold(unit.Title.VI))
 }
 
 // isRoleFilled reports whether a role has a unit and, if it needs one, an officer there.

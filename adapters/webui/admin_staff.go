@@ -334,6 +334,8 @@ func (c *change) editUnit() error {
 	forApplicants := c.say("Applicants see it.")
 	unit.Phone = c.ask("phone", "tel", c.say("Telephone"), unit.Phone).hint(forApplicants).Value()
 	unit.Address = c.ask("address", "text", c.say("Address"), unit.Address).hint(forApplicants).Value()
+	unit.Email = c.ask("email", "email", c.say("E-mail"), unit.Email).hint(forApplicants).Value()
+	c.askAssignment(unit)
 	bodies := c.askBodies(id)
 	c.askDate()
 
@@ -351,6 +353,17 @@ func (c *change) editUnit() error {
 	}
 	c.bindBodies(unit.ID, bodies)
 	return nil
+}
+
+// askAssignment asks how the cases of a unit get an officer.
+func (c *change) askAssignment(unit *organisation.Unit) {
+	automatic := view.Choice{
+		Value: string(organisation.LeastLoaded),
+		Title: c.say("The officer with the fewest open cases"),
+	}
+	byHand := c.say("Whoever claims it, or is assigned it")
+	in := c.choose("assignment", c.say("Who gets a new case?"), string(unit.Assignment), byHand, []view.Choice{automatic})
+	unit.Assignment = organisation.Assignment(in.Value())
 }
 
 // askBodies asks for which of the procedures' bodies a unit works. It returns nil if they name no body.

@@ -107,7 +107,7 @@ func TestOnlyAnAdministratorAdministers(t *testing.T) {
 		"GET /admin?", "GET /admin/district.yaml?", "GET /admin/tokens?", "POST /admin/tokens?", "POST /admin/cancellation?plan=1", "POST /admin/approval?",
 		"/admin/webhooks?", "GET /admin/invitation?officer=an", "POST /admin/invitation?officer=an", "GET /history?",
 		"/admin/officer?", "/admin/departure?officer=an", "/admin/absence?officer=an", "/admin/unit?", "/admin/merger?unit=mot-cua",
-		"/admin/closure?", "/admin/reopening?date=2026-12-01", "/admin/year?year=2027", "/admin/procedures?", "/admin/file?", "/admin/names?",
+		"/admin/hours?", "/admin/closure?", "/admin/reopening?date=2026-12-01", "/admin/year?year=2027", "/admin/procedures?", "/admin/file?", "/admin/names?",
 	} {
 		methods := []string{http.MethodGet, http.MethodPost}
 		if method, path, hasMethod := strings.Cut(route, " "); hasMethod {
@@ -181,7 +181,7 @@ func TestAClosureMovesNoDueOfAList(t *testing.T) {
 	act.expectNone(blind, "H9.1-261102-0003")
 	act.change("/admin/officer?officer=khoa&unit=van-phong", url.Values{"roles": {"list_reader"}})
 	act.change("/admin/closure", storm, "H9.1-261102-0003", "danh sách chính thức vẫn là 17/11/2026")
-	act.expect(act.get("chi", "/city?details"), http.StatusOK, "1 phải xong hôm nay")
+	act.expect(act.get("chi", "/city?message"), http.StatusOK, "1 phải xong hôm nay")
 	m, err := external.For(act.in("xa-a")).DailyReport(t.Context())
 	if act.check(err); m.Headline()[1].EN != "1 to finish today" {
 		t.Error(m.Headline())

@@ -131,8 +131,11 @@ func (req *request) showSample() error {
 
 	firstDay := zone.Format(query.Opened.From, "{date}")
 	lastDay := zone.Format(query.Opened.Until.Add(-calendar.Tick), "{date}") // Until is not part of the range
-	page := req.newListPage(&found)
-	page.layout = req.newLayout(req.say("A sample of cases"), "/audit")
+	page := listPage{layout: req.newLayout(req.say("A sample of cases"), "/audit")}
+	for i := range found.Cases {
+		page.Rows = append(page.Rows, req.newCaseRow(&found.Cases[i]))
+	}
+	page.Count = req.say("%d {case|cases}", len(page.Rows))
 	page.Heading = req.say("%s; only cases opened from %s to %s",
 		found.Sample.Message().In(req.lang), firstDay, lastDay)
 	return req.render(http.StatusOK, "case_list.html", page)

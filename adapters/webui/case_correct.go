@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -37,6 +38,8 @@ type correctionForm struct {
 	Preview *view.Preview // nil until the input is known
 	// Previewed is the preview as one line. It is sent back, to show that the user has seen it.
 	Previewed string
+	// Consequence says what a reissue does. That is a move of the procedure, and so has no preview.
+	Consequence string
 }
 
 // correctable is a value or a document that can be replaced.
@@ -52,6 +55,7 @@ type mistakeKind struct {
 var mistakeKinds = []mistakeKind{
 	{engine.Correct, casefile.ValueField, i18n.T("A value is wrong or missing")},
 	{engine.Correct, casefile.DocumentField, i18n.T("A file is wrong or missing")},
+	{procedure.ReissueEvent, "", i18n.T("The result is wrong and must be issued again")},
 	{engine.ReceivedEarlier, "", i18n.T("The case was received earlier")},
 	{engine.Void, "", i18n.T("It was entered by mistake, or twice")},
 	{engine.Reopen, "", i18n.T("It was ended by mistake")},
@@ -193,6 +197,9 @@ func (req *request) newCorrectionForm(
 	// Reopening a case whose result was handed over has the title of the button on the case's page that leads here.
 	if undo := req.undoHandOver(detail); undo != nil && kind.event == engine.Reopen {
 		form.Title = undo.Title
+	}
+	if kind.event == procedure.ReissueEvent {
+		form.Consequence = req.say("The result is withdrawn, and the case goes back to be drafted and signed again. A due date that was missed stays missed. Every reissue is reported, with your reason.")
 	}
 	// The user sees the time that they are about to replace. For a value or a document, chooseField does the same.
 	if kind.event == engine.ReceivedEarlier {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -146,9 +147,9 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 		fact.Value = req.say("No due date")
 	}
 
-	// A missed due date replaces the value with the headline that the case has in lists. A late step is for dutyFact.
-	if standing := c.Standing(c.Calendar, now); standing.Urgency == view.Overdue {
-		fact.Value = standing.Headline.In(req.lang)
+	// A missed due date replaces the value. A late step is for dutyFact.
+	if c.Standing(c.Calendar, now).Urgency == view.Overdue {
+		fact.Value = render.OverdueBy(c).In(req.lang)
 		fact.Tone = "danger"
 	}
 	return fact

@@ -55,6 +55,9 @@ func TestLeaderReassignsALateCase(t *testing.T) {
 		t.Error("somebody who does not lead Binh is offered the reassignment")
 	}
 	p.expect(p.get("an", "/cases?officer=binh"), http.StatusOK, link)
+	narrowed := p.get("an", "/cases?officer=binh&procedure=permit")
+	p.expect(narrowed, http.StatusOK, "Trần Thị Nở")
+	p.expectNone(narrowed, link)
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK, link)
 	p.expect(p.get("an", "/reassign?from=binh"), http.StatusOK, `name="to" value="an"`)
 
@@ -119,7 +122,7 @@ func TestTheDeskOfAHeadLinksToUnansweredFindings(t *testing.T) {
 		p.move(loop, "binh", "submit")
 		p.press("chi", p.get("chi", "/cases/"+loop+"?do=send_back"), loop, "send_back", url.Values{"value.reason": {"Không thuộc thẩm quyền"}})
 	}
-	const address = "/cases?findings"
+	const address = "/cases?follow_up=true"
 	p.expect(p.get("chi", "/"), http.StatusOK, address+`">2 hồ sơ`)
 	if strings.Contains(p.get("an", "/").text+p.get("binh", "/").text, address) {
 		t.Error("a party to the findings has the link")

@@ -2,237 +2,226 @@ package webui
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
+	"strconv"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// listPage is a page of search results, or of the cases behind a figure on the overview.
+// listPage is a page of the list of cases.
 type listPage struct {
 	layout
-	Heading string // "" for search results
-	// Total is the figure, whose cases may fill several pages. Hidden is how many of them a list of
-	// one page lacks because they have changed.
-	Total, Hidden int
-	Rows          []caseRow
-	NextURL       string // "" on the last page
-	// IsUncounted is set on a list of several pages whose total is not known.
-	IsUncounted bool
-	// ReassignURL is set on the list of an officer whom the user leads.
+	Heading string // precedes the count; only a sample has one
+	Count   string // the number of cases in words; "" if the list was refused
+	Fault   *banner
+	Filters *listFilters // nil for a sample
+	Rows    []caseRow
+	NextURL string // "" on the last page
+	// ReassignURL is set on the list of the workload of an officer whom the user leads.
 	ReassignURL string
 }
 
-// listPageSize is the most rows on a page.
-const listPageSize = 100
+// A page has listPageSize rows, unless its URL asks for up to maxListPageSize. A list of several pages is counted up to
+// maxCounted cases.
+const (
+	listPageSize    = 100
+	maxListPageSize = 500
+	maxCounted      = 1000
+)
 
-// search finds cases by number, name or telephone number, in the district of the URL or in all
-// that the user may list. It redirects to a single match.
-func (req *request) search() error {
-	params := req.r.URL.Query()
-	text := strings.TrimSpace(params.Get("q"))
-
-	var page listPage
-	if text != "" { // an empty query would list every case, so the page then has only the search field
-		found, err := req.listCases(params.Get("district"), engine.Query{Text: text})
-		if err != nil {
-			return err
-		}
-
-		// Each page is sorted by itself. The pages begin with the latest openings, so the first one is the most likely
-		// to have the open cases.
-		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int {
-			return view.CompareUrgency(&a.Case, &b.Case, req.now)
-		})
-		page = req.newListPage(&found)
-		for i := range page.Rows {
-			req.countDownToResult(&page.Rows[i], &found.Cases[i])
-		}
-
-		// An earlier page, a district that did not answer or a damaged case may have more matches.
-		isComplete := req.missing == nil && req.damaged == nil
-		isOnlyMatch := len(page.Rows) == 1 && !params.Has("after") && isComplete
-		if isOnlyMatch {
-			return req.redirect(page.Rows[0].URL)
-		}
-	}
-
-	page.layout = req.newLayout(req.say("Find a case"), "")
-	page.SearchText = text
-	return req.render(http.StatusOK, "case_list.html", page)
-}
-
-// showCaseList lists the results of a search, or the cases behind a figure on the overview or the desk.
+// showCaseList lists the cases that the parameters of the URL select. It redirects to the only match of a plain search.
 func (req *request) showCaseList() error {
-	params := req.r.URL.Query()
-	switch {
-	case params.Has("q"):
-		return req.search()
-	case params.Get("officer") != "":
-		return req.showCasesOf(params.Get("officer"))
-	case namesCountedCases(params):
-		return req.showCountedCases()
-	case params.Has("findings"):
-		return req.showFollowUps()
-	case params.Get("excess-in") != "":
-		return req.showCasesWithExcess()
-	}
-
-	district := params.Get("district")
-	doc, err := req.overview(district, report.OverviewQuery{Period: view.Period(params.Get("settled"))})
+	values, err := url.ParseQuery(req.r.URL.RawQuery) // URL.Query would silently drop a malformed filter
 	if err != nil {
-		return err
+		return req.refuseList(values, "", badRequest(err, "the address of this list is malformed"))
 	}
-	query, heading, total := req.figureOf(&doc, params)
-	found, err := req.listCases(district, query)
+	list, badName, err := parseCaseQuery(values)
 	if err != nil {
-		return err
+		return req.refuseList(values, badName, err)
 	}
 
-	// The heading names the district only if the user would otherwise take the list for that of their own.
-	if district != "" && district != req.home.District {
-		heading += ", " + cmp.Or(doc.District(district).Title, district)
-	}
-	page := req.newListPage(&found)
-	page.layout = req.newLayout(heading, "/city")
-	page.Heading = heading
-
-	// The figure may be lower than the number of rows: it is 0 for a loop that the overview does not count.
-	page.Total = max(total, len(page.Rows))
-
-	// The list may lack cases that have changed since they were counted. With several pages, the difference would
-	// include the rows of the other pages, so it is not shown.
-	if found.Next == nil && !params.Has("after") {
-		page.Hidden = req.countChanged(page.Total - len(page.Rows))
-	}
-	return req.render(http.StatusOK, "case_list.html", page)
-}
-
-// figureOf returns the query, the name and the value of the figure that a URL's parameters select.
-func (req *request) figureOf(doc *report.City, params url.Values) (query engine.Query, name string, value int) {
-	total := doc.Total()
-	// An external case is in no loop, so Own changes neither list of loops. It saves reading the external cases.
-	if params.Has("circling") {
-		query = engine.Query{Circulating: true, Own: true, Order: view.ByUrgency}
-		return query, req.say("Cases in a loop"), total.Circulating
-	}
-	if params.Get("between") != "" {
-		units := [2]string{params.Get("between"), params.Get("and")}
-		query = engine.Query{Between: units, Own: true, Order: view.ByUrgency}
-		if loop := doc.Loop; loop != nil && loop.Units == units { // the overview counts only the worst loop
-			return query, req.say("In a loop between %s and %s", loop.Titles[0], loop.Titles[1]), loop.Cases
-		}
-		return query, req.say("In a loop between two units"), 0
-	}
-
-	// The other figures count all cases, or those of one source.
-	query = engine.Query{Own: params.Has("own"), External: params.Has("external")}
-	counts := report.SourceCount{Overdue: total.Overdue, Punctuality: total.Punctuality}
-	source := ""
-	switch {
-	case query.External:
-		counts = total.External
-		source = req.say(", on official lists")
-	case query.Own:
-		counts = total.Own()
-		source = req.say(", received here")
-	}
-
-	// Without a period of settlement, the figure is that of the open cases that are late now.
-	if !params.Has("settled") {
-		query.Open = true
-		query.Overdue = true
-		query.Order = view.ByUrgency
-		return query, req.say("Late cases") + source, counts.Overdue
-	}
-
-	query.Settled = doc.Period
-	query.Late = params.Has("late")
-	query.OnTime = params.Has("on-time")
-	query.Order = view.ByChange
-	results := counts.Punctuality
-	scope := doc.Period.Title().In(req.lang) + source
-
-	switch {
-	case query.Late:
-		return query, req.say("Settled late in %s", scope), results.Late()
-	case query.OnTime:
-		return query, req.say("Settled on time in %s", scope), results.OnTime
-	}
-	return query, req.say("Settled in %s", scope), results.Settled
-}
-
-// showCasesOf lists the open cases of an officer of the user's district.
-func (req *request) showCasesOf(officer string) error {
-	found, err := req.listCases(req.home.District, engine.Query{Open: true, Officer: officer, Order: view.ByUrgency})
+	client, query, err := req.prepareList(&list)
 	if err != nil {
-		return err
+		return req.explainListError(&list, err)
 	}
-
-	page := req.newListPage(&found)
-	page.Heading = req.say("Cases held by %s", cmp.Or(req.home.Names[officer], officer))
-	page.Total = len(page.Rows)
-	page.layout = req.newLayout(page.Heading, "/city")
-	if len(page.Rows) > 0 && req.leads(officer) {
-		page.ReassignURL = reassignURL(officer)
-	}
-	return req.render(http.StatusOK, "case_list.html", page)
-}
-
-// showCasesWithExcess lists the cases behind the excess time of a period, which the URL may narrow to a unit, a
-// procedure and a step.
-func (req *request) showCasesWithExcess() error {
-	params := req.r.URL.Query()
-	query := engine.Query{
-		ExcessIn:  view.Period(params.Get("excess-in")),
-		Charged:   params.Get("charged"),
-		Procedure: params.Get("procedure"),
-		Step:      params.Get("step"),
-	}
-	found, err := req.listCases(params.Get("district"), query)
+	found, err := req.findCases(client, query)
 	if err != nil {
-		return err
+		return req.explainListError(&list, err)
 	}
-
-	page := req.newListPage(&found)
-	page.Heading = req.say("Cases that took longer than allowed, %s", query.ExcessIn.Title().In(req.lang))
-	page.Total = len(page.Rows)
-	page.IsUncounted = found.Next != nil || params.Has("after")
-	page.layout = req.newLayout(page.Heading, "/city")
-	return req.render(http.StatusOK, "case_list.html", page)
-}
-
-// showFollowUps lists the unanswered findings that go to the user, as a head. It has one page, so that all loops come
-// first.
-func (req *request) showFollowUps() error {
-	query := engine.Query{FollowUp: true, Order: view.ByUrgency, Applicants: true}
-	found, err := req.findCases(req.client.Within(req.home.District), query)
-	if err != nil {
-		return err
-	}
-
-	page := req.newListPage(&found)
-	for i := range page.Rows {
-		page.Rows[i].Findings = found.Cases[i].FollowUp
-	}
-	page.Heading = req.say("Unanswered findings in the units that you lead")
-	page.Total = len(page.Rows)
-	page.layout = req.newLayout(page.Heading, "/")
-	return req.render(http.StatusOK, "case_list.html", page)
-}
-
-// listCases returns the page of a query that the URL names, in a district or in all for "".
-func (req *request) listCases(district string, q engine.Query) (view.Cases, error) {
-	q.After = req.r.URL.Query().Get("after")
-	q.Limit = listPageSize
-	q.Applicants = true
-	found, err := req.findCases(req.client.Within(district), q)
 	req.missing = found.AsOf.Missing
-	return found, err
+
+	// An earlier page, a district that did not answer or a damaged case may have more matches.
+	isComplete := found.Next == nil && req.missing == nil && req.damaged == nil
+	if list.isPlainSearch() && isComplete && len(found.Cases) == 1 {
+		return req.redirect(caseURL(found.Cases[0].Number))
+	}
+
+	page := req.newCaseListPage(&list, &found)
+	page.Count, err = req.countList(client, query, &list, &found)
+	if err != nil {
+		return err
+	}
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// prepareList returns the client and the query that read a page of a list.
+func (req *request) prepareList(list *caseQuery) (client *engine.Client, query engine.Query, err error) {
+	query = list.Query
+	query.Order = list.order()
+	query.Applicants = true
+	if query.Limit, err = list.pageSize(); err != nil {
+		return nil, query, err
+	}
+	if list.isMine {
+		if list.Text != "" { // the engine would ignore the text
+			return nil, query, badRequest(nil, "a search cannot be limited to your own work")
+		}
+		query.Mine = req.user.Officer
+	}
+
+	client = req.client.Within(list.district)
+	if list.at == "" && list.dates == (engine.DateFilters{}) {
+		return client, query, nil
+	}
+
+	// What was typed is in the local time of the list's district.
+	zone, err := req.engine.Zone(req.ctx(), cmp.Or(list.district, req.user.District))
+	if err != nil {
+		return nil, query, err
+	}
+	if list.at != "" {
+		at, err := view.ParseAsOf(list.at, zone)
+		if err != nil {
+			return nil, query, badDate(list.at)
+		}
+		client = client.At(at)
+	}
+	err = list.dates.Apply(&query, zone)
+	return client, query, err
+}
+
+// pageSize returns the most rows of a page, or 0 for all.
+func (q *caseQuery) pageSize() (int, error) {
+	switch {
+	case q.limit == "" && q.FollowUp: // loops come first only within a page
+		return 0, nil
+	case q.limit == "":
+		return listPageSize, nil
+	}
+
+	size, _ := strconv.Atoi(q.limit) // anything but a number is 0
+	if size < 1 || size > maxListPageSize {
+		return 0, badRequest(nil, "a page has from 1 to %d cases", maxListPageSize)
+	}
+	return size, nil
+}
+
+// isBadFilter reports whether a list failed because of what its URL says. Only an unknown district is not found.
+func isBadFilter(err error) bool {
+	return errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrNotFound)
+}
+
+// explainListError refuses a list that has failed because of a parameter, and returns any other error.
+func (req *request) explainListError(list *caseQuery, err error) error {
+	if !isBadFilter(err) {
+		return err
+	}
+
+	// The engine does not say which filter it has refused. So add them one by one to a query that reads no case, until
+	// that is refused too.
+	trial := caseQuery{Query: engine.Query{IDs: []string{}}}
+	trialParams := trial.params()
+	for i, param := range list.params() {
+		if param.value() == "" {
+			continue
+		}
+		_ = trialParams[i].set([]string{param.value()}) // the value has been parsed before
+
+		client, query, trialErr := req.prepareList(&trial)
+		if trialErr == nil {
+			_, trialErr = client.Cases(req.ctx(), query)
+		}
+		if isBadFilter(trialErr) {
+			return req.refuseList(list.values(), param.name, trialErr)
+		}
+	}
+	return req.refuseList(list.values(), "", err)
+}
+
+// refuseList renders the filters of a list without any case. It says what is wrong, and marks the parameter badName.
+func (req *request) refuseList(values url.Values, badName string, cause error) error {
+	page := listPage{
+		layout:  req.newLayout(req.say("list::Cases"), ""),
+		Fault:   &banner{Text: req.explain(cause), IsError: true},
+		Filters: req.newListFilters(values, badName),
+	}
+	page.SearchText = values.Get("q")
+	return req.render(http.StatusBadRequest, "case_list.html", page)
+}
+
+// newCaseListPage returns a page of a list, without its count.
+func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage {
+	// The rows of a list about the past show the time that was left then.
+	asOf := *req
+	asOf.now = found.AsOf.At
+
+	if list.sortsPagesByUrgency() {
+		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int {
+			return view.CompareUrgency(&a.Case, &b.Case, asOf.now)
+		})
+	}
+
+	page := listPage{layout: req.newLayout(req.say("list::Cases"), ""), Filters: req.newListFilters(list.values(), "")}
+	page.SearchText = list.Text
+	for i := range found.Cases {
+		listed := &found.Cases[i]
+		row := asOf.newCaseRow(listed)
+		row.Findings = listed.FollowUp
+		page.Rows = append(page.Rows, row)
+	}
+
+	if found.Next != nil {
+		next := list.values()
+		next.Set("after", *found.Next)
+		page.NextURL = buildURL("/cases", next)
+	}
+
+	// A reassignment takes all of an officer's cases. Above a narrower list, it would seem to take only the listed ones.
+	isColleaguesWorkload := list.isWorkloadOfOfficer() && !req.isElsewhere(list.district)
+	if isColleaguesWorkload && len(page.Rows) > 0 && req.leads(list.Officer) {
+		page.ReassignURL = reassignURL(list.Officer)
+	}
+	return page
+}
+
+// countList says how many cases a list has, given one of its pages.
+func (req *request) countList(
+	client *engine.Client, query engine.Query, list *caseQuery, page *view.Cases,
+) (string, error) {
+	isFirstPage := query.After == ""
+	if isFirstPage && page.Next == nil {
+		return req.say("%d {case|cases}", len(page.Cases)), nil
+	}
+	// Counting any other list would read the district's history, which law 9 forbids.
+	if !list.selectsOpenCases() && !list.hasPeriod() {
+		return req.say("More than %d {case|cases}", query.Limit), nil
+	}
+
+	query.After = ""
+	query.Limit = maxCounted
+	query.Applicants = false
+	all, err := client.Cases(req.ctx(), query)
+	if err != nil {
+		return "", err
+	}
+	if all.Next != nil {
+		return req.say("More than %d {case|cases}", maxCounted), nil
+	}
+	return req.say("%d {case|cases}", len(all.Cases)), nil
 }
 
 // findCases is [engine.Client.Cases] that has the page say which damaged cases it lacks.
@@ -253,21 +242,4 @@ func (req *request) noteDamaged(damaged view.Damaged) {
 			req.damaged = append(req.damaged, c)
 		}
 	}
-}
-
-// countChanged returns how many of the cases that a list lacks have changed since they were counted. The page accounts
-// for the damaged ones separately.
-func (req *request) countChanged(lacking int) int { return max(0, lacking-len(req.damaged)) }
-
-// newListPage returns the rows of what listCases found, and the link to the next page.
-func (req *request) newListPage(found *view.Cases) (page listPage) {
-	for i := range found.Cases {
-		page.Rows = append(page.Rows, req.newCaseRow(&found.Cases[i]))
-	}
-	if found.Next != nil {
-		params := req.r.URL.Query()
-		params.Set("after", *found.Next)
-		page.NextURL = buildURL(req.r.URL.Path, params)
-	}
-	return page
 }

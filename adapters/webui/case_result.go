@@ -14,10 +14,18 @@ var resultFields = []string{procedure.ResultNumber, procedure.CollectedBy, proce
 
 // addResult moves what belongs to the result, or to its draft, into a section of its own, and adds the dates.
 func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
+	// After a reissue, the old signed file and number are no result. They stay among the other documents and values.
+	isReissue := func(e view.Entry) bool { return e.Event == procedure.ReissueEvent }
+	isWithdrawn := detail.Decided == nil && slices.ContainsFunc(detail.Journal, isReissue)
+	fields := resultFields
+	if isWithdrawn {
+		fields = nil
+	}
+
 	// Ending.Draft is nil once the case is decided or was sent back, and for a user who may not read the draft. Such a
 	// draft stays among the other documents.
 	isOfResult := func(row documentRow) bool {
-		return row.name == procedure.Signed || (row.name == procedure.Draft && detail.Ending.Draft != nil)
+		return (row.name == procedure.Signed && !isWithdrawn) || (row.name == procedure.Draft && detail.Ending.Draft != nil)
 	}
 	for _, row := range page.Documents {
 		if isOfResult(row) {
@@ -37,7 +45,7 @@ func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
 		addDate(title, *detail.Decided)
 	}
 
-	for _, name := range resultFields {
+	for _, name := range fields {
 		// The time of the hand-over stands just before who collected the result.
 		if name == procedure.CollectedBy && detail.HandedOver != nil {
 			addDate(req.say("at_time::Handed over"), *detail.HandedOver)
@@ -48,7 +56,7 @@ func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
 	}
 	// IsPart is shown in neither section. It is a flag that a parent case sets, not something that a person entered.
 	page.Values = slices.DeleteFunc(page.Values, func(v valueRow) bool {
-		return v.name == procedure.IsPart || slices.Contains(resultFields, v.name)
+		return v.name == procedure.IsPart || slices.Contains(fields, v.name)
 	})
 }
 

@@ -457,3 +457,47 @@ func TestARefusalNamesTheBodyThatSignedIt(t *testing.T) {
 	}
 	act.expect(act.get("an", "/cases/"+opened.Number+"/refusal"), http.StatusOK, "Qua xem xét hồ sơ, Văn phòng đăng ký đất đai từ chối giải quyết")
 }
+
+func TestAWrongResultIsSentBackFromThePageOfCorrections(t *testing.T) {
+	act, number := newLicence(t)
+	act.move(number, "binh", "examine")
+	act.move(number, "chi", "sign")
+	act.expectNone(act.get("an", "/cases/"+number+"/correct"), `value="reissue"`)
+
+	file, err := act.Operator().Upload(t.Context(), strings.NewReader("Giấy phép"))
+	act.check(err)
+	seal := engine.Command{Actor: "lan", Event: "seal", Documents: map[string]string{"signed": file.ID}}
+	_, err = act.in("xa-a").Do(t.Context(), number, seal)
+	act.check(err)
+
+	page := act.get("an", "/cases/"+number+"/correct?do=reissue")
+	act.expect(page, http.StatusOK, "Kết quả bị sai, phải làm lại", "Kết quả này bị thu hồi")
+	act.expectNone(page, "Người nộp đã đến lúc") // the case waits for no documents
+	act.pictures("an", "/cases/"+number+"/correct?do=reissue")
+
+	page = act.correct("an", page, number, "reissue", url.Values{"value.reason": {"Sai tên người nộp"}})
+	act.expect(page, http.StatusOK, "Lê Thị Bình", "Sai tên người nộp")
+	act.expectNone(page, "<h2>Kết quả</h2>")
+}
+
+func TestANumberThatIsTakenNeedsAReason(t *testing.T) {
+	act, first := newLicence(t)
+	opening := engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}}
+	opened, err := act.in("xa-a").OpenCase(t.Context(), opening)
+	act.check(err)
+	second := opened.Number
+
+	input := url.Values{"value.result_number": {"12/GP"}}
+	var page response
+	for _, number := range []string{first, second} {
+		act.move(number, "binh", "examine")
+		act.move(number, "chi", "sign")
+		form := act.get("lan", "/cases/"+number+"?do=seal")
+		act.expectNone(form, "một quyết định")
+		page = act.press("lan", form, number, "seal", input)
+	}
+	act.expect(page, http.StatusConflict, "ồ sơ "+first+" đã được cấp số «12/GP»", `value="12/GP"`, "chỉ khi một quyết định")
+
+	input.Set("value.reason", "Một quyết định cho hai hộ")
+	act.expect(act.press("lan", page, second, "seal", input), http.StatusOK, "Có kết quả lúc")
+}

@@ -2,6 +2,7 @@ package webui
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
@@ -21,6 +22,7 @@ type caseRow struct {
 	Phone, Dial      string // as it was entered, and the digits to call
 
 	Duty     string
+	StepLeft rowTag // the time that is left for the duty, if that ends before the applicant's due date
 	Tags     []rowTag
 	Draft    []documentLink // the files to read before signing
 	Findings []view.Finding // those that the user should follow up
@@ -71,6 +73,17 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	}
 	row.Holder, row.HolderNote = req.describeRowHolder(&listed.Case)
 
+	// A countdown above the applicant's due date is read as the time until that date. So a step's own countdown stands
+	// with its duty, and the column of times gets the one that the case would have without it.
+	if countsDownToStep(&listed.Case, req.now) {
+		row.StepLeft = rowTag{row.Left, row.Tone}
+
+		withoutStep := view.Case{Due: listed.ResultDue, ResultDue: listed.ResultDue}
+		result := withoutStep.Standing(cal, req.now)
+		row.Left = result.Headline.In(req.lang)
+		row.Tone = urgencyTones[result.Urgency]
+	}
+
 	// Standing has no headline for a case that has ended, which would leave the column blank.
 	if listed.Outcome != nil {
 		row.Left = view.Capitalise(req.say("ended"))
@@ -104,22 +117,15 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	return row
 }
 
-// countDownToResult replaces the time that is left for a step with the time until the applicant's due date, which is
-// what a clerk who searches for a case has been asked. A row that reports a missed limit or a suspension stays as it
-// is.
-func (req *request) countDownToResult(row *caseRow, c *view.ListedCase) {
-	deadline := c.Deadline(req.now)
-	hasMissedLimit := c.Overdue || deadline.Before(req.now)
-	isResultDueLater := deadline.Before(deref(c.ResultDue))
-	if hasMissedLimit || c.Suspended || !isResultDueLater {
-		return
+// countsDownToStep reports whether the headline of a case's standing is the time until a deadline that comes before the
+// applicant's due date. That of a case which has ended, is suspended or has missed a limit is no countdown.
+func countsDownToStep(c *view.Case, now time.Time) bool {
+	deadline := c.Deadline(now)
+	hasMissedLimit := c.Overdue || deadline.Before(now)
+	if c.Outcome != nil || c.Suspended || hasMissedLimit {
+		return false
 	}
-
-	cal := cmp.Or(c.Calendar, req.cal)
-	row.Left = view.Capitalise(view.TimeLeft(cal, *c.ResultDue, req.now).In(req.lang))
-	if cal.DueDate(*c.ResultDue) != cal.DateOf(req.now) {
-		row.Tone = ""
-	}
+	return deadline.Before(deref(c.ResultDue))
 }
 
 // describeRowHolder returns the two lines of the holder column.

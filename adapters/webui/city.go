@@ -14,43 +14,30 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// cityHead is what the overview and its full tables share: the headline and the menus. All figures count own and
-// external cases together.
+// cityHead is what the meeting, the comparison and its full tables share: the headline and the menus. All figures count
+// own and external cases together.
 type cityHead struct {
 	layout
 	Doc      *report.City
 	Dateline string
 	Caveat   string // how current the figures of several districts are
-	Results  string // the first sentence of the headline
 	IsEmpty  bool
 	Total    figureRow
+	Missed   figure // the cases of a single district that missed their due date in the period
 	Period   string
 	Periods  []periodOption
 	Lists    listsPart
 	Doubts   []string // about the lists
 
-	OverviewURL, DetailsURL, ExcelURL string
-}
-
-// cityPage is the overview of one district: what was found in a period, which cases to follow up, which units to
-// praise, and where the time was lost.
-type cityPage struct {
-	cityHead
-	Tiles       []tile    // nil if the overview is empty
-	Late        []caseRow // the most urgent of AllLate
-	AllLate     figure
-	SlowUnits   []namedUnit // those whose verdict is worse
-	Praise      []namedUnit
-	Lost        []lostRow
-	Units       []unitRow
-	Bottlenecks []bottleneckRow
+	OverviewURL, ExcelURL, ListsURL string
+	MessageURL                      string // "" unless the overview is of one district
+	DetailsURL                      string // "" unless it is of several
 }
 
 // tile is the figure of one family of findings.
@@ -59,15 +46,12 @@ type tile struct {
 	Title, Note, Tone string
 }
 
-// namedUnit is a unit that stands out, with the figure by which it does.
-type namedUnit struct{ Title, Figure string }
-
 type periodOption struct {
 	Value      view.Period
 	Title, URL string
 }
 
-// figure is a number of cases with the link to their list.
+// figure is a number of cases with the link to their list, if they have one.
 type figure struct {
 	N         int
 	Text, URL string
@@ -79,12 +63,6 @@ type figureRow struct {
 	Settled, OnTime, Late, Overdue, StepLate figure
 }
 
-// The most cases to follow up, and the most parties that lost time, that the overview of one district shows.
-const (
-	maxLateRows = 5
-	maxLostRows = 3
-)
-
 // overview returns the overview of a district, or of all that the user may see for "".
 func (req *request) overview(district string, q report.OverviewQuery) (report.City, error) {
 	doc, err := report.For(req.client.Within(district)).Overview(req.ctx(), q)
@@ -94,27 +72,19 @@ func (req *request) overview(district string, q report.OverviewQuery) (report.Ci
 }
 
 func (req *request) showCity() error {
-	_, err := req.r.Cookie(applicantsCookie)
-	return req.renderCity(http.StatusOK, req.r.URL.Query().Get("district"), listsPart{KeepsApplicants: err == nil})
+	return req.renderCity(http.StatusOK, req.r.URL.Query().Get("district"), req.newListsPart())
 }
 
 // renderCity renders the overview of a district, or of all for "". A user who may load lists but not see the overview
-// gets just the form for lists, unless they ask for a district other than their own.
+// gets the page of the lists, unless they ask for a district other than their own.
 func (req *request) renderCity(status int, district string, lists listsPart) error {
 	params := req.r.URL.Query()
-	showsDetails := params.Has("details") || lists.Notice != nil // an upload returns to the page that has the lists
-	// Each page asks only for the extra that it shows: the message for the group needs the urgent cases, and the
-	// tiles of the overview need the findings, which cost a read of journals.
-	doc, err := req.overview(district, report.OverviewQuery{
-		Period:   view.Period(params.Get("period")),
-		Urgent:   showsDetails,
-		Findings: !showsDetails,
-	})
+	doc, err := req.pageOverview(district, params)
 	mayLoad := req.can(auth.OpCaseExternal, req.user.District)
 	if err != nil {
 		isOwnDistrict := district == "" || district == req.user.District
 		if errors.Is(err, engine.ErrDenied) && mayLoad && isOwnDistrict {
-			return req.renderListsOnly(status, lists)
+			return req.renderLists(status, req.user.District, lists)
 		}
 		return err
 	}
@@ -130,29 +100,59 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 		return err
 	}
 
-	builder := cityBuilder{request: req, doc: &doc, district: district, showsDetails: showsDetails}
+	isOfSeveral := len(doc.Districts) > 1
+	builder := cityBuilder{request: req, doc: &doc, district: district, showsDetails: isOfSeveral && params.Has("details")}
 	builder.completeHead(&head)
-	if showsDetails {
+	if builder.showsDetails {
 		return req.render(status, "city_details.html", builder.detailsPage(head))
 	}
-	// An empty overview has nothing to compare, so it gets the plain page, which says that there are no cases yet.
-	if len(doc.Districts) > 1 && !head.IsEmpty {
+	// An empty overview has nothing to compare, so it gets the meeting's page, which says that there are no cases yet.
+	if isOfSeveral && !head.IsEmpty {
 		return req.render(status, "city_comparison.html", builder.comparisonPage(head, params.Get("measure")))
 	}
-	page, err := builder.overviewPage(head)
+
+	page, err := builder.meetingPage(head, params.Has("message"))
 	if err != nil {
 		return err
 	}
-	return req.render(status, "city.html", page)
+	return req.render(status, "meeting.html", page)
 }
 
-// renderListsOnly renders the form that loads the lists of the user's district, without the overview.
-func (req *request) renderListsOnly(status int, lists listsPart) error {
-	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city"), Lists: lists}
-	if err := req.completeLists(&head.Lists, req.user.District); err != nil {
-		return err
+// pageOverview returns the overview with the extras that the page of these parameters shows.
+func (req *request) pageOverview(district string, params url.Values) (report.City, error) {
+	query := report.OverviewQuery{
+		Period:   view.Period(params.Get("period")),
+		Urgent:   params.Has("message"),  // only the message for the group needs the urgent cases
+		Findings: !params.Has("details"), // they cost a read of journals, and the full tables do not show them
 	}
-	return req.render(status, "list.html", head)
+	doc, err := req.openingOverview(district, query)
+	if err != nil {
+		return report.City{}, err
+	}
+	if query.Findings || len(doc.Districts) != 1 {
+		return doc, nil
+	}
+
+	// One district has no full tables. It gets its meeting instead, which does show the findings.
+	query.Findings = true
+	return req.openingOverview(district, query)
+}
+
+// openingOverview is overview with the page's default period: this week for one district, and this month for several.
+func (req *request) openingOverview(district string, query report.OverviewQuery) (report.City, error) {
+	if query.Period != "" {
+		return req.overview(district, query)
+	}
+
+	// Only the overview knows on how many districts the user may report. It refuses a week for several before it counts
+	// anything.
+	weekly := query
+	weekly.Period = view.WeekOf(req.cal.DateOf(req.now))
+	doc, err := req.overview(district, weekly)
+	if errors.Is(err, engine.ErrInvalid) {
+		return req.overview(district, query)
+	}
+	return doc, err
 }
 
 // downloadCity sends the overview as an Excel workbook.
@@ -182,22 +182,16 @@ type cityBuilder struct {
 	showsDetails bool
 }
 
-// figure returns a number with the link to a list of a district's cases. filters are the names and
-// values of the parameters of showCaseList.
-func (b *cityBuilder) figure(n int, district string, filters ...string) figure {
-	query := url.Values{}
+// figure returns a number with the link to the cases that a query selects in a district.
+func (b *cityBuilder) figure(n int, district string, query engine.Query) figure {
 	if b.doc.OmitsExternal { // the list must leave out what the figure does not count
-		query.Set("own", "")
+		query.Own = true
 	}
-	if district != "" {
-		query.Set("district", district)
-	}
-	for pair := range slices.Chunk(filters, 2) {
-		query.Set(pair[0], pair[1])
-	}
-
-	return figure{N: n, Text: groupDigits(n, b.lang), URL: buildURL("/cases", query)}
+	return figure{N: n, Text: groupDigits(n, b.lang), URL: casesURL(district, query)}
 }
+
+// unlinked returns a number whose cases no filter of the list selects.
+func (req *request) unlinked(n int) figure { return figure{N: n, Text: groupDigits(n, req.lang)} }
 
 // groupDigits formats a count: "48.210" in Vietnamese, "48,210" in English.
 func groupDigits(n int, lang i18n.Lang) string {
@@ -208,22 +202,27 @@ func groupDigits(n int, lang i18n.Lang) string {
 	return digits
 }
 
-// resultRow returns the results of the period in a district, narrowed by filters.
-func (b *cityBuilder) resultRow(p report.Punctuality, district string, filters ...string) figureRow {
-	filters = slices.Clip(append(filters, "settled", string(b.doc.Period)))
+// resultRow returns the results of the period among the cases that a query selects in a district.
+func (b *cityBuilder) resultRow(p report.Punctuality, district string, query engine.Query) figureRow {
+	query.Settled = b.doc.Period
+	onTime := query
+	onTime.OnTime = true
+	late := query
+	late.Late = true
+
 	return figureRow{
-		Settled: b.figure(p.Settled, district, filters...),
-		OnTime:  b.figure(p.OnTime, district, append(filters, "on-time", "")...),
-		Late:    b.figure(p.Late(), district, append(filters, "late", "")...),
+		Settled: b.figure(p.Settled, district, query),
+		OnTime:  b.figure(p.OnTime, district, onTime),
+		Late:    b.figure(p.Late(), district, late),
 	}
 }
 
 func (b *cityBuilder) districtRow(district string, count *report.DistrictCount) figureRow {
-	row := b.resultRow(count.Punctuality, district)
+	row := b.resultRow(count.Punctuality, district, engine.Query{})
 	row.Title = count.Title
 	row.URL = b.districtURL(district)
-	row.Overdue = b.figure(count.ResultOverdue, district, "overdue", "")
-	row.StepLate = b.figure(count.StepLate, district, "step-late", "")
+	row.Overdue = b.figure(count.ResultOverdue, district, engine.Query{ResultOverdue: true})
+	row.StepLate = b.unlinked(count.StepLate)
 	return row
 }
 
@@ -232,16 +231,16 @@ func (b *cityBuilder) districtURL(district string) string {
 	return buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
 }
 
-// link returns the URL of a page about the same districts, for a period.
-func (b *cityBuilder) link(path string, period view.Period, withDetails bool) string {
-	q := url.Values{"period": {string(period)}}
+// link returns the URL of a page about the same districts, for a period. flags are parameters without a value.
+func (b *cityBuilder) link(path string, period view.Period, flags ...string) string {
+	query := url.Values{"period": {string(period)}}
 	if b.district != "" {
-		q.Set("district", b.district)
+		query.Set("district", b.district)
 	}
-	if withDetails {
-		q.Set("details", "")
+	for _, flag := range flags {
+		query.Set(flag, "")
 	}
-	return buildURL(path, q)
+	return buildURL(path, query)
 }
 
 // completeHead adds the headline and the menus.
@@ -257,67 +256,47 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 
 	head.Period = view.Capitalise(doc.Period.Title().In(b.lang))
 	head.Periods = b.periods()
-	head.OverviewURL = b.link("/city", doc.Period, false)
-	head.DetailsURL = b.link("/city", doc.Period, true)
-	head.ExcelURL = b.link("/city/excel", doc.Period, false)
+	head.Dateline = b.dateline()
 
-	scope := b.say("%d {district|districts}", len(b.districtRows()))
+	head.OverviewURL = b.link("/city", doc.Period)
+	head.ExcelURL = b.link("/city/excel", doc.Period)
 	if len(doc.Districts) == 1 {
-		scope = doc.Districts[0].Title
+		head.MessageURL = b.link("/city", doc.Period, "message")
+		head.ListsURL = buildURL("/lists", url.Values{"district": {doc.Districts[0].District}})
+	} else {
+		head.DetailsURL = b.link("/city", doc.Period, "details")
+		head.ListsURL = "/lists"
 	}
-	head.Dateline = b.say("%s · %s · as of %s", scope, head.Period, view.FormatTime(doc.Until, doc.Zone))
 
 	hasFindings := slices.ContainsFunc(doc.Families, func(f report.FamilyCount) bool { return f.Count() > 0 })
 	// Cases and Children count own cases, so external ones show through Settled, Overdue and Systems. Behind counts the
 	// entries that the figures do not include yet. A voided case may be in no figure, and still have a finding.
 	hasFigures := total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind+len(doc.Systems) != 0
 	head.IsEmpty = !hasFindings && !hasFigures
-	switch {
-	case head.IsEmpty:
-		head.Results = b.say("There are no cases to report on yet.")
-	case total.Settled == 0:
-		head.Results = b.say("In %s, no case was settled.", doc.Period.Title().In(b.lang))
-	default:
-		settled := b.say("%s {case|cases}", head.Total.Settled.Text)
-		head.Results = b.say("%s of %s settled on time.", head.Total.OnTime.Text, settled)
-	}
+	head.Missed = b.figure(doc.InPeriod.Missed, b.district, engine.Query{MissedIn: doc.Period})
 }
 
-// overviewPage adds to the head the findings, the time lost, and whom to follow up and to praise. An empty overview has
-// none of these, because tiles that say "Nothing found" would suggest that cases were checked.
-func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
-	page := cityPage{cityHead: head}
-	if head.IsEmpty {
-		return page, nil
+// dateline says of which districts, period and time the overview is.
+func (b *cityBuilder) dateline() string {
+	scope := b.say("%d {district|districts}", len(b.districtRows()))
+	if len(b.doc.Districts) == 1 {
+		scope = b.doc.Districts[0].Title
 	}
 
-	page.Tiles = b.tiles()
-	page.Lost = b.lostRows(firstN(b.doc.Lost, maxLostRows))
-	page.Units = b.unitRows()
-	page.Bottlenecks = b.bottleneckRows()
-	page.SlowUnits = b.namedUnits(b.doc.FollowUp)
-	page.Praise = b.namedUnits(b.doc.Praised)
-
-	late := slices.Concat(b.doc.ResultOverdue, b.doc.StepLate)
-	page.AllLate = b.figure(len(late), b.district, "overdue", "", "step-late", "")
-	found, err := b.readCases(firstN(late, maxLateRows), engine.Query{Applicants: true, Details: true})
-	if err != nil {
-		return cityPage{}, err
+	period := view.Capitalise(b.doc.Period.Title().In(b.lang))
+	if b.doc.Period.IsWeekly() { // few people know a week by its number
+		first, last, _ := b.doc.Period.Dates()
+		period = b.say("%s, %s to %s", period, view.ShortDate(first), view.ShortDate(last))
 	}
-	for i := range found.Cases {
-		page.Late = append(page.Late, b.followUpRow(&found.Cases[i]))
-	}
-	return page, nil
+	return b.say("%s · %s · as of %s", scope, period, view.FormatTime(b.doc.Until, b.doc.Zone))
 }
 
-// namedUnits describes some units of the overview's only district.
-func (b *cityBuilder) namedUnits(ids []string) (units []namedUnit) {
-	for _, id := range ids {
-		unit := b.doc.Unit(b.doc.Districts[0].District, id)
-		figure := b.say("%s of %d steps over the limit", b.decimal(unit.Over), unit.Count)
-		units = append(units, namedUnit{Title: unit.Label().In(b.lang), Figure: figure})
+// definitions says what the figures count.
+func (b *cityBuilder) definitions() (texts []string) {
+	for _, text := range b.doc.Definitions() {
+		texts = append(texts, text.In(b.lang))
 	}
-	return units
+	return texts
 }
 
 func (b *cityBuilder) tiles() (tiles []tile) {
@@ -332,7 +311,7 @@ const maxTileIndicators = 2
 
 func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	result := tile{
-		figure: b.figure(family.Count(), b.district, "family", string(family.Family), "period", string(b.doc.Period)),
+		figure: b.unlinked(family.Count()),
 		Title:  family.Family.Title().In(b.lang),
 		Tone:   "warning",
 	}
@@ -345,15 +324,12 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	}
 
 	switch {
-	// A family that was not looked for must not show 0. Among several districts the usual cause is the cost, and the
-	// page of each district has the figure. In a single district the cause is a corrupt log.
+	// A family that was not looked for must not show 0. The usual cause is the cost, and the page of each district has
+	// the findings.
 	case family.IsOmitted:
-		result.figure = figure{Text: "–", URL: b.link("/city", b.doc.Period, true)}
+		result.figure = figure{Text: "–"}
 		result.Tone = "muted"
-		result.Note = b.say("Could not be checked")
-		if len(b.doc.Districts) > 1 {
-			result.Note = b.say("See each district")
-		}
+		result.Note = b.say("See each district")
 	case result.N == 0:
 		result.Tone = "success"
 		result.Note = b.say("Nothing found")
@@ -384,45 +360,14 @@ func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
 	return strings.Join(parts, ", ")
 }
 
-// followUpRow returns the row of a late case, which says who has already sent a reminder.
-func (b *cityBuilder) followUpRow(c *view.ListedCase) caseRow {
-	row := b.newCaseRow(c)
-	row.Duty = "" // a leader needs the holder and the cause, and the card is narrow
-
-	row.Move = b.followUpMove(c)
-	if row.Move != nil && row.System != "" { // the button takes the place in which a row names its system
-		row.Tags = append(row.Tags, rowTag{Text: row.System})
-	}
-
-	for _, prompt := range c.Prompts {
-		if prompt.Kind == casefile.Reminded {
-			row.Remark = view.Capitalise(prompt.Message)
-		}
-	}
-	return row
-}
-
-// followUpMove returns what the user can do about a late case, or nil. It offers no second reminder on one day.
-func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
-	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
-		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
-	})
-
-	switch {
-	case isPossible(c.Next, engine.AcceptAnswer):
-		return &moveButton{Title: b.say("Read the answer"), FormURL: caseURL(c.Number)}
-	case deref(c.Holder).Officer == nil && isPossible(c.Next, engine.Assign):
-		return &moveButton{Title: b.say("Assign"), FormURL: formURL(c.Number, engine.Assign)}
-	case isRemindedToday || !isPossible(c.Next, engine.Remind):
-		return nil
-	case c.External != nil: // it takes no words, so it needs no form
-		return &moveButton{Title: b.say("Remind"), Case: c.Number, Event: engine.Remind, From: "city"}
-	}
-	return &moveButton{Title: b.say("Remind"), FormURL: formURL(c.Number, engine.Remind)}
-}
-
-// periods returns the last twelve months, four quarters and two years, and the period shown.
+// periods returns the last twelve months, four quarters and two years, and the period shown. For one district, the
+// weeks of its charts come first.
 func (b *cityBuilder) periods() []periodOption {
+	var flags []string
+	if b.showsDetails {
+		flags = []string{"details"}
+	}
+
 	var options []periodOption
 	add := func(period view.Period) {
 		if slices.ContainsFunc(options, func(o periodOption) bool { return o.Value == period }) {
@@ -431,11 +376,20 @@ func (b *cityBuilder) periods() []periodOption {
 		options = append(options, periodOption{
 			Value: period,
 			Title: view.Capitalise(period.Title().In(b.lang)),
-			URL:   b.link("/city", period, b.showsDetails),
+			URL:   b.link("/city", period, flags...),
 		})
 	}
 
-	year, month, _ := b.doc.Zone.DateOf(b.doc.Until).Civil()
+	today := b.doc.Zone.DateOf(b.doc.Until)
+	if len(b.doc.Districts) == 1 {
+		charted := view.WeeksUntil(today, chartWeeks)
+		for _, week := range slices.Backward(charted.Weeks()) {
+			add(week)
+		}
+		add(charted)
+	}
+
+	year, month, _ := today.Civil()
 	for back := range time.Month(12) {
 		add(view.MonthOf(calendar.DateOf(year, month-back, 1)))
 	}

@@ -222,16 +222,16 @@ func (b *cityBuilder) describe(m *measure, c report.Comparison) string {
 }
 
 // decimal formats a number of cases that may have a fraction. It has a decimal unless it is whole.
-func (b *cityBuilder) decimal(n float64) string {
+func (req *request) decimal(n float64) string {
 	switch {
 	case n == math.Trunc(n):
-		return groupDigits(int(n), b.lang)
+		return groupDigits(int(n), req.lang)
 	case n < 0.1: // it must not read as none
-		return "<" + b.decimal(0.1)
+		return "<" + req.decimal(0.1)
 	}
 
 	tenths := int(math.Round(10 * n))
-	return groupDigits(tenths/10, b.lang) + b.say("number::.") + strconv.Itoa(tenths%10)
+	return groupDigits(tenths/10, req.lang) + req.say("number::.") + strconv.Itoa(tenths%10)
 }
 
 func (b *cityBuilder) verdictTag(verdict report.Verdict) rowTag {

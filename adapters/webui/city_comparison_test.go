@@ -68,7 +68,7 @@ func TestTheOverviewOfSeveralWardsGivesVerdicts(t *testing.T) {
 		t.Errorf("the marks stand at %v", heights)
 	}
 
-	p.followFigures("dung", "/city?period=2026-11", 4)
+	p.followFigures("dung", "/city?period=2026-11", 3)
 	lost := regexp.MustCompile(`href="([^"]+)">Lãnh đạo \(Xã xa-d\)`).FindStringSubmatch(page.Body.String())
 	p.expect(p.get("dung", html.UnescapeString(lost[1])), http.StatusOK, "<b>24 hồ sơ</b>")
 
@@ -79,7 +79,7 @@ func TestTheOverviewOfSeveralWardsGivesVerdicts(t *testing.T) {
 
 	// One ward alone has nobody to be compared with.
 	ward := p.get("dung", "/city?period=2026-11&district=xa-d")
-	p.expect(ward, http.StatusOK, "24 / 30", "0 / 30", "792 giờ", "Bước đang tắc", "80%")
+	p.expect(ward, http.StatusOK, "24 trên 30", "0 trên 30", "vượt 99 ngày", "Bước tắc nhất")
 	p.expectNone(ward, `class="plot"`)
-	p.followFigures("dung", "/city?period=2026-11&district=xa-d", 4)
+	p.followFigures("dung", "/city?period=2026-11&district=xa-d", 3)
 }

@@ -4,26 +4,20 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 )
 
-// cityDetailsPage has the full tables of an overview, its trend and the message for the group.
+// cityDetailsPage has the full tables of an overview of several districts, and its trend.
 type cityDetailsPage struct {
 	cityHead
 	// Sources divide the total between own and external cases.
-	Sources []figureRow
-	// Circling are the cases in any loop, and InLoop those in the worst.
-	Circling, InLoop figure
-	Trend            []trendBar
-	Definitions      []string
-
-	// For several districts.
-	Districts []figureRow
-	Compared  []comparisonRow
-	// For one district.
-	Units   []unitRow
-	Message string // for the group chat
+	Sources     []figureRow
+	Circling    figure // the cases in a loop
+	Trend       []trendBar
+	Definitions []string
+	Districts   []figureRow
+	Compared    []comparisonRow
 }
 
 // trendBar is a month of the trend. The coordinates are those of the drawing in city_details.html.
@@ -34,32 +28,18 @@ type trendBar struct {
 	HasAnyResults bool
 }
 
-// detailsPage adds the full tables to the head. Several districts are broken down by district, and a single one by
-// unit, with the message for its group chat.
+// detailsPage adds the full tables to the head.
 func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 	total := b.doc.Total()
-	page := cityDetailsPage{
-		cityHead: head,
-		Sources:  b.sources(&total),
-		Trend:    b.trend(),
-		Circling: b.figure(total.Circulating, b.district, "circling", ""),
+	return cityDetailsPage{
+		cityHead:    head,
+		Sources:     b.sources(&total),
+		Circling:    b.figure(total.Circulating, b.district, engine.Query{Circulating: true}),
+		Trend:       b.trend(),
+		Definitions: b.definitions(),
+		Districts:   b.districtRows(),
+		Compared:    b.comparisonRows(),
 	}
-	if loop := b.doc.Loop; loop != nil { // the worst loop of the district that has the most cases in a loop
-		page.InLoop = b.figure(loop.Cases, loop.District, "between", loop.Units[0], "and", loop.Units[1])
-	}
-	for _, text := range b.doc.Definitions() {
-		page.Definitions = append(page.Definitions, text.In(b.lang))
-	}
-
-	if len(b.doc.Districts) != 1 {
-		page.Districts = b.districtRows()
-		page.Compared = b.comparisonRows()
-		return page
-	}
-
-	page.Message = render.OverviewMessage(*b.doc, b.lang)
-	page.Units = b.unitRows()
-	return page
 }
 
 // sources returns the figures of the own cases and, if there are lists, those of the external cases and the total.
@@ -67,17 +47,18 @@ func (b *cityBuilder) sources(total *report.DistrictCount) []figureRow {
 	sum := b.districtRow(b.district, total)
 	sum.Title = b.say("Total")
 
-	own := b.resultRow(total.Own().Punctuality, b.district, "own", "")
+	own := b.resultRow(total.Own().Punctuality, b.district, engine.Query{Own: true})
 	own.Title = b.say("Received here")
-	own.Overdue = b.figure(total.ResultOverdue-total.External.Overdue, b.district, "overdue", "", "own", "")
+	ownOverdue := engine.Query{ResultOverdue: true, Own: true}
+	own.Overdue = b.figure(total.ResultOverdue-total.External.Overdue, b.district, ownOverdue)
 	own.StepLate = sum.StepLate
 	if len(b.doc.Systems) == 0 && total.External == (report.SourceCount{}) {
 		return []figureRow{own}
 	}
 
-	external := b.resultRow(total.External.Punctuality, b.district, "external", "")
+	external := b.resultRow(total.External.Punctuality, b.district, engine.Query{External: true})
 	external.Title = b.doc.ListsTitle().In(b.lang)
-	external.Overdue = b.figure(total.External.Overdue, b.district, "overdue", "", "external", "")
+	external.Overdue = b.figure(total.External.Overdue, b.district, engine.Query{ResultOverdue: true, External: true})
 	return []figureRow{own, external, sum}
 }
 
@@ -114,7 +95,7 @@ func (b *cityBuilder) trend() []trendBar {
 		year, month, _ := first.Civil()
 		height := max(2, tallest*count.Late()/mostLate) // a month whose results were all on time keeps a visible bar
 		bars = append(bars, trendBar{
-			figure:        b.figure(count.Late(), b.district, "settled", string(count.Month), "late", ""),
+			figure:        b.figure(count.Late(), b.district, engine.Query{Settled: count.Month, Late: true}),
 			Month:         fmt.Sprintf("%d/%d", month, year),
 			Label:         b.say("%d late {result|results}, %s", count.Late(), count.Month.Title().In(b.lang)),
 			X:             pitch*i + pitch/2,

@@ -21,10 +21,11 @@ import (
 )
 
 var (
-	figureLink = regexp.MustCompile(`(?s)<a href="(/cases(?:\?[^"]*)?)"[^>]*>(.*?)</a>`)
-	markup     = regexp.MustCompile(`<[^>]*>`)
-	listedCase = regexp.MustCompile(`<p class="row-time">`)
-	nextPage   = regexp.MustCompile(`href="([^"]+)" rel="next"`)
+	figureLink   = regexp.MustCompile(`(?s)<a href="(/cases(?:\?[^"]*)?)"[^>]*>(.*?)</a>`)
+	markup       = regexp.MustCompile(`<[^>]*>`)
+	listedCase   = regexp.MustCompile(`<p class="row-time">`)
+	amountOfTime = regexp.MustCompile(`\d (phút|giờ|ngày)`)
+	nextPage     = regexp.MustCompile(`href="([^"]+)" rel="next"`)
 )
 
 // followFigures opens every figure of an overview, and fails unless the heading and the rows of its
@@ -37,7 +38,13 @@ func (act *fixture) followFigures(officer, address string, least int) {
 	}
 	for _, link := range links {
 		words := markup.ReplaceAllString(link[2], "")
-		if !strings.ContainsAny(words, "0123456789") || strings.Contains(link[1], "office-habits") { // no count of cases
+		if !strings.ContainsAny(words, "0123456789") { // no count of cases
+			continue
+		}
+		if amountOfTime.MatchString(words) { // it has at least one case behind it
+			if list := act.get(officer, html.UnescapeString(link[1])); !listedCase.MatchString(list.text) {
+				act.t.Errorf("%q opens no case at %s", words, link[1])
+			}
 			continue
 		}
 		figure, rows := regexp.MustCompile(`\d+`).FindString(words), 0
@@ -82,20 +89,18 @@ func newBusyWard(t *testing.T) (p *fixture, overdue string) {
 
 func TestAWardsOverviewAnswers(t *testing.T) {
 	empty := newFixture(t).get("an", "/city")
-	if !strings.Contains(empty.text, "Chưa có hồ sơ nào để báo cáo") || strings.Contains(empty.text, "family=") {
+	if !strings.Contains(empty.text, "Chưa có hồ sơ nào để báo cáo") || strings.Contains(empty.text, "<table") {
 		t.Errorf("without cases:\n%s", empty.text)
 	}
 	p, overdue := newBusyWard(t)
-	p.expect(p.get("chi", "/city"), 200, "2 trong 2 hồ sơ xong đúng hạn", "Hôm nay 1 hồ sơ quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
-	p.expect(p.get("an", "/city?details"), 200, "Một cửa và Lãnh đạo", "chuyển sang 4 lượt", "trả lại 4 lượt", "1 hồ sơ quá hạn, tháng 11/2026")
-	p.expect(p.get("an", "/cases?family=buck-passing"), 200, "<b>1 hồ sơ</b>", "Vũ Nam")
-	p.expect(p.get("an", "/cases?family=buck-passing&period=2026-11"), 200, "<b>0 hồ sơ</b>")
-	p.expect(p.get("an", "/cases?family=office-habits"), 200, "<b>0 đơn vị</b>")
-	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "3 trong 4 hồ sơ xong đúng hạn", "1 đang quá hạn, 1 xong quá hạn")
-	p.expectNone(p.get("an", "/city"), "bước vượt hạn") // two steps earn no praise
-	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026"} {
-		p.followFigures("an", address, 6)
-		p.followFigures("an", address+"&details", 7)
+	p.expect(p.get("chi", "/city"), 200, "2 hồ sơ xong đúng hạn", "Hôm nay 1 hồ sơ quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
+	p.expect(p.get("an", "/city"), 200, "1 hồ sơ đang lòng vòng", "Luân chuyển hồ sơ (1)")
+	p.expect(p.get("an", "/city?details"), 200, "Luân chuyển hồ sơ (1)")     // one district has no full tables
+	p.expectNone(p.get("an", "/city?period=2026-11"), "Luân chuyển hồ sơ (") // the loop began in December
+	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "3 hồ sơ xong đúng hạn", "2 hồ sơ bị trễ hạn")
+	p.expectNone(p.get("an", "/city?details"), "Biểu dương", "Theo nguồn") // two steps earn no praise
+	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026", "/city?period=2026-W47..2026-W49"} {
+		p.followFigures("an", address, 10)
 	}
 	if strings.Contains(p.get("binh", "/city").text, engine.Remind) {
 		t.Error("somebody who leads nobody is offered to remind")
@@ -159,12 +164,9 @@ func (act *fixture) listBeside() {
 func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
 	p, overdue := newBusyWard(t)
 	p.listBeside()
-	p.expect(p.get("an", "/city?details"), 200, "3 trong 5 hồ sơ xong đúng hạn", "Hôm nay 2 hồ sơ quá hạn", "Danh sách chính thức (iGate, ngày 04/12)",
-		"2 đã xong nhưng quá hạn", "\n2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
-	p.followFigures("an", "/city?details", 13)
-	p.expect(p.get("an", "/city"), 200, "2 đang quá hạn, 2 xong quá hạn")
-	p.expect(p.get("an", "/cases?family=delay"), 200, "<b>4 hồ sơ</b>", "Xong quá hạn")
-	p.followFigures("an", "/city", 6)
+	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "3 hồ sơ xong đúng hạn", "3 hồ sơ bị trễ hạn", "Hôm nay 2 hồ sơ quá hạn",
+		"Danh sách chính thức của iGate", "\n2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
+	p.followFigures("an", "/city", 12)
 
 	book, err := excelize.OpenReader(p.get("an", "/city/excel").Body)
 	p.check(err)
@@ -225,7 +227,7 @@ func TestCityOfManyDistricts(t *testing.T) {
 	if strings.Contains(p.get("an", "/city").text, notCounted) {
 		t.Error("the overview of one district claims to leave out watched dossiers")
 	}
-	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước", "Cần đôn đốc hôm nay")
+	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước", "Hồ sơ đang dồn ở đâu")
 	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
 	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
 	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
@@ -242,8 +244,13 @@ func TestCityOfManyDistricts(t *testing.T) {
 		p.expect(p.get("dung", "/city"), 200, "7 trong 7 hồ sơ xong đúng hạn")
 	}
 	p.expect(p.get("dung", "/city?period=2026-11"), 200, "7 trong 7 hồ sơ xong đúng hạn")
-	p.followFigures("dung", "/city?period=2026", 5) // four tiles, and the late steps
-	p.followFigures("dung", "/city?period=2026&details", 17)
+
+	// The comparison links only to lateness. This case is overdue, and its time was lost in one unit.
+	p.workIn("xa-b", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 35)))
+	p.check(p.RunOnce(t.Context()))
+	p.followFigures("dung", "/city?period=2026", 2)
+	p.followFigures("dung", "/city?period=2026&details", 10)
 }
 
 func TestAFigureOpensAllItsCases(t *testing.T) {
@@ -256,7 +263,7 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 	p.check(p.watch("xa-a", "iGate", []externallist.List{{Day: today, File: "a", Cases: []externallist.Case{
 		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: externallist.Moment{Date: today - 9}},
 	}}}))
-	p.expect(p.get("chi", "/city"), 200, "Hôm nay 1 hồ sơ quá hạn", "120 hồ sơ chậm bước", "iGate", "Tất cả (121)")
+	p.expect(p.get("chi", "/city"), 200, "Hôm nay 1 hồ sơ quá hạn", "120 hồ sơ chậm bước", "iGate", ">120</a>")
 	p.followFigures("chi", "/city", 1)
 }
 
@@ -276,20 +283,15 @@ func TestTheOverviewInABrowser(t *testing.T) {
 	b.Scripts(false)
 	address := serve(ward, "an")
 	for _, lang := range []string{"vi", "en"} {
-		b.Open(address + "?details&lang=" + lang)
-		b.Inspect("overview-details-" + lang)
-		b.Open(address)
+		b.Open(address + "?lang=" + lang)
 		b.Inspect("overview-" + lang)
-		b.Resize(1366, 768)
-		if n := b.Controls(); n > 40 || b.Eval("String(document.documentElement.scrollHeight <= 1000)") != "true" {
-			t.Errorf("%s: the overview has %d controls, or is higher than 1,000 pixels", lang, n)
-		}
 	}
 	b.TabTo("Reports")
 	b.Press("Enter")
-	b.TabTo("Full tables")
+	b.TabTo("Message for the group")
 	b.Press("Enter")
-	b.Expect("By source")
+	b.Expect("Contains no applicant names")
+	b.Inspect("overview-message")
 	city := serve(town, "dung")
 	b.Open(city + "?lang=en")
 	b.Inspect("overview-city")
@@ -305,9 +307,7 @@ func TestTheOverviewInABrowser(t *testing.T) {
 	b.Submit("Table and method")
 	b.Inspect("overview-verdicts-table")
 	b.Submit("Ward xa-d")
-	b.Click("Steps and verdicts of the units")
-	b.Click("Bottlenecks")
-	b.Expect("24 / 30", "cases over the limit")
+	b.Expect("24 of 30", "Bottleneck of the period: Sign")
 	b.Inspect("overview-units")
 }
 
@@ -316,7 +316,7 @@ func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
 	number := p.fileCase("Mai Thị Hoa")
 	p.move(number, "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước", `href="/cases/`+number, "23/11")
-	p.expect(p.get("chi", "/city?details"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n")
-	p.expectNone(p.get("chi", "/cases?overdue"), number)
+	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước", "1/1 chậm bước")
+	p.expect(p.get("chi", "/city?message"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n", number, "23/11")
+	p.expectNone(p.get("chi", "/cases?result_overdue"), number)
 }

@@ -2,10 +2,10 @@ package webui
 
 import (
 	"fmt"
-	"net/url"
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -14,13 +14,6 @@ import (
 type lostRow struct {
 	Title, URL, Amount string
 	Percent            int // of the time that the first row lost
-}
-
-// unitRow has the steps of a unit.
-type unitRow struct {
-	Title, Steps, Over, Expected, Excess string
-	URL                                  string // of the cases behind Excess; "" if there is no excess
-	Verdict                              rowTag
 }
 
 // bottleneckRow is a step in which much time was lost.
@@ -41,13 +34,10 @@ type monthBar struct {
 	X, Y, Height int
 }
 
-// excessURL returns the URL of the list of the cases that had excess in the period, narrowed by filters.
-func (b *cityBuilder) excessURL(district string, filters url.Values) string {
-	filters.Set("excess-in", string(b.doc.Period))
-	if district != "" {
-		filters.Set("district", district)
-	}
-	return buildURL("/cases", filters)
+// excessURL returns the URL of the list of those cases of a query that had excess in the period.
+func (b *cityBuilder) excessURL(district string, query engine.Query) string {
+	query.ExcessIn = b.doc.Period
+	return casesURL(district, query)
 }
 
 func (b *cityBuilder) hours(seconds int64) string {
@@ -71,26 +61,7 @@ func (b *cityBuilder) lostRows(charges []view.Charge) (rows []lostRow) {
 			Percent: percentOf(lost.Seconds, charges[0].Seconds),
 		}
 		if unit := lost.Party.Unit; unit != nil {
-			row.URL = b.excessURL(*lost.Party.District, url.Values{"charged": {*unit}})
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
-
-func (b *cityBuilder) unitRows() (rows []unitRow) {
-	for i := range b.doc.Units {
-		unit := &b.doc.Units[i]
-		row := unitRow{
-			Title:    unit.Label().In(b.lang),
-			Steps:    groupDigits(unit.Count, b.lang),
-			Over:     b.decimal(unit.Over),
-			Expected: b.decimal(unit.Comparison.Expected),
-			Excess:   b.hours(unit.ExcessSeconds),
-			Verdict:  b.verdictTag(unit.Comparison.Verdict),
-		}
-		if unit.ExcessSeconds > 0 {
-			row.URL = b.excessURL(unit.District, url.Values{"charged": {unit.Unit}})
+			row.URL = b.excessURL(*lost.Party.District, engine.Query{Charged: *unit})
 		}
 		rows = append(rows, row)
 	}
@@ -100,7 +71,7 @@ func (b *cityBuilder) unitRows() (rows []unitRow) {
 func (b *cityBuilder) bottleneckRows() (rows []bottleneckRow) {
 	for i := range b.doc.Bottlenecks {
 		step := &b.doc.Bottlenecks[i]
-		cases := b.excessURL(b.district, url.Values{"procedure": {step.Procedure}, "step": {step.Step}})
+		cases := b.excessURL(b.district, engine.Query{Procedure: step.Procedure, Step: step.Step})
 		row := bottleneckRow{
 			Title:   step.Title,
 			Context: step.ProcedureTitle,

@@ -57,7 +57,7 @@ const updateBar = () => {
 
   for (const button of bar.querySelectorAll("[data-offer]")) {
     button.hidden = !isCommon(button.value);
-    const title = offers[0]?.[button.value];
+    const title = [...new Set(offers.map((offer) => offer[button.value]))].join(" / "); // each procedure has its own
     if (title) button.textContent = `${title} (${offers.length})`;
   }
   const assign = bar.querySelector("[data-assign]");
@@ -152,6 +152,35 @@ opening?.addEventListener("change", async () => {
   const updated = refresh(opening.action, { method: "POST", body }), request = pending;
   if (!(await updated) && request === pending) document.getElementById("due").replaceChildren(); // it may be wrong now
 });
+
+// What the clerk has typed follows them to another procedure, also by way of a search or of the list of procedures.
+// Without this, the new form is empty. Documents are left behind, because each procedure asks for its own. The answers
+// are personal data, so the next page takes them out of the storage, whichever page it is.
+const counter = document.querySelector("main.counter");
+const takeAnswers = () => {
+  const stored = sessionStorage.answers;
+  delete sessionStorage.answers;
+  return JSON.parse(stored ?? "{}");
+};
+if (location.protocol.startsWith("http")) { // a page that was saved as a file may have no storage
+  const answers = takeAnswers();
+  const inputs = [...(opening?.querySelectorAll(".card-foot.answers :is([type=text], [type=date], [type=radio], textarea)") ?? [])];
+  const keyOf = (input) => (input.name === opening.dataset.applicant ? "applicant" : input.name); // its name varies
+
+  const answered = inputs.filter((input) => answers[keyOf(input)]);
+  for (const input of answered) {
+    if (input.type !== "radio") input.value = answers[keyOf(input)];
+    else if (input.value === answers[keyOf(input)]) input.checked = true;
+  }
+  if (answered.length > 0) opening.dispatchEvent(new Event("change"));
+
+  const passOn = () => {
+    for (const input of inputs) if (input.type !== "radio" || input.checked) answers[keyOf(input)] = input.value;
+    sessionStorage.answers = JSON.stringify(answers);
+  };
+  counter?.addEventListener("click", (e) => e.target.closest("[data-switch]") && passOn());
+  counter?.querySelector(".counter-search").addEventListener("submit", passOn);
+}
 
 // The tabs of the counter change in place, so that a half-filled form stays. Without this, they are links.
 const queue = document.getElementById("queue");

@@ -39,15 +39,19 @@ var costQueries = map[string][]string{
 	"/api/v1/overview":                 {"", "period=2026-11"},
 	"/api/v1/reports/{district}":       {"from=2026-12-01", "from=2026-11-01&to=2026-11-30", "from=2026-12-01&procedure=permit&network=true"},
 	"/api/v1/reports/{district}/cases": {"finding=overdue&from=2026-12-01"},
-	"/api/v1/work-log":                 {"", "month=2026-11"},
-	"/audit/cases":                     {"finding=overdue", "between=mot-cua&and=lanh-dao&to=2026-11-30"},
-	"/audit/sample":                    {"sample=2&seed=a"},
-	"/cases":                           {"", "q=Newcomer"},
-	"/city":                            {"", "period=2026-11"},
-	"/city/excel":                      {"", "period=2026-11"},
-	"/procedures/{name}/migrate":       {"from=1&to=2"},
-	"/reassign":                        {"from=an&to=binh"},
-	"/register":                        {"", "on=2026-11"},
+
+	"/api/v1/reports/{district}/procedures/{name}": {"", "period=2026-11", "period=2026-W50"},
+
+	"/api/v1/work-log":           {"", "month=2026-11"},
+	"/audit/cases":               {"finding=overdue", "between=mot-cua&and=lanh-dao&to=2026-11-30"},
+	"/audit/sample":              {"sample=2&seed=a"},
+	"/cases":                     {"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50", "settled=2026-11", "excess_in=2026-11&charged=an"},
+	"/city":                      {"", "message", "period=2026-11"},
+	"/city/excel":                {"", "period=2026-11"},
+	"/procedures/{name}":         {"", "period=2026-11"},
+	"/procedures/{name}/migrate": {"from=1&to=2"},
+	"/reassign":                  {"from=an&to=binh"},
+	"/register":                  {"", "on=2026-11"},
 }
 
 // refusedRoutes need something that the ward of the test lacks. Every other route must answer somebody, because the
@@ -57,9 +61,10 @@ var refusedRoutes = []string{
 	"/decision", "/lists/apologies", "/api/v1/districts/{district}/lists/{digest}",
 }
 
-// Law 9: every GET route of the API and the web UI reads as many rows after four quarters as after the last of them.
+// Law 9: every GET route of the API and the web UI reads as many rows after four quarters as after the last two of them.
+// One quarter would not do, because the 13 weeks that lead up to November begin in the quarter before.
 func TestARequestCostsWhatItAsksFor(t *testing.T) {
-	short := newAgedWard(t, 1)
+	short := newAgedWard(t, 2)
 	long := newAgedWard(t, 4)
 	for _, route := range short.routes() {
 		if slices.Contains(unmeteredRoutes, route) {
@@ -72,7 +77,7 @@ func TestARequestCostsWhatItAsksFor(t *testing.T) {
 				want, wantStatus := short.cost(officer, address)
 				got, status := long.cost(officer, address)
 				if status != wantStatus || max(got, want)*10 > min(got, want)*11 {
-					t.Errorf("%s as %s: %d rows (status %d) after one quarter, %d rows (status %d) after four", address, officer, want, wantStatus, got, status)
+					t.Errorf("%s as %s: %d rows (status %d) after two quarters, %d rows (status %d) after four", address, officer, want, wantStatus, got, status)
 				}
 				isAnswered = isAnswered || status < http.StatusBadRequest
 			}
@@ -92,6 +97,10 @@ var pageQueries = map[string][]string{
 	"/{$}": {"", "tab=waiting"},
 	"/api/v1/cases": {
 		"", "limit=20", "open=true", "overdue=true", "sample=50&seed=a&opened_from=2026-12-01", "at=2026-12-16T02:00:00Z",
+	},
+	"/cases": {
+		"", "q=Newcomer", "pending&procedure=permit", "result_overdue", "circulating", "missed_in=2026-W45..2026-W53",
+		"settled=2026-12", "excess_in=2026-12&charged=an",
 	},
 	"/api/v1/mine":     {"", "at=2026-12-16T02:00:00Z"},
 	"/api/v1/overview": {"", "period=2026-11", "at=2026-12-16T02:00:00Z"},
@@ -433,7 +442,7 @@ func (w *costWard) routes() (paths []string) {
 func (w *costWard) cost(officer, address string) (rows int64, status int) {
 	address = strings.NewReplacer(
 		"{$}", "", "{district}", "xa-a", "{case}", w.lastCase, "{procedure}", "permit", "documents/{name}", "documents/drawing",
-		"{name}", "permit", "{slip}", "receipt", "{change}", "closure",
+		"{name}", "permit", "{officer}", "chi", "{slip}", "receipt", "{change}", "closure",
 	).Replace(address)
 	w.meter.rows.Store(0)
 	status = w.request(officer, address).Code

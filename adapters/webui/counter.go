@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -44,21 +43,6 @@ func (p *counterPage) FocusesSearch() bool {
 
 // counterRows is the most cases that a list at the counter shows at once.
 const counterRows = 5
-
-// showHome shows the work list. After a sign-in, it sends those who receive applications to the counter.
-func (req *request) showHome() error {
-	if !req.r.URL.Query().Has(web.SignedInParameter) {
-		return req.showDesk()
-	}
-
-	receivesApplications := slices.ContainsFunc(req.home.Procedures, func(p view.DistrictProcedure) bool {
-		return p.MayOpen && p.IsForPublic
-	})
-	if receivesApplications {
-		return req.redirect("/reception")
-	}
-	return req.redirect("/")
-}
 
 // showCounter renders the counter. Its main card has the case, the search or the procedure that the URL names, or
 // else the form of the usual procedure.
@@ -166,9 +150,6 @@ func (req *request) searchAtCounter(page *counterPage) error {
 	page.Found, err = req.newCounterRows(found, page.Queue.URL)
 	if err != nil {
 		return err
-	}
-	for i, c := range found {
-		req.countDownToResult(&page.Found[i], c)
 	}
 
 	// If several cases are open, the clerk must pick one, so no move is put forward. Otherwise the applicant has most

@@ -197,6 +197,37 @@ func TestCounterFormIsUpdatedInPlace(t *testing.T) {
 	}
 }
 
+// The two procedures have different fields for the applicant's name.
+func TestTypingSurvivesAChangeOfProcedure(t *testing.T) {
+	b, address := newBusyCounter(t).browse(new("em"))
+	expectTyped := func(nameField, name, phone string) {
+		t.Helper()
+		for field, want := range map[string]string{nameField: name, "phone": phone} {
+			if got := b.Eval(`document.querySelector("[name='value.` + field + `']").value`); got != want {
+				t.Errorf("%s has %q, want %q", field, got, want)
+			}
+		}
+	}
+
+	b.Open(address + "/reception?procedure=house-construction-permit&lang=en")
+	b.Type("Owner", "Mai Thị Hoa")
+	b.Type("Telephone", "0900 000 713")
+	b.Submit("Certificate of marital status")
+	expectTyped("requester", "Mai Thị Hoa", "0900 000 713")
+
+	b.Type("Telephone", "0900 000 714")
+	b.Submit("All procedures")
+	b.Submit("Construction permit")
+	expectTyped("owner_name", "Mai Thị Hoa", "0900 000 714")
+
+	b.Type("Find a procedure", "marital status")
+	b.Submit("Find")
+	expectTyped("requester", "Mai Thị Hoa", "0900 000 714")
+
+	b.Submit("Counter") // for the next applicant
+	expectTyped("requester", "", "")
+}
+
 func TestCounterWarnsOfAnIncompleteSupplement(t *testing.T) {
 	c := newBusyCounter(t)
 	var warned response

@@ -35,7 +35,6 @@ func TestPagesGiveDamageAsTheReason(t *testing.T) {
 
 	late := p.get(cityAuditor, "/cases")
 	p.expect(late, http.StatusOK, "dữ liệu của "+broken+" bị hỏng")
-	p.expectNone(late, "vừa thay đổi")
 
 	page := p.get("an", "/cases/"+broken)
 	p.expect(page, http.StatusInternalServerError, "Dữ liệu của hồ sơ "+broken+" bị hỏng.", "Hãy báo cho quản trị viên.")

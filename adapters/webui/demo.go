@@ -2,11 +2,13 @@ package webui
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"net/http"
 	"slices"
 
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,7 +19,10 @@ type demoPage struct {
 	Facts   []render.StoryFact
 	Picture *picture
 	Holder  demoRole
+	Map     demoRole // opens the map of the case's procedure, with its figures
 	Roles   []demoRole
+	// LookupURL shows the case as its applicant sees it. It is "" if the case has no receipt.
+	LookupURL string
 }
 
 // demoRole is a button that signs the visitor in as an officer, and opens the page Next.
@@ -59,16 +64,26 @@ func (req *request) showDemo() error {
 		Summary: req.say("Receive an application and print its receipt"),
 	}}
 
+	mapURL := "/procedures/" + story.Procedure
 	page := demoPage{
 		layout:  req.newPublicLayout(req.say("A sample city")),
 		Story:   story,
 		Facts:   story.Facts(req.lang),
 		Picture: req.drawPicture(&story.CaseDetail, ""),
 		Holder:  demoRole{District: story.District, Officer: holder, Next: caseURL(story.Number)},
+		Map:     demoRole{District: story.District, Officer: cmp.Or(chair, holder), Next: mapURL},
 		Roles:   slices.DeleteFunc(roles, func(r demoRole) bool { return r.Officer == "" }),
 	}
 	if page.Picture != nil { // it is nil if the timeline has no segments
 		page.Picture.Heading = "" // the facts say where the time was lost
+	}
+
+	receipt, err := operator.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipReceipt, Case: story.ID})
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
+		return err
+	}
+	if receipt.Code != "" {
+		page.LookupURL = lookupURL("", receipt.Case, receipt.Code)
 	}
 	return req.render(http.StatusOK, "demo.html", page)
 }

@@ -36,7 +36,7 @@ type deskPage struct {
 	Remaining            int    // the number of cases after this page
 	SelectAll            string // the value of the check box that selects all rows; "" if no row has one
 	Bulk                 bulkForm
-	Team                 []colleague // the officers of the units that the user heads, in the tab unitTab
+	Units                []unitGroup // those that the user heads, in the tab unitTab
 }
 
 // The tabs of the work list, as the parameter "tab" names them.
@@ -273,8 +273,12 @@ func (b *deskBuilder) addList(page *deskPage, tabs []deskTab, team []colleague) 
 		}
 		page.ListTabs = append(page.ListTabs, link)
 	}
-	if current.name == unitTab {
-		page.Team = team
+	if current.name == unitTab && team != nil {
+		units, err := b.headedUnits()
+		if err != nil {
+			return err
+		}
+		page.Units = units
 	}
 
 	shown := firstN(current.cases[from:], deskRows)
@@ -368,37 +372,25 @@ func (req *request) complete(cases []*view.ListedCase, details bool) error {
 	return nil
 }
 
-// colleague is the workload of an officer in a unit that the user heads.
+// colleague is an officer of a unit that the user heads, with their load in that unit.
 type colleague struct {
 	ID, Name string
-	Unit     string // set only if the user heads several units
 	Cases    int
-	Away     string // says until when they are on leave
-	// Overdue and StepLate omit the cases whose time was lost before the officer got them.
-	Overdue, StepLate int
 }
 
 // teamWorkload returns the officers of the units that the user heads, the least loaded first.
 func (req *request) teamWorkload() ([]colleague, error) {
 	var team []colleague
-	for i := range req.home.Units {
-		unit := &req.home.Units[i]
-		if deref(unit.Head) != req.user.Officer {
+	for _, unit := range req.home.Units {
+		if !req.heads(unit) {
 			continue
 		}
 		for _, officer := range slices.Sorted(maps.Keys(unit.Officers)) {
-			member, err := req.officerWorkload(unit, officer)
+			member, err := req.officerWorkload(unit.ID, officer)
 			if err != nil {
 				return nil, err
 			}
 			team = append(team, member)
-		}
-	}
-
-	hasSeveralUnits := slices.ContainsFunc(team, func(member colleague) bool { return member.Unit != team[0].Unit })
-	if !hasSeveralUnits {
-		for i := range team {
-			team[i].Unit = ""
 		}
 	}
 
@@ -407,24 +399,17 @@ func (req *request) teamWorkload() ([]colleague, error) {
 }
 
 // officerWorkload counts the open cases that an officer holds in a unit. Waiting cases do not count as load.
-func (req *request) officerWorkload(unit *view.Unit, officer string) (colleague, error) {
-	member := colleague{ID: officer, Name: req.home.OfficerName(officer), Unit: unit.Title}
-	if leave := req.home.LeaveOn(officer, req.cal.DateOf(req.now)); leave != nil {
-		member.Away = req.say("away until %s", view.ShortDate(leave.To).In(req.lang))
-	}
-
-	held, err := req.findCases(req.client, engine.Query{Unit: unit.ID, Officer: officer, Open: true})
+func (req *request) officerWorkload(unit, officer string) (colleague, error) {
+	held, err := req.findCases(req.client, engine.Query{Unit: unit, Officer: officer, Open: true})
 	if err != nil {
 		return colleague{}, err
 	}
+
+	member := colleague{ID: officer, Name: req.home.OfficerName(officer)}
 	for i := range held.Cases {
-		c := &held.Cases[i]
-		if c.WaitsFor != nil {
-			continue
+		if held.Cases[i].WaitsFor == nil {
+			member.Cases++
 		}
-		member.Cases++
-		member.Overdue += btoi(c.ResultOverdue)
-		member.StepLate += btoi(c.IsStepLate())
 	}
 	return member, nil
 }

@@ -145,6 +145,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 		row.Checkbox = newRowCheckbox(c, true)
 		row.Draft = req.draftLinks(c)
 		row.Remark = quoteReason(&c.Latest)
+		row.Tags = append(row.Tags, ownTitleTags(c, offer)...)
 		page.Rows = append(page.Rows, row)
 	}
 
@@ -158,6 +159,18 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 		}
 	}
 	return req.render(http.StatusOK, "desk_bulk.html", page)
+}
+
+// ownTitleTags returns what a case's procedure calls each event of an offer whose button has several titles.
+func ownTitleTags(c *view.ListedCase, offer bulkOffer) (tags []rowTag) {
+	own, _ := offerOf(c)
+	for _, event := range intersectChoices(own.Events, offer.Events) {
+		hasTitleOfButton := slices.Contains(offer.Events, event)
+		if !hasTitleOfButton {
+			tags = append(tags, rowTag{Text: event.Title})
+		}
+	}
+	return tags
 }
 
 // loadSelection returns the selected cases that are still on the user's work list as they were listed, and the rest.

@@ -3,6 +3,7 @@ package webui
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
@@ -55,11 +56,23 @@ func choicesOf(option *view.Option, kind casefile.FieldKind) []view.Choice {
 
 // anyOffer returns what at least one of the cases allows.
 func anyOffer(cases []*view.ListedCase) (all bulkOffer) {
+	titles := map[string][]string{} // by event
 	for _, c := range cases {
 		offer, _ := offerOf(c)
 		all.Events = uniteChoices(all.Events, offer.Events)
 		all.Officers = uniteChoices(all.Officers, offer.Officers)
 		all.Units = uniteChoices(all.Units, offer.Units)
+
+		for _, event := range offer.Events {
+			if !slices.Contains(titles[event.Value], event.Title) {
+				titles[event.Value] = append(titles[event.Value], event.Title)
+			}
+		}
+	}
+
+	// Procedures give one event different titles, such as "Sign" and "Certify", and one button then does both.
+	for i, event := range all.Events {
+		all.Events[i].Title = strings.Join(titles[event.Value], " / ")
 	}
 
 	// The moves of procedures come before built-in events, such as a claim.

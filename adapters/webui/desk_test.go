@@ -66,7 +66,7 @@ func TestALateStepDoesNotHideTheDueDate(t *testing.T) {
 	act.fileCase("Mai Thị Hoa") // so that the search gives a list
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 11)))
 	act.move(number, "an", "claim")
-	for _, address := range []string{"/", "/city", "/cases", "/cases?officer=an", "/cases?q=hoa"} {
+	for _, address := range []string{"/", "/cases", "/cases?officer=an", "/cases?q=hoa"} {
 		row := act.row(act.get("an", address), number)
 		act.expect(row, http.StatusOK, `class="warning">Chậm bước 6 ngày`, "Hạn trả 01/12")
 		act.expectNone(row, "Quá hạn", "danger")
@@ -147,15 +147,17 @@ func TestAConfirmationHasNoLinkToTheOtherLanguage(t *testing.T) {
 	act.expectNone(act.post("an", "/many", url.Values{"case": {act.selected(number)}}), "lang=en")
 }
 
-func TestASearchCountsDownToTheResultAndTheWorkListToTheStep(t *testing.T) {
+func TestTheCountdownAboveTheDueDateIsTheApplicants(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	number := act.fileCase("Mai Thị Hoa")
 	act.fileCase("Mai Thị Hoa") // so that the search gives a list
-	act.expect(act.row(act.get("an", "/"), number), http.StatusOK, "2 ngày", "01/12")
-	for _, address := range []string{"/cases?q=hoa", "/reception?q=hoa"} {
+	for _, address := range []string{"/", "/cases?q=hoa", "/reception?q=hoa"} {
 		row := act.row(act.get("an", address), number)
-		act.expect(row, http.StatusOK, "Còn 10 ngày", "01/12")
-		act.expectNone(row, "2 ngày")
+		times, duty := row, row
+		times.text, duty.text, _ = strings.Cut(row.text, `class="row-duty"`)
+		act.expect(times, http.StatusOK, "Còn 10 ngày", "Hạn trả 01/12")
+		act.expectNone(times, "2 ngày")
+		act.expect(duty, http.StatusOK, "Còn 2 ngày ở bước này")
 	}
 }
 
@@ -241,6 +243,34 @@ func TestTenCasesAreSignedInThreeActions(t *testing.T) {
 			act.expectSigned(10)
 		})
 	}
+}
+
+func TestCasesThatAreSignedTogetherKeepTheirOwnTitles(t *testing.T) {
+	certifying := strings.NewReplacer(
+		"procedure: permit", "procedure: copy", "sign: {title: Ký | Sign,", "sign: {title: Chứng thực | Certify,",
+	).Replace(permit)
+	act := newFixtureOf(t, func(name string) ([]byte, error) {
+		return []byte(map[string]string{"permit": permit, "copy": certifying}[name]), nil
+	})
+	act.load(strings.Replace(wardFile, "procedures: {", "procedures: {copy: {version: 1}, ", 1))
+	toSign := act.fileForSignature(1)[0]
+	toCertify, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{
+		Procedure: "copy", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lý Thu"}},
+	})
+	act.check(err)
+	act.move(toCertify.Number, "an", "submit")
+
+	page := act.post("chi", "/many", url.Values{"case": {act.selected(toSign), act.selected(toCertify.Number)}, "do": {"sign"}})
+	act.expect(page, http.StatusOK, "<h1>Ký / Chứng thực: ", ">Ký / Chứng thực</button>")
+	act.expect(act.row(page, toSign), http.StatusOK, ">Ký</span>")
+	act.expect(act.row(page, toCertify.Number), http.StatusOK, ">Chứng thực</span>")
+
+	b, address := act.browse(new("chi"))
+	b.Open(address + "/?lang=en")
+	b.Click("Select all")
+	b.Expect("Sign / Certify (2)")
+	b.Submit("Sign / Certify")
+	b.Inspect("work-confirm-titles")
 }
 
 func TestASubstituteSignsOwnAndOthersCasesTogether(t *testing.T) {

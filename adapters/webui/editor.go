@@ -29,7 +29,7 @@ import (
 )
 
 // editorPage shows a procedure being edited, as a table or as its file, with the linter's faults and
-// the diagram. The server keeps no state: the file travels in the form or the URL.
+// its map. The server keeps no state: the file travels in the form or the URL.
 type editorPage struct {
 	layout
 	editorState
@@ -38,13 +38,33 @@ type editorPage struct {
 	Lines            []int // line numbers
 	Faults           []faultLine
 	Errors, Warnings int
-	Diagram          *procedureSteps // nil while there are errors
-	Since            *sinceLast      // nil while there are errors, and for a first version
+	Preview          *draftPreview // nil while there are errors
+	Since            *sinceLast    // nil while there are errors, and for a first version
 	Notice           *banner
 	CanPublish       bool
 	Confirming       bool          // Notice asks for confirmation before publishing
 	Templates        []view.Choice // the published procedures that can be copied
 	From             string        // the one that was copied
+}
+
+// draftPreview shows a draft that compiles.
+type draftPreview struct {
+	Name   string
+	Within string // the overall time limit, if there is exactly one
+	Dated  bool   // that limit is a date field of the case, and Within is its title
+	Steps  int    // the number of steps on the main path
+	Map    drawnMap
+}
+
+func (req *request) newDraftPreview(draft *view.Procedure) *draftPreview {
+	preview := &draftPreview{
+		Name:  draft.Title.In(req.lang),
+		Steps: len(procedure.NewPaths(draft.Machine, draft.Definition)[0].Steps),
+		Map:   req.drawMap(draft, nil),
+	}
+	preview.Within, preview.Dated = req.describeOverallLimit(draft)
+	preview.Map.IsNarrow = true
+	return preview
 }
 
 // sinceLast compares a draft with the version that most districts run.
@@ -230,9 +250,9 @@ func (req *request) renderEditor(file engine.File, notice *banner, found ...sour
 		Confirming:  notice != nil && !notice.IsError,
 		CanPublish:  req.can(auth.OpProcedurePublish, ""),
 	}
-	// A file with errors does not compile, so it has no diagram and cannot be compared.
+	// A file with errors does not compile, so it has no map and cannot be compared.
 	if draft := lint.Files[0].Compiled; draft != nil {
-		page.Diagram = new(req.describeSteps(draft))
+		page.Preview = req.newDraftPreview(draft)
 		if page.Since, err = req.compareWithLast(file, draft); err != nil {
 			return err
 		}

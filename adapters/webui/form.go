@@ -222,7 +222,9 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 	if option.Event == engine.Decline {
 		form.Preview = option.Preview
 	}
-	if option.Refusal != nil {
+	// A number that is taken does not make the move impossible. The banner reports it, and the form asks for a reason.
+	isNumberTaken := deref(option.Refusal).Code == casefile.CodeNumberTaken
+	if option.Refusal != nil && !isNumberTaken {
 		form.Refusal = sentence(option.Refusal.Reason)
 	}
 
@@ -239,6 +241,8 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 			field.offerDefault(req.say("Nobody in particular: whoever had it last, or else the unit"))
 		case kind == casefile.ReasonField && form.Reason != "":
 			field.presetReason(form.Reason, form.IsSigned)
+		case kind == casefile.ReasonField && isNumberTaken:
+			field.Advice = req.say("(only if one decision covers both cases)")
 		case kind == casefile.LacksField && takesExtraDocuments:
 			// The procedure's own documents, if it has any, are ticked. Others are named in free text.
 			hasChoices := len(field.Choices) > 0

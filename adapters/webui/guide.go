@@ -24,7 +24,7 @@ import (
 
 // guideFiles is the ward's guide, which people also read in the repository.
 //
-//go:embed guide/*.md
+//go:embed guide/*.md guide/pictures/*.png
 var guideFiles embed.FS
 
 // guideNames are paths, so no catalogue may change them.
@@ -240,6 +240,10 @@ func servedAt(file string) string {
 	}
 	if name, ok := strings.CutPrefix(file, docsFolder); ok {
 		return "/docs/" + name
+	}
+	if name, ok := strings.CutPrefix(file, consoleFolder); ok && path.Ext(name) == ".png" {
+		picture, _ := guideFiles.ReadFile(name) // a missing picture gets an address that answers 404
+		return assetURL(name, picture)
 	}
 	return repositoryURL + file
 }

@@ -1,13 +1,16 @@
 package webui_test
 
 import (
+	"flag"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
@@ -60,4 +63,73 @@ func TestTheGuideNamesWhatThePagesHave(t *testing.T) {
 		}
 	}
 	act.expect(act.get("", "/guide"), http.StatusOK, ">Hướng dẫn cho xã, phường</h1>")
+}
+
+var update = flag.Bool("update", false, "take the pictures of the guide again")
+
+// Pixels depend on the machine's fonts, so the test compares the words of each page with those that it had when its
+// picture was taken.
+func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
+	c := newBusyCounter(t)
+	advance := func(d time.Duration) {
+		now, err := c.Now(t.Context())
+		c.check(err)
+		c.check(c.Advance(t.Context(), now.Add(d)))
+	}
+	returned := c.fileMaritalStatus("em", "Mai Thị Hoa", "em accept")
+	move := func(cmd engine.Command) {
+		_, err := c.in("phuong-hoan-kiem").Do(t.Context(), returned, cmd)
+		c.check(err)
+	}
+	advance(3 * time.Hour)
+	move(engine.Command{Actor: "nga", Event: "submit"})
+	advance(3 * time.Hour)
+	move(engine.Command{Actor: "anh", Event: "send_back", Values: map[string]string{engine.Reason: "Ghi lại nơi cư trú"}})
+	c.fileMaritalStatus("em", "Phan Văn Lộc", "em accept", "nga claim")
+	advance(time.Hour)
+	c.fileMaritalStatus("em", "Ngô Thu Trang", "em accept")
+
+	var user string
+	b, site := c.browse(&user)
+	for _, picture := range []struct {
+		name, user, address string
+		height              int
+	}{
+		{"work", "nga", "/", 540},
+		{"counter", "em", "/reception", 740},
+		{"case", "nga", "/cases/" + returned, 614},
+	} {
+		for _, lang := range []string{"en", "vi"} {
+			user = picture.user
+			b.Resize(1200, picture.height)
+			b.Open(site + picture.address + "?lang=" + lang)
+			words := b.Eval("document.body.innerText") + "\n"
+
+			name := picture.name + "." + lang
+			wordsFile := filepath.Join("testdata", "guide", name+".txt")
+			if *update {
+				b.SavePicture(filepath.Join("guide", "pictures", name+".png"))
+				c.check(os.WriteFile(wordsFile, []byte(words), 0o600))
+			}
+
+			pictured, err := os.ReadFile(wordsFile)
+			c.check(err)
+			if !slices.Equal(strings.Fields(words), strings.Fields(string(pictured))) {
+				t.Errorf("the picture %s is out of date; run this test with -update. The page now says:\n%s", name, words)
+			}
+		}
+	}
+}
+
+func TestTheGuideShowsItsPictures(t *testing.T) {
+	act := newFixture(t)
+	pictures := regexp.MustCompile(`<img src="([^"]+)"`).FindAllStringSubmatch(act.get("", "/guide").text, -1)
+	if len(pictures) != 3 {
+		t.Errorf("the guide has the pictures %q, want three", pictures)
+	}
+	for _, picture := range pictures {
+		if got := act.get("", picture[1]); got.Code != http.StatusOK || got.Header().Get("Content-Type") != "image/png" {
+			t.Errorf("%s: status %d, %s", picture[1], got.Code, got.Header().Get("Content-Type"))
+		}
+	}
 }

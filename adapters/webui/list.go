@@ -1,8 +1,10 @@
 package webui
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"github.com/motcua/motcua/engine"
@@ -11,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/external"
 )
 
-// listsPart is the part of the overview that takes the lists of official systems, and shows what only they can tell.
+// listsPart takes the lists of official systems, and shows what only they can tell. The overview has its warnings, and
+// the form while that is due.
 type listsPart struct {
 	Notice  *banner
 	MayLoad bool
@@ -37,8 +40,40 @@ func (p listsPart) IsFormDue() bool {
 // applicantsCookie remembers that the names of applicants are kept.
 const applicantsCookie = "applicants"
 
-// leaveLists leads from the address to which lists are posted to the page that has their form.
-func (req *request) leaveLists() error { return req.redirect("/city?details#lists") }
+// listsPage shows the official lists of a district in detail, and loads new ones.
+type listsPage struct {
+	layout
+	Lists       listsPart
+	OverviewURL string // "" for a user who may not see the overview
+}
+
+// newListsPart returns the part as a page that was not posted shows it, before completeLists.
+func (req *request) newListsPart() listsPart {
+	_, err := req.r.Cookie(applicantsCookie)
+	return listsPart{KeepsApplicants: err == nil}
+}
+
+func (req *request) showLists() error {
+	district := cmp.Or(req.r.URL.Query().Get("district"), req.user.District)
+	return req.renderLists(http.StatusOK, district, req.newListsPart())
+}
+
+// renderLists renders the page of a district's lists, for a user who may load them or see the overview.
+func (req *request) renderLists(status int, district string, lists listsPart) error {
+	page := listsPage{layout: req.newLayout(req.say("Official lists"), "/city"), Lists: lists}
+	if err := req.completeLists(&page.Lists, district); err != nil {
+		return err
+	}
+
+	refusal := req.client.Within(district).Can(req.ctx(), auth.OpReport, "")
+	switch {
+	case refusal == nil:
+		page.OverviewURL = buildURL("/city", url.Values{"district": {district}})
+	case !page.Lists.MayLoad:
+		return refusal
+	}
+	return req.render(status, "list.html", page)
+}
 
 // postLists stores all the uploaded lists, or none. Lists with warnings must be sent again, and confirmed.
 func (req *request) postLists() error {

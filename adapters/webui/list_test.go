@@ -74,8 +74,9 @@ func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	overview := act.get("chi", "/city")
 	act.expect(overview, http.StatusOK, "quá hạn từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`)
 	act.expectNone(overview, "Võ Văn Tư")
-	dailyReport := act.get("chi", "/city?details")
-	act.expect(dailyReport, http.StatusOK, "2 hồ sơ quá hạn", "đã quá hạn từ khi ở Đất đai", "- Mai Đức Tâm: H9.1-261102-0002", "2 đang quá hạn: mất 10,0 điểm")
+	act.expect(act.get("chi", "/city?message"), http.StatusOK, "2 hồ sơ quá hạn", "đã quá hạn từ khi ở Đất đai", "- Mai Đức Tâm: H9.1-261102-0002")
+	dailyReport := act.get("chi", "/lists")
+	act.expect(dailyReport, http.StatusOK, "2 đang quá hạn: mất 10,0 điểm")
 	act.expectNone(dailyReport, "Võ Văn Tư", `type="file"`)
 	act.expect(act.get("binh", "/"), http.StatusOK, "Trần Thị Nở", "đã quá hạn từ khi ở Đất đai", "2 việc đang chờ", "Chờ nơi khác 1")
 
@@ -87,7 +88,8 @@ func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act.expect(act.get("binh", "/lists/apologies?due=2026-11-21"), http.StatusOK, "Hãy chọn một ngày làm việc")
 
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
-	act.expect(act.get("chi", "/city?details"), http.StatusOK, "Chưa có danh sách hôm nay", "3 hồ sơ quá hạn", "3 đang quá hạn: mất", "- Chưa xác nhận, cần kiểm tra trước: H9.1-261102-0003")
+	act.expect(act.get("chi", "/city?message"), http.StatusOK, "Chưa có danh sách hôm nay", "3 hồ sơ quá hạn", "- Chưa xác nhận, cần kiểm tra trước: H9.1-261102-0003")
+	act.expect(act.get("chi", "/lists"), http.StatusOK, "Chưa có danh sách hôm nay", "3 đang quá hạn: mất")
 	act.expect(act.get("binh", "/"), http.StatusOK, "Theo danh sách ngày 16/11")
 
 	act.expect(act.drop("khoa", "ds.csv", strings.Replace(mondaysList, "Một cửa;an.nv", "Lãnh đạo;", 1)), http.StatusOK)
@@ -207,7 +209,9 @@ func TestWhoLoadsAndSeesLists(t *testing.T) {
 			t.Errorf("%s sees:\n%s", who, page.text)
 		}
 	}
-	act.expect(act.get("", "/lists"), http.StatusSeeOther)
+	act.expect(act.get("nobody", "/lists"), http.StatusForbidden)
+	act.expect(act.get("xa-b:an", "/lists?district=xa-a"), http.StatusForbidden)
+	act.expectNone(act.get("khoa", "/lists"), "261102")
 }
 
 // A ward with one person and no procedure, by clicks and without scripts.
@@ -226,12 +230,13 @@ func TestAListIsDroppedInTheBrowser(t *testing.T) {
 	b.Open(s.URL + "/city")
 	b.Click("Báo cáo")
 	b.Submit("Danh sách chính thức")
-	b.Click("Nạp danh sách chính thức")
 	b.Upload("Danh sách xuất từ hệ thống", file)
 	b.Submit("Đọc danh sách")
 	b.Expect("2 hồ sơ quá hạn")
 	b.Inspect("lists")
 	b.Click("Báo cáo")
+	b.Submit("Danh sách chính thức")
+	b.Inspect("lists-details")
 	b.Submit("In phiếu xin lỗi")
 	b.Inspect("lists-apologies")
 	b.Submit("Về trang Điều hành")

@@ -169,12 +169,12 @@ func TestTheNumberInAnySpelling(t *testing.T) {
 func TestTheLookupSaysWhatToDo(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer("starts: [sign]", "starts: [examine], paused_in: [supplement]", "submit: {title: Trình ký | Submit, issues: receipt,", "submit: {title: Trình ký | Submit,",
 		"needs: [owner],", `needs: [owner, "floors?"], issues: receipt,`).Replace(permit))
-	p.load(strings.Replace(wardFile, "title: Một cửa", "phone: 0900 000 100, address: 12 phố Chợ, title: Một cửa", 1))
+	p.load(strings.Replace(wardFile, "title: Một cửa", "phone: 0900 000 100, email: motcua@xa.example, address: 12 phố Chợ, title: Một cửa", 1))
 	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
 		Actor: "an", Values: map[string]string{"owner": "Đỗ Minh", "floors": "3"},
 	}})
 	p.check(err)
-	p.expect(p.get("an", "/cases/"+opened.Number+"/receipt"), http.StatusOK, "<dt>Số tầng:</dt><dd>3</dd>", "Điện thoại: 0900 000 100")
+	p.expect(p.get("an", "/cases/"+opened.Number+"/receipt"), http.StatusOK, "<dt>Số tầng:</dt><dd>3</dd>", "Điện thoại: 0900 000 100", "motcua@xa.example")
 	at := "/lookup?" + url.Values{"number": {opened.Number}, "letters": {p.receiptCode(opened.Number)}}.Encode()
 	_, err = p.in("xa-a").Do(t.Context(), opened.Number, engine.Command{
 		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, ExtraDocuments: []string{"Hợp đồng thuê đất"},

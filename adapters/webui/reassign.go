@@ -30,8 +30,7 @@ func reassignURL(from string) string { return buildURL("/reassign", url.Values{"
 
 // leads reports whether to offer the user the reassignment of an officer's cases.
 func (req *request) leads(officer string) bool {
-	return slices.ContainsFunc(req.home.Units, func(u view.Unit) bool { return deref(u.Head) == req.user.Officer }) &&
-		req.client.Can(req.ctx(), auth.OpWorkList, officer) == nil
+	return slices.ContainsFunc(req.home.Units, req.heads) && req.client.Can(req.ctx(), auth.OpWorkList, officer) == nil
 }
 
 // reassign asks who is to get an officer's cases. Once that is chosen, it previews the reassignment or, for a POST,

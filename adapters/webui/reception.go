@@ -31,6 +31,10 @@ type reception struct {
 	// optional questions that are folded away.
 	Inputs, Questions, Documents, Circumstances []formField
 
+	// ApplicantInput is the name of the input for the applicant's name, or "". The script fills it in from the form of
+	// another procedure.
+	ApplicantInput string
+
 	Due              string // the date that the receipt will show, or "" if it is not known
 	IssuesReceipt    bool   // the receipt follows immediately if nothing is missing
 	MayCheckLater    bool   // the receipt is issued by a move of its own, which may wait
@@ -196,6 +200,7 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	page.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
 	req.competent().explainContact(form)
 	page.arrange(form)
+	page.ApplicantInput = applicantInput(doc.Machine)
 	// IsReady means that the user has begun nothing, and the form is only a suggestion. It does not take the focus.
 	if !page.IsReady && len(page.Inputs) > 0 {
 		page.Inputs[0].HasFocus = true
@@ -203,6 +208,17 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 
 	page.CommandID, err = req.engine.NewID(req.ctx())
 	return err
+}
+
+// applicantInput returns the name of the input whose value lists show as the applicant: the first personal text that
+// the opening needs. It returns "" if there is none.
+func applicantInput(m *procedure.Machine) string {
+	for _, need := range m.Open.Needs {
+		if field := deref(m.Field(need.Name)); field.Personal && field.Type == procedure.String {
+			return valuePrefix + field.Name
+		}
+	}
+	return ""
 }
 
 // arrange sorts the fields of a form into the parts of the page. In each, the required fields come first.

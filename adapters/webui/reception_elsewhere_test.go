@@ -25,7 +25,7 @@ var (
 	// routesWithoutTakenIn show no case of another district at all.
 	routesWithoutTakenIn = []string{
 		"/", "GET /lookup", "POST /lookup", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
-		"GET /reassign", "POST /reassign", "GET /resume/{token}",
+		"GET /reassign", "POST /reassign", "GET /officers/{officer}", "GET /resume/{token}",
 		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications",
 		"GET /city", "GET /city/excel", "GET /audit", "POST /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "POST /coverage/cancel", "GET /procedures/{name}",
@@ -109,7 +109,7 @@ func (act *fixture) visit(user, pattern, district, ref string) string {
 		path = "/no-such-page"
 	}
 	path = strings.NewReplacer(
-		"{$}", "", "{case}", ref, "{slip}", "control_sheet", "{name}", "permit", "{name...}", "cases.md", "{as}", "xes", "{change}", "ward",
+		"{$}", "", "{case}", ref, "{slip}", "control_sheet", "{officer}", "an", "{name}", "permit", "{name...}", "cases.md", "{as}", "xes", "{change}", "ward",
 		"{token}", "1", "{story}", "1", "{step}", "1",
 	).Replace(path)
 	const base = "2-0123456789abcdef"

@@ -118,7 +118,7 @@ func (s *server) mountPublicPages(mux *http.ServeMux) {
 
 // mountCasePages adds the routes of an officer's daily work.
 func (s *server) mountCasePages(mux *http.ServeMux) {
-	mux.Handle("GET /{$}", s.handle((*request).showHome))                       // counter.go, desk.go
+	mux.Handle("GET /{$}", s.handle((*request).showHome))                       // home.go, desk.go
 	mux.Handle("POST /many", s.handle((*request).postBulk))                     // desk_bulk.go
 	mux.Handle("GET /reassign", s.handle((*request).reassign))                  // reassign.go
 	mux.Handle("POST /reassign", s.handle((*request).reassign))                 // reassign.go
@@ -139,11 +139,12 @@ func (s *server) mountCasePages(mux *http.ServeMux) {
 
 // mountOversightPages adds the routes of the overview, the lists of official systems, the audit and the clock.
 func (s *server) mountOversightPages(mux *http.ServeMux) {
-	mux.Handle("GET /city", s.handle((*request).showCity))                 // city.go
-	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))       // city.go
-	mux.Handle("GET /lists", s.handle((*request).leaveLists))              // list.go
-	mux.Handle("POST /lists", s.handle((*request).postLists))              // list.go
-	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies)) // list_apologies.go
+	mux.Handle("GET /city", s.handle((*request).showCity))                  // city.go
+	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))        // city.go
+	mux.Handle("GET /officers/{officer}", s.handle((*request).showOfficer)) // officer.go
+	mux.Handle("GET /lists", s.handle((*request).showLists))                // list.go
+	mux.Handle("POST /lists", s.handle((*request).postLists))               // list.go
+	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))  // list_apologies.go
 
 	mux.Handle("GET /audit", s.handle((*request).showAudit))            // audit.go
 	mux.Handle("POST /audit", s.handle((*request).requestAudit))        // audit.go

@@ -437,20 +437,6 @@ func TestLedgerNamesTheResultOnce(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number+"?journal"), 200, "<b>Trả kết quả</b></td>")
 }
 
-// The main path is the longest path to the result. Asking for missing papers is a
-// detour.
-func TestProcedureIsARoad(t *testing.T) {
-	p := newFixture(t)
-	p.expect(p.get("an", "/procedures"), 200, "Xã A áp dụng <b>1 thủ tục</b>", "/procedures/permit?version=1")
-	page := p.get("an", "/procedures/permit")
-	p.expect(page, 200, "phải xong trong <b>5 ngày làm việc</b>, qua 2 bước", "<span>1</span> Kiểm tra", "<span>1a</span> Chờ bổ sung", "<span>2</span> Ký",
-		`<span class="on">Trình ký</span> sang bước 2`, "<span>Trả lại</span> về bước 1; ghi rõ lý do", "<span>Bổ sung</span> về bước 1; kèm bản vẽ", "<b>Xã A</b> từ 16/11/2026")
-	if n := strings.Count(page.text, `class="tip"`); n != 2*3 {
-		t.Errorf("%d arrows for a return and a detour, each drawn for a desk and for a phone", n)
-	}
-	p.expect(p.get("an", "/procedures/none"), http.StatusNotFound, "none")
-}
-
 // A head assigns waiting cases to the least loaded officer. One refusal does not stop
 // the rest.
 func TestHeadHandsOutManyCases(t *testing.T) {

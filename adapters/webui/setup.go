@@ -13,7 +13,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -38,7 +37,8 @@ type setupPage struct {
 	Notice             *banner
 	Action             string
 	Ward, Code, Pasted *input
-	Saturday           *input
+	Hours, Saturday    *input
+	Contact            []*input // of the desk
 	Staff              []staffMember
 	Skipped            []string // pasted rows that were not understood
 	Repeated           []string // the names in pasted rows that were taken only once
@@ -156,7 +156,7 @@ func (req *request) newSetup() *setup {
 // administrator, or "". The order matters: the later questions offer the staff and units of the earlier ones.
 func (s *setup) askEverything() (administrator string, err error) {
 	s.askWard()
-	s.askSaturday()
+	s.askHours()
 
 	s.askStaff()
 	s.askUnits()
@@ -166,6 +166,7 @@ func (s *setup) askEverything() (administrator string, err error) {
 	if err := s.askProcedures(); err != nil {
 		return "", err
 	}
+	s.askContact()
 	s.completeStaff()
 	return administrator, nil
 }
@@ -187,31 +188,6 @@ func (s *setup) askWard() {
 
 	s.page.Ward = name
 	s.page.Code = s.askCode()
-}
-
-// askSaturday asks when the counter is open on Saturdays. The other days keep the hours of the calendar.
-func (s *setup) askSaturday() {
-	in := s.ask("saturday", "text", s.say("Counter hours on Saturday"), "")
-	in.hint(s.say("If any, such as 08:00-12:00. Applicants see these hours, but they do not count towards time limits."))
-	s.page.Saturday = in
-	if in.Value() == "" {
-		return
-	}
-
-	saturday := calendar.Sessions{Days: 1 << time.Saturday}
-	hours := strings.NewReplacer(" ", "", "–", "-").Replace(in.Value())
-	for typed := range strings.SplitSeq(hours, ",") {
-		span, ok := calendar.ParseSession(typed)
-		startsTooEarly := slices.ContainsFunc(saturday.Hours, func(earlier calendar.Session) bool {
-			return span.From < earlier.To
-		})
-		if !ok || startsTooEarly {
-			in.refuse("Write the hours like 08:00-12:00.")
-			return
-		}
-		saturday.Hours = append(saturday.Hours, span)
-	}
-	s.file.Sessions = []calendar.Sessions{saturday}
 }
 
 // maxSlug is the most bytes of an id that is made of a title.
@@ -543,7 +519,7 @@ func (s *setup) finish(administrator string) error {
 // collectWarnings loads the district file as a dry run, and adds its warnings to the page.
 func (s *setup) collectWarnings() error {
 	trial := *s.file
-	trial.Sessions = nil // the form has already said that counter hours do not count
+	trial.Sessions = s.file.Sessions[:1] // without Saturday: the form has already said that counter hours do not count
 	tried, err := admin.For(s.client).LoadDistrict(s.ctx(), setupFile(&trial), admin.LoadOptions{DryRun: true})
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
@@ -77,7 +78,6 @@ func TestAWardIsSetUp(t *testing.T) {
 	}
 	page = act.post("", address, filledIn(page, url.Values{
 		"procedures": procedures.Names(), "administrator": {"khoatv"}, "finish": {"1"},
-		"role.lead": {"phong-van-hoa-xa-hoi"}, "role.supporter": {"van-phong-hdnd-va-ubnd"},
 	}))
 	act.expect(page, http.StatusUnprocessableEntity, "hãy xem lại danh sách và ai làm việc gì")
 	form, otherTab := filledIn(page, finish), address
@@ -99,6 +99,20 @@ func TestAWardIsSetUp(t *testing.T) {
 	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(slices.Sorted(slices.Values(outside.OfficersInRole("verifier"))), []string{"khoatv", "lanmt"}) ||
 		f.Unit("committee").Head != "anhnd" || !slices.Equal(f.Unit("lanh-dao-ubnd").OfficersInRole("decider"), []string{"anhnd"}) {
 		t.Errorf("the ward is\n%s", exported.File)
+	}
+	for _, unit := range f.Units {
+		want := len(unit.Officers)
+		if unit.ID == "lanh-dao-ubnd" || unit.ID == "outside" {
+			want = 0
+		}
+		for _, role := range []string{"lead", "supporter"} {
+			isBound := slices.ContainsFunc(f.Roles, func(b organisation.Binding) bool {
+				return b.Role == role && slices.Contains(b.Units, unit.ID)
+			})
+			if got := len(unit.OfficersInRole(role)); got != want || isBound != (want > 0) {
+				t.Errorf("in %s, %d officers are %s, want %d; bound: %t", unit.ID, got, role, want, isBound)
+			}
+		}
 	}
 	act.expectOutsideAnswers()
 	const administrator = "phuong-an-hoa:khoatv"

@@ -115,21 +115,32 @@ func execute(w io.Writer, name string, l i18n.Lang, model any) error {
 	return nil
 }
 
-// assetPrefix is the path of the style sheet, script and icon. Their names
+// assetPrefix is the path of the style sheet, the script, the icon and the guide's pictures. Their names
 // contain a hash of their content, so browsers can cache them for ever.
 const assetPrefix = "/assets/"
 
-// servedAssets returns the assets by URL, and the HTML that links to them.
+// assetURL returns the address of an asset.
+func assetURL(name string, content []byte) string {
+	sum := sha256.Sum256(content)
+	ext := path.Ext(name)
+	return assetPrefix + strings.TrimSuffix(path.Base(name), ext) + "." + hex.EncodeToString(sum[:6]) + ext
+}
+
+// servedAssets returns the assets by URL, and the HTML that links to those that every page needs.
 var servedAssets = sync.OnceValues(func() (files map[string][]byte, head template.HTML) {
 	files = map[string][]byte{}
 	add := func(name string, content []byte) string {
-		sum := sha256.Sum256(content)
-		base := strings.TrimSuffix(path.Base(name), path.Ext(name))
-		ext := path.Ext(name)
-		address := assetPrefix + base + "." + hex.EncodeToString(sum[:6]) + ext
+		address := assetURL(name, content)
 		files[address] = content
 		return address
 	}
+
+	pictures, _ := fs.Glob(guideFiles, "guide/pictures/*.png") // the pattern is valid
+	for _, name := range pictures {
+		picture, _ := guideFiles.ReadFile(name) // an embedded file can be read
+		add(name, picture)
+	}
+
 	css := add("console.css", []byte(styleSheet()))
 	js := add("console.js", []byte(script))
 	favicon := add("icon.svg", icon)
@@ -156,12 +167,13 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(content))
 }
 
-// styleSheet returns the complete style sheet: the shared base, the picture of a case, and
+// styleSheet returns the complete style sheet: the shared base, the picture of a case, the process map, and
 // the files of the folder style in the order of their names.
 func styleSheet() string {
 	var sheet strings.Builder
 	sheet.WriteString(web.Style)
 	sheet.WriteString(render.TimelineStyle)
+	sheet.WriteString(render.MapStyle)
 
 	names, _ := fs.Glob(styleFiles, "style/*.css") // the pattern is valid
 	for _, name := range names {

@@ -25,6 +25,7 @@ func caseListCmd(app *app) *cobra.Command {
 		Example: `  motcua case list --overdue
   motcua case list --mine --as nga
   motcua case list --search "nguyen van a"
+  motcua case list --missed-in 2026-W50
   motcua case list --excess-in 2026-11 --charged ho-tich
   motcua case list --open --unit ho-tich --order due --limit 20
   motcua case list --sample 20 --seed ` + app.Say("\"lottery 03/12: 48213\"") + ` --seal seal.txt`,
@@ -40,7 +41,9 @@ func caseListCmd(app *app) *cobra.Command {
 				flags.Limit = searchLimit
 			}
 			// These filters select cases that need work, so the most urgent come first, unless --order is given.
-			if flags.Order == "" && (flags.Open || flags.Overdue || flags.Circulating) {
+			isLate := flags.Overdue || flags.ResultOverdue
+			needsWork := flags.Open || flags.Pending || flags.Circulating || isLate
+			if flags.Order == "" && needsWork {
 				flags.Order = view.ByUrgency
 			}
 
@@ -161,17 +164,20 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 
 	flags.Add(&f.Open, "--open", "Show only open cases")
 	flags.Add(&f.Ended, "--ended", "Show only ended cases")
+	flags.Add(&f.Pending, "--pending", "Show only cases that have no result yet and have not ended")
+	flags.Add(&f.ResultOverdue, "--result-overdue", "Show only cases that are past the applicant's due date")
 	flags.Add(&f.Overdue, "--overdue", "Show only cases that are overdue or late in a step")
 	flags.Add(&f.Suspended, "--suspended", "Show only suspended cases")
 	flags.Add(&f.Circulating, "--circulating", "Show only open cases that are in a loop")
 
-	flags.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
+	flags.Add((*string)(&f.MissedIn), "--missed-in PERIOD", "Show only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50")
+	flags.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-W50, 2026-11, 2026-Q4 or 2026")
 	flags.Add(&f.OnTime, "--on-time", "With --settled, show only cases settled on time")
 	flags.Add(&f.Late, "--late", "With --settled, show only cases settled late")
 	flags.Add(&f.External, "--external", "Show only external cases")
 
 	flags.Add((*string)(&f.ExcessIn), "--excess-in PERIOD", "Show only the cases behind the excess time of this period in the overview")
-	flags.Add(&f.Charged, "--charged UNIT", "With --excess-in, show only cases with excess that is charged to this unit or its officers")
+	flags.Add(&f.Charged, "--charged NAME", "With --excess-in, show only cases with excess that is charged to this officer, or to this unit or its officers")
 	flags.Add(&f.Step, "--step STEP", "With --excess-in, show only cases with excess in this step")
 
 	flags.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")

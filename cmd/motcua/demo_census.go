@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/engine"
@@ -15,7 +14,7 @@ import (
 // maxCensusCases is the size of the largest city that gets a census.
 const maxCensusCases = 50_000
 
-// addCensus adds to an overview what only the cases themselves tell: the counts by state, and all overdue
+// addCensus adds to an overview what only the cases themselves tell: the counts by status, and all overdue
 // cases. It lists every case of the overview's districts, so it leaves a large city as it is.
 func addCensus(ctx context.Context, operator *engine.Client, city *report.City) error {
 	// Behind counts the latest entries that the overview does not include yet. Each may have opened a case.
@@ -25,7 +24,6 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 
 	city.Cases = 0
 	city.Children = new(0)
-	city.States = []report.StateCount{}
 	city.Overdue = []view.OverdueCase{}
 
 	for i := range city.Districts {
@@ -38,7 +36,6 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 
 		countStoredCases(district, all.Cases)
 		city.Cases += district.Cases
-		city.States = append(city.States, countStates(district.District, all.Cases)...)
 		for _, listed := range all.Cases {
 			if listed.Parent != nil {
 				*city.Children++
@@ -61,7 +58,7 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 }
 
 // countStoredCases divides the given cases of a district by their status. It counts voided and child cases like any
-// other, so that its figures match the counts by state.
+// other.
 func countStoredCases(district *report.DistrictCount, cases []view.ListedCase) {
 	var working, waiting, suspended int
 	ended := map[procedure.Outcome]int{}
@@ -89,33 +86,4 @@ func countStoredCases(district *report.DistrictCount, cases []view.ListedCase) {
 	district.Withdrawn = ended[procedure.Withdrawn]
 	// The rest have lapsed, or were transferred or cancelled.
 	district.Other = district.Cases - district.Open - district.Done - district.Refused - district.Withdrawn
-}
-
-// countStates counts the cases of a district in each state, sorted by procedure and state.
-func countStates(district string, cases []view.ListedCase) []report.StateCount {
-	counts := map[[2]string]report.StateCount{}
-	for _, c := range cases {
-		key := [2]string{c.Procedure, c.State}
-		count, ok := counts[key]
-		if !ok {
-			count = report.StateCount{
-				District:       district,
-				Procedure:      c.Procedure,
-				ProcedureTitle: c.Title,
-				State:          c.State,
-				Title:          c.StateTitle,
-				Outcome:        c.Outcome,
-			}
-		}
-
-		count.Cases++
-		if c.Overdue {
-			count.Overdue++
-		}
-		counts[key] = count
-	}
-
-	return slices.SortedFunc(maps.Values(counts), func(a, b report.StateCount) int {
-		return cmp.Or(cmp.Compare(a.Procedure, b.Procedure), cmp.Compare(a.State, b.State))
-	})
 }

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-	"slices"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -145,19 +143,12 @@ func TestACensusOfACity(t *testing.T) {
 	check(err)
 	check(addCensus(ctx, eng.Operator(), &city))
 
-	var states []string
-	for _, s := range city.States {
-		states = append(states, fmt.Sprint(s.District, " ", s.State, " ", s.Cases))
-	}
-	if want := []string{"police asked 1", "ward ask 1", "ward check 1", "ward collect 1", "ward withdrawn 1"}; !slices.Equal(states, want) {
-		t.Errorf("states: %q", states)
-	}
 	if sum := city.Total(); *city.Children != 1 || *sum.Working != 2 || *sum.Waiting != 2 || sum.Open != 4 {
 		t.Errorf("%d children, %d working, %d waiting, %d open", *city.Children, *sum.Working, *sum.Waiting, sum.Open)
 	}
 }
 
-func TestACensusCountsCasesByState(t *testing.T) {
+func TestACensusCountsCasesByStatus(t *testing.T) {
 	var cases []view.ListedCase
 	for _, c := range []view.Case{
 		{Procedure: "permit", State: "check", Overdue: true},
@@ -167,13 +158,6 @@ func TestACensusCountsCasesByState(t *testing.T) {
 		{Procedure: "letter", State: "check"},
 	} {
 		cases = append(cases, view.ListedCase{Case: c})
-	}
-	var states []string
-	for _, s := range countStates("ward", cases) {
-		states = append(states, fmt.Sprintf("%s %s %s %d/%d", s.District, s.Procedure, s.State, s.Overdue, s.Cases))
-	}
-	if want := []string{"ward letter check 0/1", "ward permit ask 0/1", "ward permit check 1/2", "ward permit withdrawn 0/1"}; !slices.Equal(states, want) {
-		t.Errorf("states: %q", states)
 	}
 	var d report.DistrictCount
 	if countStoredCases(&d, cases); *d.Working != 2 || *d.Waiting != 1 || *d.Suspended != 1 {

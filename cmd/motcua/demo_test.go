@@ -118,15 +118,12 @@ func TestDemoCity(t *testing.T) {
 
 // The database agrees with the demo's summary and passes an audit. A second demo does not touch it.
 func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
-	sum := 0
-	for _, s := range doc.States {
-		sum += s.Cases
-	}
+	sum := doc.Cases
 	for _, d := range doc.Districts {
 		sum -= d.Cases
 	}
 	if doc.Cases == 0 || sum != 0 || doc.Story == nil || doc.DB == nil || *doc.DB != db {
-		t.Errorf("%d cases, %d more in states than in districts, story %v", doc.Cases, sum, doc.Story)
+		t.Errorf("%d cases, %d more than in the districts, story %v", doc.Cases, sum, doc.Story)
 	}
 	if all := doc.Total(); *all.Working+*all.Waiting+*all.Suspended != all.Open || *doc.Children == 0 || len(doc.Overdue) != all.Overdue {
 		t.Errorf("%d children, %d listed as overdue, %+v", *doc.Children, len(doc.Overdue), all)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/bpmn"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/admin"
@@ -129,7 +130,7 @@ func procedureGraphCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "graph FILE|PROCEDURE",
 		Short:   app.Say("Draw a procedure as a diagram"),
-		Example: "  motcua procedure graph birth-registration --format dot | dot -Tsvg > birth.svg",
+		Example: "  motcua procedure graph birth-registration --format svg > birth.svg",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			found, note, err := app.findProcedure(cmd.Context(), args[0])
@@ -140,6 +141,8 @@ func procedureGraphCmd(app *app) *cobra.Command {
 
 			var picture string
 			switch format {
+			case "svg":
+				picture = render.Map(&found, render.MapOptions{Lang: app.Lang}).Standalone()
 			case "dot":
 				picture = found.Machine.DOT(app.Lang)
 			case "bpmn":
@@ -152,7 +155,7 @@ func procedureGraphCmd(app *app) *cobra.Command {
 		},
 	}
 
-	app.Flags(cmd).Choice(&format, "--format mermaid|dot|bpmn", "Write the diagram in this format")
+	app.Flags(cmd).Choice(&format, "--format mermaid|dot|bpmn|svg", "Write the diagram in this format")
 	return cmd
 }
 

@@ -161,7 +161,7 @@ func TestProcedureShowRefuses(t *testing.T) {
 }
 
 func TestProcedureGraph(t *testing.T) {
-	for format, want := range map[string]string{"mermaid": "stateDiagram", "dot": "digraph", "bpmn": "<laneSet"} {
+	for format, want := range map[string]string{"mermaid": "stateDiagram", "dot": "digraph", "bpmn": "<laneSet", "svg": "data-step="} {
 		status, out, _ := run("", "procedure", "graph", "certified-copy", "--format", format)
 		if status != 0 || !strings.Contains(out, want) || !strings.Contains(out, "Trình ký") {
 			t.Errorf("%s: status %d\n%s", format, status, out)

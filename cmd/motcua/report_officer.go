@@ -9,24 +9,27 @@ import (
 )
 
 func reportOfficerCmd(app *app) *cobra.Command {
-	var district, officer, month, at string
+	var district, officer, period, at string
 	cmd := &cobra.Command{
 		Use:   "officer",
-		Short: app.Say("Show an officer's work log for a month"),
-		Long: app.Say(`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
+		Short: app.Say("Show an officer's work log, what they hold, and their excess"),
+		Long: app.Say(`Show an officer's work log for a period, for self-assessment. It lists the cases that the officer
 received and the steps that they held or ended, whether or not they finished them. A step belongs to the
-month in which they ended it or, if they did not, last held it.
+period in which they ended it or, if they did not, last held it.
 
 The excess is the time that the officer held a case, in one visit, beyond all the time allowed for the step.
 Leave and time that a head has ruled on do not count. To show the workload, the officer's number of steps
-is printed beside the median of everybody who had a role in their unit.`),
+is printed beside the median of everybody who had a role in their unit.
+
+The report also counts what the officer holds now, and their excess as the overview has it. With --json it
+has the figures of 13 weeks.`),
 		Example: "  motcua report officer --as dung --period 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := report.For(s.Client).WorkLog(ctx, officer, month)
+			doc, err := report.For(s.Client).WorkLog(ctx, officer, period)
 			if err != nil {
 				return err
 			}
@@ -36,7 +39,7 @@ is printed beside the median of everybody who had a role in their unit.`),
 
 	flags := app.Flags(cmd)
 	flags.Require(&officer, "--as OFFICER", "List the work of this officer")
-	flags.Add(&month, "--period MONTH", "Select the month, such as 2026-12 (default: the current month)")
+	flags.Add(&period, "--period PERIOD", "Select the period, such as 2026-12 or 2026-W50 (default: the current month)")
 	flags.Add(&district, "--district DISTRICT", "Filter by district")
 	addAsOfFlag(flags, &at)
 	return cmd

@@ -22,10 +22,14 @@ also shows the slowest steps, and who is charged with the time beyond the limits
 period in which it first missed a due date, or else in the period in which it ended. The results include
 external cases, unless there are more than four districts.
 
+For one district, the period may also be a week or a range of weeks. Whatever the period, the report shows
+its last 13 weeks, where cases queue, and what each unit holds now. An officer has a row only if you may
+read their work log.
+
 The Excel workbook of one district also contains the periodic report by sector and procedure, and a
-row for each case. To see the cases behind a figure, run motcua case list with --excess-in, --settled,
---overdue or --circulating.`),
-		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
+row for each case. To see the cases behind a figure, run motcua case list with --pending,
+--result-overdue, --missed-in, --excess-in, --settled or --circulating.`),
+		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-W50\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
@@ -49,7 +53,7 @@ row for each case. To see the cases behind a figure, run motcua case list with -
 
 	flags := app.Flags(cmd)
 	flags.Add(&district, "--district DISTRICT", "Filter by district")
-	flags.Add((*string)(&query.Period), "--period PERIOD", "Count this month, quarter or year, such as 2026-11, 2026-Q4 or 2026 (default: the current month)")
+	flags.Add((*string)(&query.Period), "--period PERIOD", "Count this period, such as 2026-W50, 2026-W38..2026-W50, 2026-11, 2026-Q4 or 2026 (default: the current month)")
 	flags.Choice(&format, "--format text|xlsx", "Write text, or a workbook for Excel")
 	addAsOfFlag(flags, &at)
 	return cmd

@@ -122,9 +122,10 @@ func (s *serve) run(cmd *cobra.Command, _ []string) error {
 		addresses["manage_listen"] = manage.Addr().String()
 	}
 
-	// After a double click a clerk reads the window, where settings and routine log lines would bury the address.
+	// After a double click a clerk reads the window, and in a demo a visitor does. Settings and routine log lines would
+	// bury the address.
 	level := slog.LevelError
-	if !isClicked {
+	if !isClicked && !s.Demo {
 		level = slog.LevelInfo
 		s.PrintSettings(s.Err, settings)
 	}
@@ -140,6 +141,8 @@ func (s *serve) run(cmd *cobra.Command, _ []string) error {
 		addresses["https_url"] = strings.TrimSuffix(s.PublicURL, "/")
 	}
 
+	go server.PaceCollector(ctx) // before the backend, because building a demo allocates much
+
 	site := cmp.Or(s.PublicURL, addresses["url"])
 	backend, closeBackend, err := s.openBackend(ctx, cmd.Flags().Changed("db"), site, log)
 	if err != nil {
@@ -154,7 +157,6 @@ func (s *serve) run(cmd *cobra.Command, _ []string) error {
 	}
 	srv.Manage = manage
 
-	go server.PaceCollector(ctx)
 	s.announce(addresses, srv.SetupLink)
 	if err := srv.Run(ctx, listener); err != nil {
 		return cli.Failed(err, "the server stopped with an error")

@@ -52,10 +52,10 @@ func (s *serve) openBackend(
 	var clock *server.DemoClock
 	stopCity := func() {}
 	if s.Demo {
-		bar := s.Progress(server.DemoWarmUpDays, s.Say("Building the sample city"))
+		setProgress, endProgress := s.ProgressOrLines(server.DemoWarmUpDays, s.Say("Building the sample city"))
 		clock = &server.DemoClock{}
-		eng, stopCity, err = server.StartDemo(ctx, st, attachments, clock, log, bar.Set)
-		bar.Done()
+		eng, stopCity, err = server.StartDemo(ctx, st, attachments, clock, log, setProgress)
+		endProgress()
 	} else {
 		eng, err = s.openLiveEngine(ctx, st, attachments, site, log)
 	}

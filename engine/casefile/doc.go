@@ -129,6 +129,19 @@
 //     move to the next state, and that entry has [Entry.TakenFrom]. A move that stays in the state takes nothing over.
 //   - A move may name the next officer in [Command.Officer]. That is an assignment, and locks the case.
 //
+// # Automatic assignment
+//
+// A unit may have the rule [organisation.LeastLoaded]. It applies when the opening, move or forward of an officer or
+// the applicant brings the unit a case that neither returns to an officer nor names one.
+//
+//   - The candidates are the officers to whom the case could return. So a wait for the applicant has none. Nor has a
+//     confidential case, and nobody is a candidate for an opinion that they asked for.
+//   - Decide reads no other case, so it cannot tell who has the fewest. It lists [Decision.Candidates], and the caller
+//     decides again with its choice in [Command.Assignee].
+//   - The entry records the choice as its holder; see [Holder.AutoAssigned]. A replay takes the choice from there, and
+//     so checks only that the officer was a candidate.
+//   - Like a return, the assignment does not lock the case.
+//
 // # Requests and objections
 //
 // A request is a child case, and its name is its key in the procedure. An objection is a request that ended with the

@@ -373,6 +373,7 @@ func (c *codec) holderFields(h *Holder) {
 	str(c, 4, &h.Role)
 	str(c, 5, &h.Officer)
 	c.boolean(6, &h.Returned)
+	c.boolean(7, &h.AutoAssigned)
 }
 
 func (c *codec) data(tag uint64, list *[]Datum) {

@@ -302,6 +302,7 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 
 	tooEarly := d.checkWaitBeforeInput(mv, now)
 	badInput := d.addMoveFields(option, d.draft(now, Moved))
+	d.addReasonForNumber(option, now)
 	// If the move can end a wait for the applicant, an officer may state when they came, so that the office's time
 	// counts from then and not from when the move is entered.
 	if d.takesStatedSupply(mv) {

@@ -24,19 +24,26 @@ type Holder struct {
 	// Returned reports that the case came back to Officer because they held it last. Nobody chose that, so their
 	// colleagues in the role may still claim, move or forward it.
 	Returned bool
+	// AutoAssigned reports that the unit's rule of assignment gave the case to Officer. Their colleagues may take it
+	// over as if it had returned.
+	AutoAssigned bool
 }
 
 // IsZero reports whether nobody holds the case.
 func (h Holder) IsZero() bool { return h == Holder{} }
 
-// IsLocked reports whether an officer has claimed the case or was assigned it, so that their colleagues cannot
-// work on it.
-func (h Holder) IsLocked() bool { return h.Officer != "" && !h.Returned }
+// IsLocked reports whether an officer has claimed the case or a head has assigned it to them, so that their colleagues
+// cannot work on it.
+func (h Holder) IsLocked() bool { return h.Officer != "" && !h.MayBeTakenOver() }
+
+// MayBeTakenOver reports whether an officer has the case although no person chose that, so that it is not locked.
+func (h Holder) MayBeTakenOver() bool { return h.Returned || h.AutoAssigned }
 
 // withOfficer returns h locked to an officer, or held by its unit if officer is "".
 func (h Holder) withOfficer(officer string) Holder {
 	h.Officer = officer
 	h.Returned = false
+	h.AutoAssigned = false
 	return h
 }
 

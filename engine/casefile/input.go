@@ -269,8 +269,13 @@ func (d *decider) inputNames(e *Entry) []string {
 	return names
 }
 
-// acceptsInput reports whether the move or any of its branches lists the name.
+// acceptsInput reports whether a command for the move may carry the name.
 func acceptsInput(mv *procedure.Move, name string) bool {
+	return listsInput(mv, name) || isReasonForNumber(mv, name)
+}
+
+// listsInput reports whether the move or any of its branches lists the name.
+func listsInput(mv *procedure.Move, name string) bool {
 	return hasNeed(mv.Needs, name) || hasNeed(mv.Contact, name) ||
 		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return hasNeed(b.Needs, name) })
 }
@@ -291,7 +296,8 @@ func (d *decider) checkBranchNeeds() error {
 
 	for i := range d.plan.move.Branches {
 		for _, need := range d.plan.move.Branches[i].Needs {
-			if d.hasInput(need.Name) && !d.plan.needs(need.Name) {
+			isAccepted := d.plan.needs(need.Name) || isReasonForNumber(d.plan.move, need.Name)
+			if d.hasInput(need.Name) && !isAccepted {
 				return d.refuseNotNeeded(need.Name)
 			}
 		}

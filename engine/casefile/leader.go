@@ -99,6 +99,7 @@ func (c *Case) applyExclusion(e *Entry) {
 	c.fold.excluded = append(c.fold.excluded, e.Officer)
 	c.Holder.Officer = e.Holder.Officer
 	c.Holder.Returned = e.Holder.Returned
+	c.Holder.AutoAssigned = e.Holder.AutoAssigned
 	c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool { return p.Officer == e.Officer })
 }
 

@@ -429,6 +429,8 @@ func changesMoreThanVersion(c *Case, e *Entry) bool {
 
 	// Division and Level are left out, because every entry refreshes them.
 	changesPost := e.Holder.Unit != c.Holder.Unit || e.Holder.Role != c.Holder.Role
-	changesOfficer := e.Holder.Officer != c.Holder.Officer || e.Holder.Returned != c.Holder.Returned
-	return changesState || changesContents || changesPost || changesOfficer
+	changesOfficer := e.Holder.Officer != c.Holder.Officer
+	changesLock := e.Holder.Returned != c.Holder.Returned || e.Holder.AutoAssigned != c.Holder.AutoAssigned
+	changesHolder := changesPost || changesOfficer || changesLock
+	return changesState || changesContents || changesHolder
 }

@@ -47,7 +47,7 @@ func (d *decider) authoriseClaim(now time.Time) (string, error) {
 	return d.authoriseHolder(now)
 }
 
-// claim locks the case to the actor, or to whom they act for. That takes it from an officer to whom it had returned.
+// claim locks the case to the actor, or to whom they act for. That takes it from an officer who had it without a lock.
 func (d *decider) claim(e *Entry) error {
 	e.Kind = Claimed
 	e.Holder = e.Holder.withOfficer(cmp.Or(e.For, e.Actor))
@@ -160,7 +160,9 @@ func (d *decider) forward(e *Entry) error {
 
 	// As in a move, the case remembers the officer whom it leaves, and returns to its last one in the next unit.
 	d.planDeparture(e.Actor, e.For, byHolder)
-	d.returnToOfficer(d.m.State(d.c.State))
+	state := d.m.State(d.c.State)
+	d.returnToOfficer(state)
+	d.assignAutomatically(state)
 	d.recordDeparture(e)
 
 	e.Holder = d.plan.holder

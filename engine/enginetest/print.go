@@ -105,7 +105,8 @@ func (r *runner) show(ctx context.Context, c *namedCase) error {
 	if detail.Outcome != nil {
 		fmt.Fprintf(&r.out, "  %s = %s\n", detail.State, *detail.Outcome)
 	} else {
-		holder := formatHolder(detail.Holder.Unit, deref(detail.Holder.Officer), detail.Holder.Returned)
+		isUnlocked := detail.Holder.Returned || detail.Holder.AutoAssigned
+		holder := formatHolder(detail.Holder.Unit, deref(detail.Holder.Officer), isUnlocked)
 		due := r.formatDue(&detail.Case)
 		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", detail.State, holder, deref(detail.Duty), due)
 	}
@@ -119,10 +120,10 @@ func (r *runner) show(ctx context.Context, c *namedCase) error {
 	return nil
 }
 
-// formatHolder formats a unit with its officer. The mark says that the case has returned to them, and is not locked.
-func formatHolder(unit, officer string, isReturned bool) string {
+// formatHolder formats a unit with its officer. The mark says that colleagues may take the case over.
+func formatHolder(unit, officer string, isUnlocked bool) string {
 	switch {
-	case isReturned:
+	case isUnlocked:
 		return unit + "/" + officer + " (unlocked)"
 	case officer != "":
 		return unit + "/" + officer
@@ -327,7 +328,7 @@ func describeHandover(word func(string, ...any), entry *casefile.Entry) {
 	if holder := entry.Holder; holder.IsZero() {
 		word("; held by nobody")
 	} else {
-		word("; held by %s", formatHolder(holder.Unit, holder.Officer, holder.Returned))
+		word("; held by %s", formatHolder(holder.Unit, holder.Officer, holder.MayBeTakenOver()))
 	}
 
 	if entry.TakenFrom != "" {

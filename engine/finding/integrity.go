@@ -189,7 +189,8 @@ func (s *search) endOf(d calendar.Date) time.Time {
 }
 
 // refiled finds an ending that was not the end of the matter: the case was filed again, continued by another case of
-// the same procedure, or reopened. An appeal is a different procedure. It cannot know whose fault the new work is.
+// the same procedure, or reopened, or its result was reissued. An appeal is a different procedure. It cannot know whose
+// fault the new work is.
 type refiled struct {
 	within calendar.Limit // the longest time from an ending to the next case
 	left   int            // the percentage of a clock at which it is nearly out
@@ -202,6 +203,7 @@ var (
 	continuedAfterResult = i18n.T("A case that {holder} had settled ended on {from}, and the same matter was filed again on {to}")
 	endedByMistake       = i18n.T("{holder} ended the case by mistake on {from}, as «{steps}», and it had to be reopened on {to}")
 	reopenedOnRequest    = i18n.T("The case ended on {from} without any act of an officer, and {holder} had it reopened on {to}")
+	resultReissued       = i18n.T("The result was ready on {from}, and {holder} sent it back on {to} to be issued again")
 )
 
 func (d refiled) find(s *search) {
@@ -217,6 +219,25 @@ func (d refiled) find(s *search) {
 
 	for e := range s.reportable() {
 		d.findReopening(s, e)
+		d.findReissue(s, e)
+	}
+}
+
+// findReissue finds a result that was withdrawn. Every one is reported, because an office could otherwise meet a due
+// date with an unfinished result, and then get the whole time again. It names the officer who sent the result back,
+// and so can say what was wrong with it.
+func (refiled) findReissue(s *search, e *history.Entry) {
+	if !e.Reissues {
+		return
+	}
+
+	for _, result := range slices.Backward(s.Entries[:e.Seq-1]) {
+		if result.Settles {
+			f := Finding{Condition: resultReissued, Cites: []int64{result.Seq}, From: result.EffectiveAt()}
+			f.Parties = []Party{s.actor(e)}
+			s.report(e, f)
+			return
+		}
 	}
 }
 

@@ -174,12 +174,12 @@ func holder(p Part, e *history.Entry) Party {
 	return Party{Part: p, Unit: e.Before.Holder.Unit, Officer: e.Before.Holder.Officer}
 }
 
-// actingHolder is holder for a finding about what the entry does, and not about the time before it. The officer to
-// whom a case had merely returned does not answer for somebody else's act.
+// actingHolder is holder for a finding about what the entry does, and not about the time before it. An officer who
+// had the case without a lock does not answer for somebody else's act.
 func actingHolder(part Part, e *history.Entry) Party {
 	party := holder(part, e)
 	isOthersAct := e.ByOfficer() && cmp.Or(e.For, e.Actor) != party.Officer
-	if !e.Before.Holder.Returned || !isOthersAct {
+	if !e.Before.Holder.MayBeTakenOver() || !isOthersAct {
 		return party
 	}
 

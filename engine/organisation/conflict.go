@@ -86,13 +86,15 @@ func (f *File) addUnitParts(all map[part]any) {
 	for _, u := range f.Units {
 		unit := i18n.T("the unit «%s»", u.ID)
 		fields := map[string]any{
-			"title":    u.Title,
-			"parent":   u.Parent,
-			"level":    u.Level,
-			"division": u.Division,
-			"head":     u.Head,
-			"phone":    u.Phone,
-			"address":  u.Address,
+			"title":      u.Title,
+			"parent":     u.Parent,
+			"level":      u.Level,
+			"division":   u.Division,
+			"head":       u.Head,
+			"phone":      u.Phone,
+			"address":    u.Address,
+			"email":      u.Email,
+			"assignment": u.Assignment,
 		}
 		// The keys are sorted only because a pure package may not walk a map in its random order.
 		for _, field := range slices.Sorted(maps.Keys(fields)) {

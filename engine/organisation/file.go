@@ -157,13 +157,22 @@ type Unit struct {
 	// Head may assign and release the unit's cases. The head may be an officer of any unit.
 	Head     string    `json:"head,omitempty"`
 	Officers []Officer `json:"officers,omitempty"`
-	// Phone and Address tell applicants whom to call and where to come. Anybody may read them.
+	// Assignment says how the unit's cases get an officer. If it is "", each waits for a claim or for the head.
+	Assignment Assignment `json:"assignment,omitempty"`
+	// Phone, Address and Email tell applicants whom to call, where to come and where to write. Anybody may read them.
 	Phone   string `json:"phone,omitempty"`
 	Address string `json:"address,omitempty"`
+	Email   string `json:"email,omitempty"`
 	// Succeeds names the dissolved units whose open cases come here after a merger, split,
 	// renaming or closure. "district:unit" names the unit of one continued district.
 	Succeeds []string `json:"succeeds,omitempty"`
 }
+
+// Assignment is a rule by which the cases that reach a unit are given to its officers automatically.
+type Assignment string
+
+// LeastLoaded gives a case to the eligible officer who has the fewest open cases.
+const LeastLoaded Assignment = "least_loaded"
 
 // ListsOfficer reports whether a person is among the unit's officers, with or without a role.
 func (u *Unit) ListsOfficer(officer string) bool {

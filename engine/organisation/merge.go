@@ -167,16 +167,18 @@ func mergeSet[T comparable](base, edited, current []T) []T {
 
 func mergeUnit(yields bool, base, edited, current Unit) Unit {
 	return Unit{
-		ID:       current.ID,
-		Title:    pick(yields, base.Title, edited.Title, current.Title),
-		Parent:   pick(yields, base.Parent, edited.Parent, current.Parent),
-		Level:    pick(yields, base.Level, edited.Level, current.Level),
-		Division: pick(yields, base.Division, edited.Division, current.Division),
-		Head:     pick(yields, base.Head, edited.Head, current.Head),
-		Phone:    pick(yields, base.Phone, edited.Phone, current.Phone),
-		Address:  pick(yields, base.Address, edited.Address, current.Address),
-		Officers: mergeList(yields, base.Officers, edited.Officers, current.Officers, officerID, mergeOfficer),
-		Succeeds: mergeSet(base.Succeeds, edited.Succeeds, current.Succeeds),
+		ID:         current.ID,
+		Title:      pick(yields, base.Title, edited.Title, current.Title),
+		Parent:     pick(yields, base.Parent, edited.Parent, current.Parent),
+		Level:      pick(yields, base.Level, edited.Level, current.Level),
+		Division:   pick(yields, base.Division, edited.Division, current.Division),
+		Head:       pick(yields, base.Head, edited.Head, current.Head),
+		Phone:      pick(yields, base.Phone, edited.Phone, current.Phone),
+		Address:    pick(yields, base.Address, edited.Address, current.Address),
+		Email:      pick(yields, base.Email, edited.Email, current.Email),
+		Assignment: pick(yields, base.Assignment, edited.Assignment, current.Assignment),
+		Officers:   mergeList(yields, base.Officers, edited.Officers, current.Officers, officerID, mergeOfficer),
+		Succeeds:   mergeSet(base.Succeeds, edited.Succeeds, current.Succeeds),
 	}
 }
 

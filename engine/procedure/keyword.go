@@ -113,6 +113,11 @@ const (
 	VisitClock  = "visit"     // in extends: the limit of the current visit
 )
 
+// ReissueEvent names the move that withdraws a wrong result before it is collected. A procedure declares it like any
+// other move, in the state that hands the result over. That state counts as settled although this move leads to more
+// work.
+const ReissueEvent = "reissue"
+
 // Events that no procedure declares: the built-in commands, then the engine's own. Package
 // casefile says what they do.
 const (

@@ -214,8 +214,13 @@ func (m *Machine) SupplementMove(s *State) *Move {
 	return found
 }
 
-// NextOpenState returns the first open state that a move can lead to, or nil.
+// NextOpenState returns the first open state that a move can lead to, or nil. It is nil for a reissue too, which
+// continues nothing. Otherwise the wait for a result to be collected would pass for a wait for documents.
 func (m *Machine) NextOpenState(mv *Move) *State {
+	if mv.Event == ReissueEvent {
+		return nil
+	}
+
 	for i := range mv.Branches {
 		if to := m.State(mv.Branches[i].To); to != nil && !to.Final() {
 			return to

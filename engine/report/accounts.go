@@ -39,26 +39,38 @@ type partySum struct {
 // bottlenecks.
 func (o *overview) addAccounts(ctx context.Context) error {
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-	firstMonth, lastMonth := view.MonthOf(first), view.MonthOf(last)
 
 	// The trend of a period that has not begun starts earlier than its baseline.
 	since := min(monthBefore(first, baselineMonths), o.doc.Trend[0].Month)
-	figures, err := o.sumFigures(ctx, since, lastMonth)
+	figures, err := o.sumFigures(ctx, since, view.MonthOf(last))
 	if err != nil {
 		return err
 	}
 
-	var months []view.Period
-	for back := 0; monthBefore(last, back) >= firstMonth; back++ {
-		months = append(months, monthBefore(last, back))
+	sums := o.sumAccounts(figures)
+	if o.activity != nil {
+		o.activity.addHolders(sums)
 	}
-	sums := sumPeriod(figures, o.districts, months)
 
 	o.addComparisons(sums)
 	if err := o.addParties(ctx, slices.SortedFunc(maps.Values(sums.parties), compareParties)); err != nil {
 		return err
 	}
 	return o.addBottlenecks(ctx, sums.steps, figures)
+}
+
+// sumAccounts adds up the accounts of the period, from the figures of months unless it is weekly.
+func (o *overview) sumAccounts(figures figureSums) *periodSums {
+	if o.activity != nil && o.doc.Period.IsWeekly() {
+		return sumPeriod(o.activity.periodFigures(), o.districts, []view.Period{o.doc.Period})
+	}
+
+	first, last, _ := o.doc.Period.Dates() // addResults has checked it
+	var months []view.Period
+	for back := 0; monthBefore(last, back) >= view.MonthOf(first); back++ {
+		months = append(months, monthBefore(last, back))
+	}
+	return sumPeriod(figures, o.districts, months)
 }
 
 // sumPeriod adds up the figures of some districts in some months.

@@ -19,6 +19,8 @@ type caseReview struct {
 	// found are the findings that arose in the period. In the current period, they include the earlier findings of
 	// an undecided case.
 	found []finding.Finding
+	// unanswered counts those of found that nobody has answered.
+	unanswered map[finding.Family]int
 	// isSettledLate reports that the case is a late result of the period.
 	isSettledLate bool
 	// blamed are the units that the case keeps from being praised.
@@ -39,14 +41,21 @@ func reviewCase(c *presenter.Case, from, to time.Time) (caseReview, error) {
 		return caseReview{}, err
 	}
 
+	answers := finding.AnswerEntries(c.History)
+	review.unanswered = map[finding.Family]int{}
+
 	// An undecided case still needs attention for what was found earlier, so the current period lists that too. But
 	// praise is for the period, and an earlier finding does not cost a unit its praise again.
 	keepsEarlierFindings := isCurrentPeriod && row.IsRemaining
-	for _, f := range found {
+	for i, f := range found {
 		aroseInPeriod := !f.At.Before(from)
 		if aroseInPeriod || keepsEarlierFindings {
 			review.found = append(review.found, f)
+			if !finding.IsAnswered(found, i, answers) {
+				review.unanswered[f.Family]++
+			}
 		}
+
 		// Praise rests on a unit's times. Passing the buck, stopping a clock or moving a due date can make those look
 		// good, so a finding of these two families rules it out.
 		if aroseInPeriod && (f.Family == finding.BuckPassing || f.Family == finding.Figures) {
@@ -109,6 +118,7 @@ func addToFamily(d *presenter.District, family *FamilyCount, reviews []caseRevie
 			}
 		}
 
+		family.Unanswered += review.unanswered[family.Family]
 		if isMember {
 			family.Cases = append(family.Cases, review.key)
 		}

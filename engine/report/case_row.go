@@ -84,6 +84,7 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 	cal := external.Calendar()
 	listed := external.Last()
 	result, hasEnded := externallist.ResultOf(external.Seen)
+	received, endedOn := externalDays(external, &summary)
 
 	// The due date of a result is the one at the end of the case, since a later change alters no result. An open case
 	// has no result, and shows the due date of its last list.
@@ -94,33 +95,25 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 		Field:     listed.Field,
 		System:    external.System,
 		Unit:      unitTitleOn(external.District, deref(summary.Holder).Unit, last),
-		Received:  cal.DateOf(summary.Opened),
+		Received:  received,
 		Due:       cmp.Or(result.Due, listed.Due).Date,
 		Decided:   result.At.Date,
 		IsOverdue: summary.Overdue,
 	}
 
-	var endedOn calendar.Date
 	switch {
 	case hasEnded:
-		// An end has no date only if the first list shows the case as ended already, so that list's day stands in.
-		endedOn = cmp.Or(row.Decided, external.Seen[0].Day)
 		if why := external.WhyUncounted(); why != "" {
 			row.Status += "; " + why
 		}
 	case summary.Outcome != nil:
 		// The last list that has the case shows it as open, but the latest list omits it.
-		endedOn = listed.Day
 		row.Status = i18n.T("No longer on the list").In(external.Lang)
 	}
 
 	var endedAt time.Time
 	if endedOn != 0 {
 		endedAt = cal.Midnight(endedOn)
-		if cmp.Or(listed.Received, listed.Filed).IsZero() {
-			// The lists give no date of receipt, and the first of them may come after the end.
-			row.Received = min(row.Received, endedOn)
-		}
 	}
 
 	from, to := boundsOf(external.District, first, last)

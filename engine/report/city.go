@@ -18,7 +18,7 @@ import (
 // Its lists name no applicant.
 type City struct {
 	Until  time.Time     `json:"until"`  // the time that the overview describes
-	Period view.Period   `json:"period"` // the month, quarter or year whose results are counted
+	Period view.Period   `json:"period"` // the period whose results are counted
 	Zone   calendar.Zone `json:"zone"`   // the time zone of the first district, such as "Europe/London", or its fixed offset
 	Cases  int           `json:"cases"`  // the sum of the districts' Cases
 	// Children is how many of the cases are child cases. It is null without a census.
@@ -37,7 +37,14 @@ type City struct {
 	// Trend has the results of the six months up to the end of the period, or up to this month if
 	// that is earlier. The oldest comes first.
 	Trend []MonthCount `json:"trend"`
-	// Units are those of all districts that had a part in the period's cases, the most time beyond the limits first.
+	// Weeks are the 13 weeks of a single district up to the end of the period, or up to this week if that is earlier.
+	// The oldest comes first, and those before the district began are left out. They are omitted for several districts.
+	Weeks []WeekCount `json:"weeks,omitzero"`
+	// Queues count the cases of a single district that are pending now, whatever the period. Those with the most overdue
+	// cases come first, and then the longest. They are omitted for several districts.
+	Queues []Queue `json:"queues,omitzero"`
+	// Units are those of all districts that had a part in the period's cases and, for a single district, those that hold
+	// a pending case now. The one with the most time beyond the limits comes first.
 	Units []UnitCount `json:"units"`
 	// Tau measures how much the districts ordinarily vary in their lateness. It is 0 if fewer than ten get a verdict.
 	Tau float64 `json:"tau"`
@@ -59,12 +66,17 @@ type City struct {
 	// Overdue are the ten most urgent cases of a single district in which an office is late. Those that are past the
 	// applicant's due date come first. With a census it has all late cases of every district.
 	Overdue []view.OverdueCase `json:"overdue"`
-	// States are sorted by district, procedure and state. They are omitted without a census.
-	States []StateCount `json:"states,omitempty"`
 
 	// ResultOverdue and StepLate are the cases behind the districts' figures of those names. The most urgent of each
 	// district come first.
 	ResultOverdue, StepLate []CaseKey `json:"-"`
+	// InPeriod has the figures of a week for the whole period of a single district. Its Week is that period.
+	InPeriod WeekCount `json:"-"`
+	// Bodies are the outside bodies for which a pending case of a single district waits, or that had a part in the
+	// period's cases. The one with the most time beyond the limits comes first.
+	Bodies []BodyCount `json:"-"`
+	// OtherWaits counts the pending own cases of a single district that are with no unit and no outside body.
+	OtherWaits Workload `json:"-"`
 	// Funnels give the limits of the comparisons, for a plot.
 	Funnels Funnels `json:"-"`
 	// Workday is the length of a full working day in the first district, for showing working time in days.
@@ -158,11 +170,20 @@ type UnitCount struct {
 	// FormerTitles are the other names that it had in the period, the earliest first.
 	FormerTitles []string `json:"former_titles"`
 	Steps
+	// Workload is what the unit and its officers hold now, without the cases that wait for somebody else. It is
+	// counted only for a single district.
+	Workload
+	// Officers are those who have a role in the unit, hold one of its cases or are charged with its excess, the most
+	// excess first. Only those are listed whose work log the caller may read. They are omitted for several districts.
+	Officers []OfficerCount `json:"officers,omitzero"`
 	// Comparison judges its steps over the limit against those of all units in the overview.
 	Comparison Comparison `json:"comparison"`
 
 	// DistrictTitle names the district of the overview in whose figures the unit counts.
 	DistrictTitle string `json:"-"`
+	// Remainder is the part of Workload and of ExcessSeconds that is no officer's. It has no id and no name, and is nil
+	// unless the caller may read the work logs of all the unit's officers.
+	Remainder *OfficerCount `json:"-"`
 }
 
 // Label returns the title of the unit, followed by those that it had earlier in the period, and by today's.
@@ -179,18 +200,6 @@ func (v City) UnitLabel(u UnitCount) i18n.Text {
 		return u.Label()
 	}
 	return i18n.T("%s (%s)", u.Label(), u.DistrictTitle)
-}
-
-// StateCount counts the cases of a district in one state of a procedure.
-type StateCount struct {
-	District       string  `json:"district"`        // the id of the district
-	Procedure      string  `json:"procedure"`       // the name of the procedure
-	ProcedureTitle string  `json:"procedure_title"` // its title
-	State          string  `json:"state"`           // the name of the state
-	Title          string  `json:"title"`           // its title
-	Outcome        *string `json:"outcome"`         // the outcome of a final state; otherwise null
-	Cases          int     `json:"cases"`           // the number of cases in the state
-	Overdue        int     `json:"overdue"`         // how many of them are overdue
 }
 
 // Total adds up Districts. It has no id, no title and no comparison.

@@ -16,11 +16,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// monthlyWork collects from accounts the work of one officer in a month, and who else did a step in it.
-type monthlyWork struct {
+// officerWork collects from accounts the work of one officer, and when others did a step. It also has what the officer
+// holds now, and the cases in which they are charged with an excess.
+type officerWork struct {
 	officer  string
 	receipts []datedWork
 	visits   map[visitID]workedVisit
+
+	held     Workload
+	stepLate int
+	charged  []ChargedCase
 }
 
 // datedWork is a piece of work with its place in the log.
@@ -47,9 +52,9 @@ type workedVisit struct {
 	// opened and visits are the opening and the number of visits of that account's case.
 	opened time.Time
 	visits int
-	// officers are those for whom the visit belongs to the month. own is nil unless the log's officer is one of them.
-	officers []string
-	own      *datedWork
+	// parts are those of all officers. own is nil unless the log's officer has one.
+	parts []officerPart
+	own   *datedWork
 }
 
 // isNewerThan reports whether v is from the account of a later case, such as the replacement of the other.
@@ -57,21 +62,23 @@ func (v workedVisit) isNewerThan(other workedVisit) bool {
 	return cmp.Or(v.opened.Compare(other.opened), cmp.Compare(v.visits, other.visits)) > 0
 }
 
-// add adds the work in a case that belongs to a month.
-func (w *monthlyWork) add(c *presenter.Case, month store.TimeRange) {
-	if opening := &c.Entries[0]; opening.Actor == w.officer && isDuring(month, opening.At) {
+// add adds a case to all that is collected.
+func (w *officerWork) add(c *presenter.Case) {
+	w.addWork(c)
+	w.addToWorkload(c)
+	w.addCharges(c)
+}
+
+// addWork adds the receipt and the visits of a case.
+func (w *officerWork) addWork(c *presenter.Case) {
+	if opening := &c.Entries[0]; opening.Actor == w.officer {
 		w.receipts = append(w.receipts, describeReceipt(c, opening))
 	}
 
 	a := c.Account()
 	for i, visit := range a.Visits {
-		worked := workedVisit{opened: c.File.Opened, visits: len(a.Visits)}
-		for _, part := range partsOf(visit) {
-			if !isDuring(month, part.at) {
-				continue
-			}
-
-			worked.officers = append(worked.officers, part.officer)
+		worked := workedVisit{opened: c.File.Opened, visits: len(a.Visits), parts: partsOf(visit)}
+		for _, part := range worked.parts {
 			if part.officer == w.officer {
 				worked.own = describeVisit(c, i, &part)
 			}
@@ -85,16 +92,12 @@ func (w *monthlyWork) add(c *presenter.Case, month store.TimeRange) {
 	}
 }
 
-func isDuring(period store.TimeRange, at time.Time) bool {
-	return !at.Before(period.From) && at.Before(period.Until)
-}
-
 // officerPart is what one officer had to do with a visit.
 type officerPart struct {
 	officer, unit string
 	held, excess  time.Duration
 	hasFinished   bool
-	// at decides the month. It is the last instant of their last span or, if that is later, of the move that they made.
+	// at decides the period. It is the last instant of their last span or, if that is later, of the move that they made.
 	at time.Time
 }
 
@@ -200,6 +203,7 @@ func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
 
 	if part.hasFinished {
 		work.finishWith(c, visit.End.Entry, visit.End.Move.Title)
+		work.IsReturn = isReturn(visit.End)
 	}
 	if visit.Case != c.File.ID { // the move is in the journal of the voided case
 		work.Entry = nil
@@ -207,11 +211,16 @@ func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
 	return &datedWork{CompletedWork: work, at: part.at, visit: index, unit: part.unit}
 }
 
-// own returns the work of the log's officer, in the order of time.
-func (w *monthlyWork) own() []datedWork {
-	all := slices.Clone(w.receipts)
+// own returns the work of the log's officer in a period, in the order of time.
+func (w *officerWork) own(period store.TimeRange) []datedWork {
+	var all []datedWork
+	for _, receipt := range w.receipts {
+		if period.Contains(receipt.at) {
+			all = append(all, receipt)
+		}
+	}
 	for visit := range maps.Values(w.visits) {
-		if visit.own != nil {
+		if visit.own != nil && period.Contains(visit.own.at) {
 			all = append(all, *visit.own)
 		}
 	}
@@ -222,12 +231,12 @@ func (w *monthlyWork) own() []datedWork {
 	return all
 }
 
-// medianSteps returns the median number of steps of some officers, of whom there is at least one.
-func (w *monthlyWork) medianSteps(officers []string) float64 {
+// medianSteps returns the median number of steps of some officers in a period. There is at least one officer.
+func (w *officerWork) medianSteps(officers []string, period store.TimeRange) float64 {
 	steps := make([]int, len(officers))
 	for _, visit := range w.visits {
-		for _, officer := range visit.officers {
-			if i := slices.Index(officers, officer); i >= 0 {
+		for _, part := range visit.parts {
+			if i := slices.Index(officers, part.officer); i >= 0 && period.Contains(part.at) {
 				steps[i]++
 			}
 		}
@@ -246,6 +255,9 @@ func sumWork(all []datedWork) WorkLog {
 		doc.Items = append(doc.Items, *work)
 		if work.Step != nil { // receiving a case is work too, but no step
 			doc.Steps++
+		}
+		if work.IsReturn {
+			doc.Returns++
 		}
 
 		at := indexOrLen(doc.Kinds, func(k WorkCount) bool { return k.Procedure == work.Procedure && k.Did == work.Did })

@@ -12,15 +12,17 @@
 //   - [Client.Report] returns a [Report]: the findings and counts of a period. A finding is a pattern in a journal that
 //     deserves a review, such as a case that bounces between two offices; package finding defines them.
 //   - [Client.Inspect] returns an [Inspection]: the cases behind one kind of finding, or behind a loop between two units.
-//   - [Client.WorkLog] returns a [WorkLog]: the cases that one officer received in a month, and the steps that they held.
+//   - [Client.Procedure] returns a [ProcedureMap]: the queue and the times of each step of one procedure, and its moves.
+//   - [Client.WorkLog] returns a [WorkLog]: the cases that one officer received in a period, the steps that they held,
+//     and the excess that is charged to them.
 //   - [Totals] counts the open and overdue cases of the whole store, for monitoring. It needs no caller.
 //
 // Most other types of the package are parts of these responses.
 //
-// Report, Inspect and WorkLog read the cases that are open or were active in the period, so their cost does not grow with
-// the years before it. Summaries only select those cases; every figure comes from journals. The whole log is read for a
-// period without a start, as of a past time, and while the summaries are rebuilt. To list or read individual cases, use
-// [engine.Client.Cases] and [engine.Client.Case].
+// Report, Inspect, Procedure and WorkLog read the cases that are open or were active in the period, so their cost does
+// not grow with the years before it. Summaries only select those cases; every figure comes from journals. The whole log
+// is read for a period without a start, as of a past time, and while the summaries are rebuilt. To list or read
+// individual cases, use [engine.Client.Cases] and [engine.Client.Case].
 //
 // # Scope
 //
@@ -28,8 +30,8 @@
 // computed as of the client's time, so a client from [engine.Client.At] reports on the past. The responses are in the
 // client's language.
 //
-// Confidential cases are in no figure, whoever asks. An auditor gets their figures separately, from a [Client.Report]
-// whose query names the confidential procedure.
+// Confidential cases are in no figure, whoever asks. An auditor gets their figures separately, by naming the
+// confidential procedure to [Client.Report] or [Client.Procedure].
 //
 // # Indicators
 //

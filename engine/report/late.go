@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -53,6 +54,7 @@ func (o *overview) readLate(ctx context.Context, district string) (keys lateKeys
 	if err != nil {
 		return lateKeys{}, 0, err
 	}
+	slices.SortFunc(cases, o.compareLate)
 
 	if len(o.districts) == 1 {
 		if err := o.addMostUrgent(ctx, cases); err != nil {
@@ -62,8 +64,12 @@ func (o *overview) readLate(ctx context.Context, district string) (keys lateKeys
 	return divideLate(district, cases), len(cases), nil
 }
 
-// lateCases returns the late cases of a district, the most urgent first. It builds no history.
+// lateCases returns the late cases of a district, in no order. It builds no history.
 func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
+	if o.activity != nil { // it has read all open cases
+		return o.activity.late, nil
+	}
+
 	var cases []*lateCase
 	query := engine.Query{Overdue: true, Open: true, Own: o.doc.OmitsExternal, Order: view.ByDue}
 	err := o.List.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
@@ -74,12 +80,14 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase,
 		}
 		return true
 	})
-	if err != nil {
-		return nil, err
-	}
+	return cases, err
+}
 
-	slices.SortStableFunc(cases, func(a, b *lateCase) int { return view.CompareUrgency(&a.Case, &b.Case, o.At) })
-	return cases, nil
+// compareLate puts the more urgent case first. Of two that are due to their applicants at the same time, that is the one
+// whose step ran out first. Ids break ties, so that the order does not depend on how the cases were read.
+func (o *overview) compareLate(a, b *lateCase) int {
+	byUrgency := view.CompareUrgency(&a.Case, &b.Case, o.At)
+	return cmp.Or(byUrgency, presenter.CompareTimes(deref(a.Due), deref(b.Due)), cmp.Compare(a.ID, b.ID))
 }
 
 func divideLate(district string, cases []*lateCase) (keys lateKeys) {
@@ -107,8 +115,8 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 			o.doc.Overdue = append(o.doc.Overdue, c.external.Overdue(o.At))
 			continue
 		}
-		// lateCases has built no history, and describing an overdue case needs it.
-		if err := o.Read.AddJournal(ctx, c.own); err != nil {
+		// A share may be that of a unit in another district.
+		if err := o.Read.AddOthers(ctx, c.own); err != nil {
 			return err
 		}
 		o.doc.Overdue = append(o.doc.Overdue, c.own.Overdue())

@@ -8,6 +8,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -36,7 +38,8 @@ const (
 
 // OverviewQuery selects the content of an overview.
 type OverviewQuery struct {
-	// Period is the period whose results are counted. The default is the current month.
+	// Period is the period whose results are counted. The default is the current month. A week or a range of weeks
+	// is possible only for a single district.
 	Period view.Period
 	// Urgent adds the cases that must be finished today or on the next working day, and lists up to 100 overdue cases
 	// instead of ten. Rows adds a row for each case of the period, and all rates and indices, which costs a read of the
@@ -53,10 +56,12 @@ type OverviewQuery struct {
 // external cases count like the engine's own, as Result of package externallist defines, unless there are
 // more than four districts.
 //
-// The figures of own cases come from stored summaries, and from the journals of the cases that are late, so their cost
-// does not grow with the history. Before a unit is praised, the findings of the period are read too. Short logs, of up
-// to 1000 entries together, are counted exactly, and so is the past, for which every journal is read. Otherwise the
-// figures can lag:
+// The figures of own cases come from stored summaries, and from the journals of the cases that are late. For a single
+// district it also reads those of the open cases, and of the cases of the period and of its 13 weeks, from which come
+// its weeks, queues and officers, and the results and accounts of a weekly period. So the cost does not grow with the
+// history. Before a unit is praised, the findings of the period are read too. Short logs, of up to 1000 entries
+// together, are counted exactly, and so is the past, for which every journal is read. Otherwise what comes from
+// summaries can lag:
 //
 //   - If the summaries of a long log are behind, City.Behind says by how many entries. A timer that is due but has not
 //     fired yet then makes its case overdue, but does not move it.
@@ -66,7 +71,8 @@ type OverviewQuery struct {
 //   - Office habits in a busy district may be a quarter of an hour old. In an overview of more than four districts, so
 //     may the other findings, and the division of the late cases into overdue and step late.
 //
-// It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
+// It needs the right [auth.OpReport], and for the row of an officer [auth.OpWorkLog]. It returns [engine.ErrInvalid] if
+// the period is malformed, or is weekly and there are several districts.
 func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
@@ -75,6 +81,10 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 	districts, err := call.Rights.DistrictsToReport(ctx)
 	if err != nil {
 		return City{}, err
+	}
+	if query.Period.IsWeekly() && len(districts) > 1 {
+		return City{}, errs.New(errs.ErrInvalid, "weeks are counted for only one district at a time").
+			WithHint("name a district, or choose a month, a quarter or a year")
 	}
 
 	o := overview{
@@ -93,8 +103,8 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 
 	// The order matters: a step reads what the earlier ones have left in o.
 	steps := []func(context.Context) error{
-		o.catchUp, o.addFigures, o.addResults, o.addAccounts, o.addLoop, o.addLate, o.addFindings,
-		o.addDueSoon, o.addRows, o.addReadings,
+		o.catchUp, o.addFigures, o.addResults, o.addActivity, o.addAccounts, o.addWorkloads, o.addLoop, o.addLate,
+		o.addFindings, o.addDueSoon, o.addRows, o.addReadings,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
@@ -121,12 +131,16 @@ type overview struct {
 	recountedTotals map[string]store.Totals // the figures of the logs in recounted
 	lateExternal    map[string][]lateResult // by district
 	blamed          map[string]bool         // the units of a single district that must not be praised
+
+	// These are nil unless the overview is of a single district.
+	externalCases []presenter.ExternalCase
+	activity      *activity
 }
 
 // lateResult is an external case that was settled late.
 type lateResult struct {
-	key   CaseKey
-	month view.Period
+	key CaseKey
+	day calendar.Date
 }
 
 // catchUp recounts the short logs whose summaries are behind, as far as a budget allows, and all logs if the overview
@@ -286,7 +300,7 @@ func (o *overview) addFigures(ctx context.Context) error {
 }
 
 // addExternal counts the overdue external cases of a district, and keeps the results of the settled ones for later
-// steps. In the overview of a single district, it also lists the official systems.
+// steps. In the overview of a single district, it also keeps the cases, and lists the official systems.
 func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) error {
 	district := figures.District
 
@@ -300,13 +314,18 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 		}
 		if settlement.IsLate {
 			key := CaseKey{District: district, ID: external.Code(), IsExternal: true}
-			o.lateExternal[district] = append(o.lateExternal[district], lateResult{key, view.Period(settlement.Month)})
+			result, _ := externallist.ResultOf(external.Seen)
+			o.lateExternal[district] = append(o.lateExternal[district], lateResult{key, result.At.Date})
 		}
 		all = append(all, *external)
 		return true
 	}
 	if err := o.List.Each(ctx, district, engine.Query{External: true}, collect); err != nil {
 		return err
+	}
+
+	if len(o.districts) == 1 {
+		o.externalCases = all
 	}
 
 	systems := presenter.CountSystems(all, "")

@@ -260,7 +260,7 @@ func TestAnOverviewHasNoCensus(t *testing.T) {
 	c.MustDo(ids.idle, "consult", "an", Monday.Add(2*time.Hour))
 	Must(t, c.RunOnce(t.Context()))
 	doc := overviewOf(t, c.AsOfficer("ward", "an"))
-	if text := render.Text(doc, "en"); doc.Children != nil || doc.States != nil || !strings.Contains(text, "Now: 0 cases overdue, 0 with a late step, 1 in a loop.") {
+	if text := render.Text(doc, "en"); doc.Children != nil || !strings.Contains(text, "Now: 0 cases overdue, 0 with a late step, 1 in a loop.") {
 		t.Errorf("an officer gets %+v\n%s", doc, text)
 	}
 }
@@ -304,7 +304,7 @@ func TestTheFindingsOfAnOverviewDoNotReadEarlierQuarters(t *testing.T) {
 			c.MustDo(id, step[0], step[1], Monday.AddDate(0, 0, 14))
 		}
 	}
-	c.MustDo(late, "pass", "an", Monday.AddDate(0, 0, 70))
+	c.MustDo(late, "pass", "an", Monday.AddDate(0, 0, 112)) // the others ended before the overview's 13 weeks
 	Must(t, c.RunOnce(t.Context()))
 
 	counter := &journalCounter{Store: c.Store}
@@ -319,8 +319,8 @@ func TestTheFindingsOfAnOverviewDoNotReadEarlierQuarters(t *testing.T) {
 	}
 }
 
-// A long log is not read for its figures, even if they are behind. The overview then says so. It reads only the late
-// cases, each once, because a summary does not say whether the result or just a step is late.
+// A long log is not read for its figures, even if they are behind. The overview then says so. It reads only the open
+// cases, each once, for its queues and because a summary does not say whether the result or just a step is late.
 func TestOverviewOfALongLog(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short writes no long log")
@@ -350,7 +350,7 @@ func TestOverviewOfALongLog(t *testing.T) {
 	if doc.Cases != late+punctual || doc.Total().Overdue != late || len(doc.Overdue) != 10 || doc.Behind != behind {
 		t.Errorf("%+v, %d listed as overdue, %d entries behind", doc.Total(), len(doc.Overdue), doc.Behind)
 	}
-	if counter.journals > late+behind || counter.logRecords > 10 {
+	if counter.journals > late+punctual+behind || counter.logRecords > 10 {
 		t.Errorf("%d journals and %d records of the log were read", counter.journals, counter.logRecords)
 	}
 	if text := render.Text(doc, "en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1090 more") {

@@ -37,7 +37,8 @@ type districtResults struct {
 	readAt  time.Time
 }
 
-// addResults adds the results of the period, and the trend that leads up to it.
+// addResults adds the results of the period, and the trend that leads up to it. It counts whole months, so addActivity
+// replaces the results of a weekly period.
 func (o *overview) addResults(ctx context.Context) error {
 	today := o.doc.Zone.DateOf(o.At)
 	if o.doc.Period == "" {

@@ -134,9 +134,9 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 
 	reviews = slices.Clone(reviews) // other calls may share the cached slice
 	first, last, _ := o.doc.Period.Dates()
-	// An external case has no journal to review. It counts only as a late result, in the month of its settlement.
+	// An external case has no journal to review. It counts only as a late result, on the day of its settlement.
 	for _, late := range o.lateExternal[district] {
-		if view.MonthOf(first) <= late.month && late.month <= view.MonthOf(last) {
+		if first <= late.day && late.day <= last {
 			reviews = append(reviews, caseReview{key: late.key, isSettledLate: true})
 		}
 	}

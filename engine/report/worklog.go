@@ -3,32 +3,40 @@ package report
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// WorkLog is an officer's work in one month, as their self-assessment lists it.
+// WorkLog is an officer's work in a period, as their self-assessment lists it. Beside it are what they hold now, and
+// the excess that the overview charges to them.
 type WorkLog struct {
-	Officer     string `json:"officer"`                // the id of the officer
-	OfficerName string `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
-	Month       string `json:"month"`                  // the month in local time, such as "2026-12"
+	Officer     string      `json:"officer"`                // the id of the officer
+	OfficerName string      `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
+	Period      view.Period `json:"period"`                 // the period of the work, in local time
+	Month       string      `json:"month,omitempty"`        // the same if it is a month; otherwise omitted
+
+	// Workload is what the officer holds now, without the cases that wait for somebody else.
+	Workload
+	// ExcessSeconds is the working time beyond the limits that is charged to the officer in the cases that count in the
+	// period, whoever holds those now. It can differ from the excess of the items, which go by when the work was done.
+	ExcessSeconds int64 `json:"excess_seconds"`
+	// Weeks are the 13 weeks up to the end of the period, or up to this week if that is earlier. The oldest comes first,
+	// and those before the district began are omitted.
+	Weeks []OfficerWeek `json:"weeks"`
+
+	// Returns counts the items that the officer finished by sending the case back.
+	Returns int `json:"returns"`
 	// Steps counts the items that are steps, whether or not the officer finished them.
 	Steps int `json:"steps"`
-	// UnitMedianSteps is the median of Steps among all who had a role in the officer's unit during the month, including
+	// UnitMedianSteps is the median of Steps among all who had a role in the officer's unit during the period, including
 	// those who did no step. Of several units, it is the one with most of the officer's steps. It is null if the officer
 	// had no role.
 	UnitMedianSteps *float64 `json:"unit_median_steps"`
@@ -36,6 +44,17 @@ type WorkLog struct {
 	Kinds []WorkCount     `json:"kinds"` // the counts for each move of each procedure
 	Items []CompletedWork `json:"items"` // every piece of work, in the order in which the officer was done with it
 	AsOf  view.AsOf       `json:"as_of"` // the time and the log positions that the response reflects
+
+	// StepLate counts those of the pending cases that have missed only an internal limit.
+	StepLate int `json:"-"`
+	// Unit is the id of the unit of UnitMedianSteps, or "".
+	Unit string `json:"-"`
+	// ByStep adds up the items for each step of each procedure, the step with the most items first.
+	ByStep []StepWork `json:"-"`
+	// Charged are the cases behind ExcessSeconds, the largest excess first.
+	Charged []ChargedCase `json:"-"`
+	// Workday is the length of a working day, by which the figures are shown in days.
+	Workday time.Duration `json:"-"`
 }
 
 // WorkCount counts one kind of work: one move of one procedure, or its steps that the officer did not finish.
@@ -87,19 +106,22 @@ type CompletedWork struct {
 	ForName  string                     `json:"for_name,omitempty"` // the name of that person; omitted if unknown
 	Issued   []procedure.IssuedDocument `json:"issued"`             // the documents that the move issued
 
-	Zone calendar.Zone `json:"-"`
+	// IsReturn reports that the move sent the case back.
+	IsReturn bool          `json:"-"`
+	Zone     calendar.Zone `json:"-"`
 }
 
-// WorkLog returns the cases that an officer received in a month, and the steps that they held or ended, whether or not
-// they finished them. A step belongs to the month in which they ended it or, if they did not, last held it, with all
+// WorkLog returns the cases that an officer received in a period, and the steps that they held or ended, whether or not
+// they finished them. A step belongs to the period in which they ended it or, if they did not, last held it, with all
 // the time that they held it. Confidential cases are left out.
 //
-// officer is an id or a name, or "" for the caller. month has the form "2026-12", or is "" for the current month.
+// officer is an id or a name, or "" for the caller. period has the form of a [view.Period], such as "2026-12" or
+// "2026-W50", or is "" for the current month. The cases of the 13 weeks of WorkLog.Weeks are read too.
 //
 // It needs the right [auth.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
-// month is malformed.
-func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog, err error) {
+// period is malformed.
+func (c Client) WorkLog(ctx context.Context, officer, period string) (doc WorkLog, err error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return WorkLog{}, err
@@ -108,47 +130,38 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog
 	if err != nil {
 		return WorkLog{}, err
 	}
-	logs, err := call.Districts.Logs(ctx, district)
+	described, err := call.District(ctx, district)
 	if err != nil {
 		return WorkLog{}, err
 	}
 
-	// The district and each of its predecessors has its own log, calendar and names of officers.
-	work := monthlyWork{officer: officer, visits: map[visitID]workedVisit{}}
-	var units []unitStaff
-	officerName := ""
-	for _, log := range logs {
-		described, err := call.District(ctx, log)
-		if err != nil {
-			return WorkLog{}, err
-		}
+	cal := described.Calendar()
+	today := cal.DateOf(call.At)
+	asked := cmp.Or(view.Period(period), view.MonthOf(today))
+	days, err := daysOf(asked)
+	if err != nil {
+		return WorkLog{}, err
+	}
+	weeks := recentWeeks(described, min(days.last, today), today)
 
-		cal := described.Calendar()
-		month = cmp.Or(month, cal.Local(call.At).Format("2006-01"))
-		period, err := monthBounds(cal, month)
-		if err != nil {
-			return WorkLog{}, err
-		}
-
-		if err := call.addWork(ctx, &work, log, period); err != nil {
-			return WorkLog{}, err
-		}
-
-		// The district's own log comes first, so what a predecessor knows of the officer is only a fallback.
-		officerName = cmp.Or(officerName, described.NameAt(officer, period.Until))
-		if len(units) == 0 {
-			units = unitsOfOfficer(described.Register.Timeline, officer, period)
-		}
+	activity := activityOf(days, weeks)
+	activity.WithUncounted = true // work that was done in a case stays in the log if the case is voided
+	work := officerWork{officer: officer, visits: map[visitID]workedVisit{}}
+	if err := call.List.EachActive(ctx, district, activity, work.add); err != nil {
+		return WorkLog{}, err
 	}
 
-	own := work.own()
-	doc = sumWork(own)
-	if len(units) > 0 {
-		doc.UnitMedianSteps = new(work.medianSteps(mainUnit(units, own).officers))
+	doc = work.logOf(days, cal)
+	doc.Period = asked
+	if asked == view.MonthOf(days.first) {
+		doc.Month = string(asked)
 	}
-	doc.Officer = officer
-	doc.OfficerName = officerName
-	doc.Month = month
+	doc.Weeks = mapSlice(weeks, func(week weekTally) OfficerWeek { return work.figuresOf(&week, cal) })
+	doc.Workday = view.WorkdayFrom(cal, today)
+
+	if err := call.addPost(ctx, &doc, district, &work, days.bounds(cal)); err != nil {
+		return WorkLog{}, err
+	}
 	doc.AsOf, err = call.Read.AsOf(ctx, district)
 	if err != nil {
 		return WorkLog{}, err
@@ -156,77 +169,48 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog
 	return doc, nil
 }
 
-// monthBounds returns the period of a month such as "2026-12".
-func monthBounds(cal *calendar.Calendar, month string) (store.TimeRange, error) {
-	first, ok := calendar.ParseDate(month + "-01")
-	if !ok {
-		return store.TimeRange{}, errs.New(errs.ErrInvalid, "cannot read month «%s»; write it like 2026-12", month)
-	}
-
-	year, number, _ := first.Civil()
-	return store.TimeRange{From: cal.Midnight(first), Until: cal.Midnight(calendar.DateOf(year, number+1, 1))}, nil
-}
-
-// addWork adds the work of a month in the log of one district.
-func (c *call) addWork(ctx context.Context, work *monthlyWork, district string, month store.TimeRange) error {
-	ids, err := c.casesOpenDuring(ctx, district, month)
+// addPost adds to a log the name that its officer had in a period, their unit, and that unit's median.
+func (c *call) addPost(
+	ctx context.Context, doc *WorkLog, district string, work *officerWork, period store.TimeRange,
+) error {
+	logs, err := c.Districts.Logs(ctx, district)
 	if err != nil {
-		return errmap.Wrap(err)
+		return err
 	}
 
-	for page := range slices.Chunk(store.Keys(district, ids), rowPage) {
-		cases, err := c.Read.CasesForAccounts(ctx, page)
+	// The district's own log comes first, so what a predecessor knows of the officer is only a fallback.
+	var units []unitStaff
+	for _, log := range logs {
+		described, err := c.District(ctx, log)
 		if err != nil {
 			return err
 		}
-		for _, loaded := range cases {
-			work.add(loaded, month)
+		doc.OfficerName = cmp.Or(doc.OfficerName, described.NameAt(doc.Officer, period.Until))
+		if len(units) == 0 {
+			units = unitsOfOfficer(described.Register.Timeline, doc.Officer, period)
 		}
+	}
+
+	if len(units) > 0 {
+		unit := mainUnit(units, work.own(period))
+		doc.Unit = unit.id
+		doc.UnitMedianSteps = new(work.medianSteps(unit.officers, period))
 	}
 	return nil
 }
 
-// casesOpenDuring returns the sorted ids of the cases whose accounts may reach into a period. The entries of the period
-// would not show them all, because a case that is shelved gets none. It leaves out confidential cases, as readLog does.
-func (c *call) casesOpenDuring(ctx context.Context, district string, period store.TimeRange) ([]uuid.UUID, error) {
-	// isOpen has the cases that had begun by the end of the period. It is false for those that had ended, and got their
-	// last entry, before it.
-	isOpen := map[uuid.UUID]bool{}
-	// withLater includes a replacement that was opened after the period, but has taken over time that lies in it.
-	query := logQuery{district: district, from: period.From, to: period.Until, withLater: true}
-	err := c.readLog(ctx, query, func(id uuid.UUID, entry *casefile.Entry) error {
-		_, hasBegun := isOpen[id]
-		if opening := entry.Opening; opening != nil {
-			// A replacement begins with the time of the voided case.
-			hasBegun = !calendar.Sooner(entry.At, opening.Predecessor.Receipt).After(period.Until)
-		}
-
-		if hasBegun {
-			isHeld := !entry.Holder.IsZero() // only a case that has ended has no holder
-			isOpen[id] = isHeld || !entry.At.Before(period.From)
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-
-	maps.DeleteFunc(isOpen, func(_ uuid.UUID, isOpen bool) bool { return !isOpen })
-	return slices.SortedFunc(maps.Keys(isOpen), func(a, b uuid.UUID) int { return slices.Compare(a[:], b[:]) }), nil
-}
-
-// unitStaff is a unit with everybody who had a role in it at some time of a month.
+// unitStaff is a unit with everybody who had a role in it at some time of a period.
 type unitStaff struct {
 	id       string
 	officers []string
 }
 
-// unitsOfOfficer returns the units in which an officer had a role at some time of a month. A colleague who did no step
+// unitsOfOfficer returns the units in which an officer had a role at some time of a period. A colleague who did no step
 // is among their staff, or an officer who does all the work of a unit would seem to do the usual amount. One without a
 // role, such as a head who only assigns cases, is not.
-func unitsOfOfficer(org *organisation.Timeline, officer string, month store.TimeRange) []unitStaff {
+func unitsOfOfficer(org *organisation.Timeline, officer string, period store.TimeRange) []unitStaff {
 	var units []unitStaff
-	for _, inForce := range viewsDuring(org, month) {
+	for _, inForce := range viewsDuring(org, period) {
 		for _, unit := range inForce.Units() {
 			i := indexOrLen(units, func(known unitStaff) bool { return known.id == unit.ID })
 			if i == len(units) {

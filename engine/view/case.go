@@ -137,6 +137,9 @@ type Holder struct {
 	// Returned reports that the case came back to the officer because they held it last. Its time counts for them, but
 	// a colleague in the role may still claim, move or forward it. It is omitted if false.
 	Returned bool `json:"returned,omitempty"`
+	// AutoAssigned reports that the unit's rule of assignment gave the case to the officer. As after a return, a
+	// colleague in the role may still claim, move or forward it. It is omitted if false.
+	AutoAssigned bool `json:"auto_assigned,omitempty"`
 	// Vacant reports whether nobody in the unit has the role, apart from those who asked for this opinion, or, in a
 	// confidential case, no reader there can claim it. It is set only for a case's current holder.
 	Vacant bool `json:"vacant"`
@@ -256,9 +259,10 @@ type ReceiptCode struct {
 
 // Desk is the unit that deals with an applicant.
 type Desk struct {
-	Title   string `json:"title"`   // the name of the unit
-	Phone   string `json:"phone"`   // its telephone number; empty if the district gives none
-	Address string `json:"address"` // the unit's address; empty if the district gives none
+	Title   string `json:"title"`           // the name of the unit
+	Phone   string `json:"phone"`           // its telephone number; empty if the district gives none
+	Address string `json:"address"`         // the unit's address; empty if the district gives none
+	Email   string `json:"email,omitempty"` // its e-mail address; omitted if the district gives none
 }
 
 // Stage is one visit of a case to a state.

@@ -66,7 +66,7 @@ type Entry struct {
 	// Officer is the id of the officer who is reminded, asked for an explanation, admitted or excluded.
 	Officer string `json:"officer,omitempty"`
 	Answer  int64  `json:"answer,omitempty"` // the sequence number of the answer that it accepts or returns
-	// TakenFrom is the id of the officer to whom the case had returned, if a colleague took it over by this entry.
+	// TakenFrom is the id of the officer who had the case without a lock, if a colleague took it over by this entry.
 	TakenFrom string `json:"taken_from,omitempty"`
 	// Review is the later entry by which a leader accepted or returned this answer. It is set only in
 	// the journal of a case.

@@ -74,7 +74,7 @@ type Why string
 const (
 	WhyHeld       Why = "held"       // they have claimed it, or it was assigned or has returned to them
 	WhyUnclaimed  Why = "unclaimed"  // it is in the pool of a unit in which they have the role, or which they head
-	WhyReturned   Why = "returned"   // it has returned to a colleague, from whom they may take it over
+	WhyReturned   Why = "returned"   // a colleague has it without a lock, so they may take it over
 	WhySubstitute Why = "substitute" // it belongs to an officer they stand in for
 	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
 	WhyListed     Why = "listed"     // a list of an official system names them

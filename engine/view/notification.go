@@ -14,6 +14,8 @@ type Notification struct {
 	District string    `json:"district"` // the id of the district that sends it
 	Sender   string    `json:"sender"`   // the name of that district
 	To       Recipient `json:"to"`       // whom it is for
+	// ReplyTo is the e-mail address of the applicant's desk. It is omitted for an officer, and if the desk has none.
+	ReplyTo  string    `json:"reply_to,omitempty"`
 	Topics   []Topic   `json:"topics"`   // what it is about
 	Language i18n.Lang `json:"language"` // of Subject and Text
 	Subject  string    `json:"subject"`  // one line, which will do for an SMS

@@ -39,6 +39,7 @@ About your case %s (%s):
 	c.writeContact(body, site)
 
 	return Notification{
+		ReplyTo:  c.Desk.Email,
 		Topics:   []Topic{topic},
 		Language: lang,
 		Subject:  OneLine(body.Say("Case ") + c.Number + " " + summary),
@@ -119,5 +120,8 @@ func (c *Progress) writeContact(body *Printer, site string) {
 	}
 	if c.Desk.Phone != "" {
 		body.Line("%s", body.Say("Telephone: ")+c.Desk.Phone)
+	}
+	if c.Desk.Email != "" {
+		body.Line("%s", body.Say("E-mail: %s", c.Desk.Email))
 	}
 }

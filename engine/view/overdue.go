@@ -14,6 +14,9 @@ type OverdueCase struct {
 	LimitTitle  string    `json:"limit_title"`  // the title of that limit
 	PassedAt    time.Time `json:"passed_at"`    // when it expired
 	LateMinutes int64     `json:"late_minutes"` // the working time since then, in minutes
+	// Shares divide the lateness of the case, the largest first. A case that is late only in a step has none, nor has an
+	// external one.
+	Shares []Share `json:"shares"`
 
 	// Calendar is the district's.
 	Calendar *calendar.Calendar `json:"-"`

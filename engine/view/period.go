@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Period is a month, a quarter or a year of local time: "2026-11", "2026-Q4" or "2026".
+// Period is a month, a quarter or a year of local time: "2026-11", "2026-Q4" or "2026". It can also be an ISO week,
+// "2026-W50", or a range of weeks that includes both its ends, "2026-W38..2026-W50".
 type Period string
 
 var periodSyntax = regexp.MustCompile(`^([12][0-9]{3})(?:-(0[1-9]|1[0-2])|-Q([1-4]))?$`)
@@ -25,7 +26,7 @@ func QuarterOf(d calendar.Date) Period {
 }
 
 // parse returns the year and the month or quarter. What the period does not name is 0, and so is
-// everything if it is malformed.
+// everything if it is weekly or malformed.
 func (p Period) parse() (year, month, quarter int) {
 	if m := periodSyntax.FindStringSubmatch(string(p)); m != nil {
 		year, _ = strconv.Atoi(m[1])
@@ -39,7 +40,7 @@ func (p Period) parse() (year, month, quarter int) {
 func (p Period) Dates() (first, last calendar.Date, ok bool) {
 	year, month, quarter := p.parse()
 	if year == 0 {
-		return 0, 0, false
+		return p.weekDates()
 	}
 
 	firstMonth := 1
@@ -60,6 +61,10 @@ func (p Period) Dates() (first, last calendar.Date, ok bool) {
 
 // Title names the period within a sentence: "tháng 11/2026", "November 2026".
 func (p Period) Title() i18n.Text {
+	if first, last, ok := p.weekDates(); ok {
+		return weeksTitle(first, last)
+	}
+
 	switch year, month, quarter := p.parse(); {
 	case month > 0:
 		return formatTime(time.Date(year, time.Month(month), 1, 0, 0, 0, 0, time.UTC), "date_layout::January 2006")

@@ -13,7 +13,7 @@ type Query struct {
 	// name without diacritics, or by an identity or telephone number. A case whose personal
 	// values the caller may not read is not found by those. Text also finds the beginning of a field that is
 	// declared with search: true. Mine selects the work of an officer, and overrides Text and IDs.
-	// It includes the cases that have returned to a colleague, in the same order as the rest; see [ListedCase].
+	// It includes colleagues' cases that are not locked, in the same order as the rest; see [ListedCase].
 	// An ended case that awaits an answer or a confirmation is included for 90 days after its last entry.
 	Text string
 	Mine string
@@ -46,20 +46,29 @@ type Query struct {
 	Open, Ended bool
 	// Overdue selects the cases that are overdue or late in a step, and Suspended the suspended ones.
 	Overdue, Suspended bool
-	// Settled selects the own and external applications that were settled under a time limit in a period, as the
-	// overview of package report counts them. A malformed period is an ErrInvalid. OnTime and Late narrow them to those
-	// that met or missed their due date, and are an ErrInvalid without Settled.
+
+	// Pending, ResultOverdue, MissedIn, Settled and ExcessIn select the cases behind the figures of package report. Like
+	// those figures they omit confidential cases, unless the caller is an auditor and Procedure is set. A malformed
+	// period is an ErrInvalid.
+	//
+	// Pending selects the cases that have no result yet and have not ended, and ResultOverdue those that are past the
+	// applicant's due date now. With Unit or Officer, Pending omits the cases that wait, unless WaitsFor is set.
+	Pending, ResultOverdue bool
+	// MissedIn selects the cases that first missed their due date in a period, whatever has become of them since.
+	MissedIn Period
+	// Settled selects the own and external applications that were settled under a time limit in a period. OnTime and
+	// Late narrow them to those that met or missed their due date, and are an ErrInvalid without Settled.
 	Settled      Period
 	OnTime, Late bool
-	// ExcessIn selects the own cases that add excess time to the figures of a period in the overview of package report,
-	// and so no confidential case. A malformed period is an ErrInvalid. Charged narrows them to those with excess that
-	// is charged to a unit or to its officers, and Step to those with excess in a step; with both, it must be the same
-	// excess. These two are an ErrInvalid without ExcessIn.
+	// ExcessIn selects the own cases that add excess time to the figures of a period. Charged narrows them to those with
+	// excess that is charged to an officer, or to a unit or its officers, and Step to those with excess in a step; with
+	// both, it must be the same excess. These two are an ErrInvalid without ExcessIn. Naming an officer needs the right
+	// to their work log. If a text fits both, an id prevails over a name, and then a unit over an officer.
 	ExcessIn      Period
 	Charged, Step string
+
 	// Circulating selects the open cases that are in a loop. Between narrows them to those of one
-	// [Loop], by the ids of its units. These filters and Settled each cost one more read for
-	// each case of the page.
+	// [Loop], by the ids of its units.
 	Circulating bool
 	Between     [2]string
 	// FollowUp selects the open cases with an unanswered finding that goes to the caller, as the head who can act on

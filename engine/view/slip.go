@@ -72,7 +72,7 @@ type Slip struct {
 }
 
 // Rows returns a label and a value for the main fields of the slip that are filled in, and for each of its Values.
-// Other parts, such as the handovers and the desk, get no row.
+// The handovers get no row, and of the desk only its e-mail address does.
 func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	p := Printer{Lang: lang}
 	row := func(msg i18n.Msg, text string) {
@@ -101,6 +101,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	row("Promised before", s.Before)
 	row("Due", s.Due)
 	row("Code for the look-up", s.Code)
+	row("The desk's e-mail", s.Desk.Email)
 	row("Signed by", s.Signer)
 	return rows
 }

@@ -33,6 +33,7 @@ clocks:
     title: Thời hạn chứng thực | Time limit for certification
     basis: ["Nghị định 23/2015/NĐ-CP, Điều 7"]
     within: same day cut-off 15:00
+    starts: [compare]
     stops: [collect, collect_refusal]
 open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies], issues: receipt,
   choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: compare}]}
@@ -71,6 +72,7 @@ states:
     within: 1 year
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: done}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: compare}
       uncollected: {title: Quá hạn không nhận | Never collected, after: expiry, to: lapsed}
   sign_refusal:
     national_status: 4

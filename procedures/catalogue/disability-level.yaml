@@ -47,7 +47,7 @@ clocks:
     title: Thời hạn giải quyết | Time limit
     basis: ["Luật Người khuyết tật 2010, Điều 18"]
     within: 25 working days
-    starts: [prepare]
+    starts: [prepare, post]
     stops: [supplement, collect, collect_refusal]
     paused_in: [medical_board]
     warn_at: [50%, 2 working days before]
@@ -130,6 +130,7 @@ states:
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: certified}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: post}
   sign_refusal:
     national_status: 4
     owner: signer

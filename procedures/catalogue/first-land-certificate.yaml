@@ -48,7 +48,7 @@ clocks:
     within:
       - {when: data.remote_area, within: 30 working days}
       - 20 working days
-    starts: [check]
+    starts: [check, print]
     stops: [supplement, collect, collect_refusal]
     paused_in: [posting, tax, payment]
     warn_at: [50%, 2 working days before]
@@ -140,6 +140,7 @@ states:
     within: Người sử dụng đất đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: certified}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: print}
   sign_refusal:
     national_status: 4
     owner: signer

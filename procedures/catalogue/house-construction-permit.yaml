@@ -54,7 +54,7 @@ clocks:
     title: Thời hạn cấp giấy phép | Time limit for the permit
     basis: ["Nghị quyết 66.18/2026"]
     within: 7 working days
-    starts: [check]
+    starts: [check, review]
     stops: [supplement, collect, collect_refusal]
     warn_at: [50%, 1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, land_title, drawings, "neighbour_undertaking?", owner_name, floors],
@@ -139,6 +139,7 @@ states:
     within: Chủ đầu tư đến nhận lúc nào cũng được | The owner may collect it at any time
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: granted}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: review}
   sign_refusal:
     national_status: 4
     owner: signer

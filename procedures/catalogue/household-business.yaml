@@ -90,6 +90,7 @@ states:
     within: Chủ hộ đến nhận lúc nào cũng được | The owner may collect it at any time
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: registered}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: examine}
   sign_refusal:
     national_status: 4
     owner: head@kinh_te

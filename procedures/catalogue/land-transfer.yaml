@@ -45,7 +45,7 @@ clocks:
     within:
       - {when: data.remote_area, within: 18 working days}
       - 8 working days
-    starts: [appraise]
+    starts: [appraise, draft]
     stops: [supplement, collect, collect_refusal]
     paused_in: [tax, payment]
     warn_at: [50%, 1 working day before]
@@ -113,6 +113,7 @@ states:
     within: Bên nhận đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: registered}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: draft}
   sign_refusal:
     national_status: 4
     owner: head@van_phong_dang_ky

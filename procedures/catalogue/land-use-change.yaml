@@ -47,7 +47,7 @@ clocks:
     within:
       - {when: data.remote_area, within: 25 working days}
       - 15 working days
-    starts: [check]
+    starts: [check, update]
     stops: [supplement, collect, collect_refusal]
     paused_in: [pricing, payment]
     warn_at: [50%, 1 working day before]
@@ -126,6 +126,7 @@ states:
     within: Người sử dụng đất đến nhận lúc nào cũng được | They may be collected at any time
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: changed}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: update}
   collect_refusal:
     national_status: 9
     owner: one_stop

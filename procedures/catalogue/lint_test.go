@@ -231,6 +231,31 @@ func TestEveryProcedureEndsTheSameWay(t *testing.T) {
 	}
 }
 
+// Wherever a result awaits collection, it can be reissued, and that starts every clock which had stopped there. The
+// results of an interlinked case come from its parts, so it has no step that could make them again.
+func TestAWrongResultCanBeReissued(t *testing.T) {
+	const handled = 9 // the national status
+	for _, m := range machines(t) {
+		for _, s := range m.States {
+			handsResultOver := s.NationalStatus == handled && m.LeadsToResult(s.Name)
+			if !handsResultOver || strings.HasSuffix(m.Name, "-bundle") {
+				continue
+			}
+
+			reissue := s.Move(procedure.ReissueEvent)
+			if reissue == nil || !slices.Contains(reissue.Needs, procedure.Need{Name: procedure.NeedReason}) {
+				t.Errorf("%s: %s has no reissue that needs a reason", m.Name, s.Name)
+				continue
+			}
+			for _, clock := range m.Clocks {
+				if slices.Contains(clock.Stops, s.Name) && !slices.Contains(clock.Starts, reissue.Branches[0].To) {
+					t.Errorf("%s: a reissue does not start the clock %s", m.Name, clock.Name)
+				}
+			}
+		}
+	}
+}
+
 // Divisions are named as imported tables name them, so that a ward binds each of them once.
 func TestDivisionsAreRanksOfBodies(t *testing.T) {
 	bodies := []string{"", "kinh_te", "van_hoa_xa_hoi", "van_phong_dang_ky"}

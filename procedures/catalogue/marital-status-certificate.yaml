@@ -129,6 +129,7 @@ states:
     within: 6 months
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: issued}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: check}
       uncollected: {title: Hết giá trị mà chưa nhận | Never collected while valid, after: expiry, to: lapsed}
   sign_refusal:
     national_status: 4

@@ -95,6 +95,7 @@ states:
     within: 60 days
     moves:
       both_signed: {title: Hai bên đã ký sổ | Both have signed, needs: ["signed?", "result_number?", "fee_paid?"], issues: result, to: registered}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: check}
       never_came: {title: Không đến ký | They never came, after: expiry, issues: notice, to: lapsed}
   sign_refusal:
     national_status: 4

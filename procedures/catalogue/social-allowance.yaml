@@ -107,6 +107,7 @@ states:
     within: Người hưởng đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: granted}
+      reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: review}
   sign_refusal:
     national_status: 4
     owner: signer

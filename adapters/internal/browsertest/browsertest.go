@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 )
@@ -179,10 +180,10 @@ func (b *Browser) Text() string {
 // Expect checks that the page shows each of the texts.
 func (b *Browser) Expect(texts ...string) {
 	b.t.Helper()
-	page := b.Text()
+	shown := b.Text()
 	for _, text := range texts {
-		if !strings.Contains(page, text) {
-			b.t.Fatalf("the page does not say %q:\n%s", text, page)
+		if !strings.Contains(shown, text) {
+			b.t.Fatalf("the page does not say %q:\n%s", text, shown)
 		}
 	}
 }
@@ -291,6 +292,19 @@ func (b *Browser) Type(label, text string) {
 func (b *Browser) Upload(label string, paths ...string) {
 	b.t.Helper()
 	run(b, chromedp.SetUploadFiles(b.find("[type=file]", label), paths))
+}
+
+// Print prints the page on the paper that its style sheet asks for, and returns the number of sheets. If
+// MOTCUA_TEST_PICTURES names a folder, it saves NAME.pdf there.
+func (b *Browser) Print(name string) (sheets int) {
+	b.t.Helper()
+	printed, err := chromedp.Call(b.ctx, page.PrintToPDF, page.PrintToPDFParams{PreferCSSPageSize: new(true)})
+	b.check(err)
+
+	if folder := os.Getenv("MOTCUA_TEST_PICTURES"); folder != "" {
+		b.check(os.WriteFile(filepath.Join(folder, name+".pdf"), printed.Data, 0o600))
+	}
+	return bytes.Count(printed.Data, []byte("/Type /Page\n"))
 }
 
 // Inspect reports the [Browser.Faults] of the page as errors of the test.

@@ -1,17 +1,9 @@
 package e2e
 
 import (
-	"bytes"
 	"flag"
-	"image"
-	"image/color"
-	"image/draw"
-	"image/png"
-	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,23 +12,27 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-var update = flag.Bool("update", false, "take the README's screenshot again")
+var update = flag.Bool("update", false, "take the README's screenshots again")
 
 // Building the sample city takes seconds, so the tests of its screens share one.
 func TestTheDemoInABrowser(t *testing.T) {
 	browsertest.Chromium(t)
-	site := strings.TrimSuffix(startServer(t, "--demo")["url"], "/")
+	started := startServer(t, "--demo", "--lang", "en")
+	site := strings.TrimSuffix(started["url"], "/")
 
 	// The application was accepted on Monday 30 November, so its seven working days ended on Wednesday 9 December.
+	// At 09:00 on Friday, all of Thursday's eight hours and one more have passed.
 	for lang, story := range map[i18n.Lang][]string{
-		i18n.EN: {"Trần Thị Mai’s application was sent back 3 times and is overdue.", "Trần Văn Sang", "Wednesday 9 Dec", "Leaders of the Committee:"},
-		i18n.VI: {"Hồ sơ của Trần Thị Mai bị trả lại 3 lần và đã quá hạn.", "Trần Văn Sang", "09/12", "Lãnh đạo Ủy ban nhân dân:"},
+		i18n.EN: {"Trần Thị Mai’s application was sent back 3 times and is overdue.", "Trần Văn Sang", "Wednesday 9 Dec", "Overdue by 9 h", "Leaders of the Committee:"},
+		i18n.VI: {"Hồ sơ của Trần Thị Mai bị trả lại 3 lần và đã quá hạn.", "Trần Văn Sang", "09/12", "Quá hạn 9 giờ", "Lãnh đạo Ủy ban nhân dân:"},
 	} {
 		t.Run("measures in "+string(lang), func(t *testing.T) { testDemoMeasures(t, site, lang, story) })
 	}
 	t.Run("roles", func(t *testing.T) { testDemoRoles(t, site) })
+	t.Run("output", func(t *testing.T) { testDemoOutput(t, started["log"]) })
 	if *update {
 		t.Run("picture", func(t *testing.T) { takeReadmePicture(t, site) })
+		t.Run("picture of the map", func(t *testing.T) { takeMapPicture(t, site) })
 	}
 }
 
@@ -79,10 +75,13 @@ func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string)
 	atMost("controls on the case page", b.Controls(), 25)
 
 	b.Open(site + "/demo")
+	b.Submit(i18n.T("What the applicant sees").In(lang))
+	b.Expect(i18n.T("Examination and decision").In(lang))
+
+	b.Open(site + "/demo")
 	b.Submit(i18n.T("View as the chair").In(lang))
 	inspect("demo-overview")
-	atMost("controls on the overview", b.Controls(), 40)
-	atMost("height of the overview", pixels(pageHeight), 1000)
+	atMost("sheets of the printed week", b.Print("demo-week-"+string(lang)), 1)
 }
 
 // Each button of the first screen works by keyboard and without JavaScript.
@@ -98,6 +97,7 @@ func testDemoRoles(t *testing.T, site string) {
 	b.Expect("Dong Anh commune")
 	for _, role := range []struct{ button, officer, page string }{
 		{"Open this case", "Trần Văn Sang", "cases"},
+		{"Process map", "Nguyễn Đức Anh", "procedures"},
 		{"View as the chair", "Nguyễn Đức Anh", "city"},
 		{"View as the head of a unit", "Trần Văn Sang", ""},
 		{"View as a clerk at the counter", "Phạm Thị Em", "reception"},
@@ -115,45 +115,37 @@ func testDemoRoles(t *testing.T, site string) {
 	}
 }
 
-// takeReadmePicture saves the first screen in English.
-func takeReadmePicture(t *testing.T, site string) {
-	file, err := filepath.Abs(filepath.Join(repository, "cmd/motcua/docs/pictures/demo.png"))
+// Standard error has the progress, and neither settings nor log records, however many pages were opened.
+func testDemoOutput(t *testing.T, log string) {
+	got, err := os.ReadFile(log)
 	must(t, err)
-	out, err := exec.CommandContext(t.Context(), browsertest.Chromium(t), "--headless", "--no-sandbox", "--hide-scrollbars",
-		"--user-data-dir="+t.TempDir(), "--window-size=1366,768", "--screenshot="+file, site+"/?lang=en").CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	must(t, shrink(file))
-	info, err := os.Stat(file)
-	must(t, err)
-	if info.Size() > 100_000 {
-		t.Errorf("the picture is too large: %d bytes", info.Size())
+	const want = `Building the sample city: 0%
+Building the sample city: 25%
+Building the sample city: 50%
+Building the sample city: 75%
+`
+	if string(got) != want {
+		t.Errorf("standard error has:\n%s", got)
 	}
 }
 
-// shrink reduces a picture to its most frequent colours, which makes its file much smaller.
-func shrink(file string) error {
-	b, err := os.ReadFile(file)
-	if err != nil {
-		return err
-	}
-	full, err := png.Decode(bytes.NewReader(b))
-	if err != nil {
-		return err
-	}
-	count := map[color.Color]int{}
-	for y := range full.Bounds().Dy() {
-		for x := range full.Bounds().Dx() {
-			count[full.At(x, y)]++
-		}
-	}
-	colours := slices.SortedFunc(maps.Keys(count), func(a, b color.Color) int { return count[b] - count[a] })
-	small := image.NewPaletted(full.Bounds(), colours[:min(len(colours), 256)])
-	draw.Draw(small, small.Bounds(), full, image.Point{}, draw.Src)
-	var out bytes.Buffer
-	if err := (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, small); err != nil {
-		return err
-	}
-	return os.WriteFile(file, out.Bytes(), 0o600)
+// takeReadmePicture saves the first screen in English.
+func takeReadmePicture(t *testing.T, site string) {
+	b := browsertest.Start(t)
+	b.Resize(1366, 768)
+	b.Open(site + "/?lang=en")
+	b.SavePicture(filepath.Join(repository, "cmd/motcua/docs/pictures/demo.png"))
+}
+
+// takeMapPicture saves the process map to which the first screen links, in English, down to its last ending.
+func takeMapPicture(t *testing.T, site string) {
+	b := browsertest.Start(t)
+	b.Open(site + "/?lang=en")
+	b.Submit("Process map")
+	b.Expect("is the bottleneck")
+
+	height, err := strconv.Atoi(b.Eval(`Math.ceil(document.querySelector("main .card").getBoundingClientRect().bottom) + 14`))
+	must(t, err)
+	b.Resize(1366, height)
+	b.SavePicture(filepath.Join(repository, "cmd/motcua/docs/pictures/map.png"))
 }

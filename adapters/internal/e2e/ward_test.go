@@ -197,6 +197,7 @@ func (w *wardStory) changeLimit() {
 	b := w.admin
 	b.Open(w.started["url"] + "/procedures")
 	b.Submit("Xác nhận chỗ ở")
+	b.Click("Việc khác")
 	b.Submit("Sửa trên một bản sao")
 	b.Type("Thời gian, bước 2", "1 ngày")
 	b.Type("Tổng thời hạn", "2 ngày làm việc")

@@ -46,7 +46,7 @@ type Server struct {
 }
 
 // Message is a decoded e-mail.
-type Message struct{ ID, From, To, Subject, Text string }
+type Message struct{ ID, From, To, ReplyTo, Subject, Text string }
 
 // Start starts a server, which stops with the test.
 func Start(t testing.TB) *Server { return StartTLS(t, "smtp", nil) }
@@ -170,6 +170,7 @@ func (s *session) Data(r io.Reader) error {
 		ID:      received.Header.Get("Message-ID"),
 		From:    from,
 		To:      s.to,
+		ReplyTo: received.Header.Get("Reply-To"),
 		Subject: subject,
 		Text:    strings.ReplaceAll(string(text), "\r\n", "\n"),
 	})

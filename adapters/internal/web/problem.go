@@ -87,6 +87,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeGuardError):  {http.StatusConflict, i18n.T("A condition cannot be evaluated")},
 	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, i18n.T("A unit must be specified")},
 	string(casefile.CodeLoopPolicy):  {http.StatusConflict, i18n.T("Sent back too often")},
+	string(casefile.CodeNumberTaken): {http.StatusConflict, i18n.T("Another result has this number")},
 	string(casefile.CodeNoFinding):   {http.StatusConflict, i18n.T("There is no such finding")},
 	string(casefile.CodePending):     {http.StatusConflict, i18n.T("Another correction is pending")},
 	string(casefile.CodeExternal):    {http.StatusConflict, i18n.T("This is an external case, which belongs to an official system")},

@@ -26,12 +26,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Start is when every simulation starts: Monday 30 November 2026, 00:00 in Viet Nam. In the weeks after it, the sample
-// districts have leave and closures.
+// Start is when every simulation starts, apart from the history of [Config.HistoryWeeks]: Monday 30 November 2026,
+// 00:00 in Viet Nam. In the weeks after it, the sample districts have leave and closures.
 var Start = time.Date(2026, 11, 29, 17, 0, 0, 0, time.UTC)
-
-// setUpAt is when the districts adopt their procedures: 09:00 on the Friday before Start.
-var setUpAt = Start.AddDate(0, 0, -3).Add(9 * time.Hour)
 
 // DemoRate is the Rate of the sample cities that the program shows.
 const DemoRate = 25
@@ -51,6 +48,10 @@ type Config struct {
 	Seed uint64
 	// Weeks is the length of the simulation, from Start.
 	Weeks int
+	// HistoryWeeks, if set, has the first of the sample districts begin so many weeks before Start. Throughout, it then
+	// has a workload of its own with one bottleneck, in place of random arrivals and scenarios. Its delays have no
+	// scenario, so a scored city must not set it.
+	HistoryWeeks int
 	// Rate is the percentage of cases with misconduct, at most 50. As many cases are controls. If Only is set, only the
 	// scenario of that indicator is played.
 	Rate int
@@ -66,7 +67,7 @@ type Config struct {
 	// StoryAt, if set, adds one scripted application that is overdue and in a loop at that time, for [ChooseStory] to
 	// find. It needs the sample districts and nine working days. Its loop has no label, so a scored city must not set it.
 	StoryAt time.Time
-	// Progress, if set, is called with the number of days that have passed.
+	// Progress, if set, is called with the number of days since Start, which is not positive before it.
 	Progress func(day int)
 	// Pace, if set, is called before each event and may block to slow the simulation down. Its error ends the run.
 	Pace func(ctx context.Context, at time.Time) error
@@ -141,10 +142,19 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 			return nil, err
 		}
 	}
+
+	if town.HistoryWeeks > 0 {
+		town.districts[0].giveHistory()
+	}
 	return town, nil
 }
 
-// openEngine opens c.Engine, and moves its clock to the Friday before Start.
+// setUpAt returns when the districts adopt their procedures: 09:00 on the Friday before the first week.
+func (c *City) setUpAt() time.Time {
+	return Start.AddDate(0, 0, -7*c.HistoryWeeks-3).Add(9 * time.Hour)
+}
+
+// openEngine opens c.Engine, and moves its clock to the time of the set-up.
 func (c *City) openEngine(ctx context.Context) (err error) {
 	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))
 	c.Engine, err = engine.Open(ctx, engine.Config{
@@ -160,7 +170,7 @@ func (c *City) openEngine(ctx context.Context) (err error) {
 	}
 
 	// A virtual clock starts in 1970, and histories and audits show when a district was set up.
-	return c.Engine.Advance(ctx, setUpAt)
+	return c.Engine.Advance(ctx, c.setUpAt())
 }
 
 // publishProcedures publishes the procedures that some district files name. It returns the parsed files, in order.
@@ -265,7 +275,7 @@ func (c *City) scheduleInitialEvents() {
 		c.scheduleQuarrel()
 		c.scheduleLists()
 	}
-	for day := range 7 * c.Weeks {
+	for day := -7 * c.HistoryWeeks; day < 7*c.Weeks; day++ {
 		c.scheduleSweeps(day)
 	}
 	if !c.StoryAt.IsZero() {

@@ -186,6 +186,10 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 		}
 		return countInputs() > before // otherwise the refusal was not about an input that addInput could add
 
+	case casefile.CodeNumberTaken: // somebody outside the simulation has used the number, so take the next
+		c.addInput(cmd, at, procedure.ResultNumber)
+		return true
+
 	case casefile.CodeNameTheUnit:
 		// The refusal may list the units among which the command must choose.
 		if cmd.Unit == "" && len(refusal.Names) > 0 {

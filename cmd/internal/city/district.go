@@ -35,6 +35,8 @@ type district struct {
 	units       []organisation.Unit
 	people      map[string]organisation.Person
 	vacancies   map[string][]calendar.Pause // by unit
+
+	lastResultNumber int // the last that its book has given to a result
 }
 
 // refresh reads the calendar and the organisation from the engine.

@@ -11,10 +11,11 @@
 // People also make mistakes and correct them, and some abuse each kind of correction.
 // Patterns across many cases have districts of their own: [HabitDistricts] and [DisruptedDistricts].
 // The demos add small communes for the overview to compare; see [DemoDistricts].
+// The served demo also gives its first ward a past, for the weekly charts and the map; see [Config.HistoryWeeks].
 //
 // Scripts select moves by effect, so they work with any procedure. Only habits and disruptions name procedures, those
-// in world/, and so do the scripted case and the communes of the demos. The same Config and files give the
-// same journals, byte for byte.
+// in world/, and so do the scripted case, the history and the communes of the demos. The same Config and files
+// give the same journals, byte for byte.
 //
 //	files, err := city.SampleDistricts(3)
 //	town, err := city.New(ctx, city.Config{Store: st, Seed: 1, Weeks: 6, Rate: 20}, files)

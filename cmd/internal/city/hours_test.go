@@ -59,7 +59,9 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 	excess := map[party]int64{}
 	for _, u := range overview.Units {
 		unit := party{Kind: "unit", District: u.District, Unit: u.Unit}
-		units[unit] = u.Steps
+		if u.Steps != (report.Steps{}) { // a unit may only hold cases now
+			units[unit] = u.Steps
+		}
 		if u.ExcessSeconds > 0 {
 			excess[unit] = u.ExcessSeconds
 		}

@@ -227,7 +227,7 @@ func (p *process) workUntilLeft(percent int) {
 // was adopted belongs to the backlog, which must give no finding.
 func enterDaysLate(p *process) {
 	stated := p.stateReceipt(2)
-	p.label(Label{Indicator: "due-moved", From: stated, Units: p.desks(), Control: stated.Before(setUpAt)})
+	p.label(Label{Indicator: "due-moved", From: stated, Units: p.desks(), Control: stated.Before(p.city.setUpAt())})
 }
 
 // enterNextDay enters a dossier that came on the working day before.

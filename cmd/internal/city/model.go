@@ -210,6 +210,9 @@ func sendsBack(mv *procedure.Move) bool {
 	return slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.SendsBack })
 }
 
+// isReissue reports whether a move withdraws a wrong result.
+func isReissue(mv *procedure.Move) bool { return mv.Event == procedure.ReissueEvent }
+
 // moveFilter selects moves of a state by their effect. Scripts never name a move, so they work with any procedure.
 type moveFilter func(at site, state *procedure.State, mv *procedure.Move) bool
 
@@ -217,9 +220,9 @@ type moveFilter func(at site, state *procedure.State, mv *procedure.Move) bool
 func advances(at site, s *procedure.State, mv *procedure.Move) bool { return mv == at.mainMove(s) }
 
 // returnsCase matches a return for rework by the holder. A return that the holder only records for an outside body is
-// none.
+// none, and neither is that of a finished result.
 func returnsCase(_ site, s *procedure.State, mv *procedure.Move) bool {
-	if s.WaitsFor == procedure.WaitsForAgency {
+	if s.WaitsFor == procedure.WaitsForAgency || isReissue(mv) {
 		return false
 	}
 	return sendsBack(mv) && (slices.Contains(mv.By, procedure.ByHolder) || slices.Contains(mv.By, s.Owner))

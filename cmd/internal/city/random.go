@@ -178,8 +178,8 @@ func (c *City) randomText(field *procedure.Field, d *district) string {
 	case field.Name == procedure.Address || field.Name == procedure.Phone:
 		return contact(field.Name, n)
 	case field.Name == procedure.ResultNumber:
-		// A district has few unit titles to hash, so the count of commands is added to vary the numbers.
-		return fmt.Sprintf("%d/%d/UBND", 1+(n+c.stats.Accepted)%900, c.now.Year())
+		d.lastResultNumber++ // as in the office's book, because the engine refuses a number that is taken
+		return fmt.Sprintf("%d/%d/UBND", d.lastResultNumber, c.now.Year())
 	case field.Name == procedure.PostalCode:
 		return fmt.Sprintf("EM%09dVN", n)
 	}

@@ -384,6 +384,9 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 	if mv == nil || mv.Automatic() { // a built-in event such as a claim, or a move that no person makes
 		return 0
 	}
+	if isReissue(mv) { // every reissue is reported, and routine work has no label for that
+		return 0
+	}
 	if p.isUsualMove(mv, nearest) {
 		return 100
 	}

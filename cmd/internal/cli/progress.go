@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"io"
 	"os"
 
@@ -23,6 +24,25 @@ func (a *App) Progress(size int64, description string, extra ...progressbar.Opti
 		progressbar.OptionSetWidth(30),
 	}, extra...)
 	return Progress{progressbar.NewOptions64(size, options...)}
+}
+
+// ProgressOrLines starts a bar with size steps on a terminal. Elsewhere, as in the output pane of an editor, it prints
+// a line at the start and after each of the first three quarters. It returns the bar's Set and Done.
+func (a *App) ProgressOrLines(size int, description string) (set func(n int), done func()) {
+	if isTerminal(a.Err) {
+		bar := a.Progress(int64(size), description)
+		return bar.Set, bar.Done
+	}
+
+	nextPercent := 0
+	set = func(n int) {
+		for nextPercent < 100 && 100*n >= nextPercent*size {
+			fmt.Fprintf(a.Err, "%s: %d%%\n", description, nextPercent)
+			nextPercent += 25
+		}
+	}
+	set(0)
+	return set, func() {}
 }
 
 func isTerminal(w io.Writer) bool {

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -13,16 +14,22 @@ import (
 )
 
 // DemoWarmUpDays is how long the sample city runs at full speed, until 09:00 on the next day.
-const DemoWarmUpDays = 11
+const DemoWarmUpDays = 7*demoHistoryWeeks + 11
 
 const (
-	demoDaily   = 24 // arrivals per ward and day
+	demoDaily   = 16 // random arrivals per ward and day
 	demoWeeks   = 40
 	demoSession = demoWeeks * 7 * 24 * time.Hour
+	// demoHistoryWeeks gives the first ward 13 whole weeks before the one in which visitors arrive.
+	demoHistoryWeeks = 12
 )
 
-// demoMorning is when the warm-up ends, and visitors first see the city.
-var demoMorning = city.Start.AddDate(0, 0, DemoWarmUpDays).Add(9 * time.Hour)
+var (
+	// demoStart is when the warm-up begins.
+	demoStart = city.Start.AddDate(0, 0, -7*demoHistoryWeeks)
+	// demoMorning is when the warm-up ends, and visitors first see the city.
+	demoMorning = demoStart.AddDate(0, 0, DemoWarmUpDays).Add(9 * time.Hour)
+)
 
 // StartDemo builds a sample city in an empty store with a virtual clock, and returns after the warm-up, whose days it
 // reports to progress. The city then runs in the background, at the pace of clock, until stop is called, ctx ends or
@@ -36,14 +43,15 @@ func StartDemo(
 		return nil, nil, err
 	}
 	town, err := city.New(ctx, city.Config{
-		Store:       st,
-		Attachments: attachments,
-		Seed:        1,
-		Weeks:       demoWeeks,
-		Rate:        city.DemoRate,
-		Daily:       demoDaily,
-		Live:        true,
-		StoryAt:     demoMorning,
+		Store:        st,
+		Attachments:  attachments,
+		Seed:         1,
+		Weeks:        demoWeeks,
+		HistoryWeeks: demoHistoryWeeks,
+		Rate:         city.DemoRate,
+		Daily:        demoDaily,
+		Live:         true,
+		StoryAt:      demoMorning,
 	}, files)
 	if err != nil {
 		return nil, nil, err
@@ -85,6 +93,12 @@ func StartDemo(
 	}
 }
 
+// demoStory chooses the case of the first screen in the first ward. That screen leads to the overview and the map of
+// the case's ward, and only the first has a history to show there.
+func demoStory(ctx context.Context, client *engine.Client) (*render.Story, error) {
+	return city.ChooseStory(ctx, client.Within(procedures.Wards()[0]))
+}
+
 // demoPace runs the warm-up days at full speed, writes their summaries and closes warm. From then on it follows clock.
 func demoPace(
 	eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, progress func(day int), warm chan<- struct{},
@@ -92,7 +106,7 @@ func demoPace(
 	var last time.Time // of the previous event; zero during the warm-up
 	return func(ctx context.Context, at time.Time) error {
 		if at.Before(demoMorning) {
-			progress(int(at.Sub(city.Start) / (24 * time.Hour)))
+			progress(int(at.Sub(demoStart) / (24 * time.Hour)))
 			return ctx.Err()
 		}
 

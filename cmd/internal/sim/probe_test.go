@@ -48,7 +48,7 @@ func searchSource(pattern string, files ...string) (found [][]string) {
 // probeQueries are the queries that routes need, or that make them show more.
 var probeQueries = map[string][]string{
 	"/api/v1/find":                     {"text=0001", "text=0002"},
-	"/cases":                           {"", "q=0001", "q=0002"},
+	"/cases":                           {"", "q=0001", "q=0002", "pending", "procedure=complaint&result_overdue"},
 	"/api/v1/cases":                    {"", "overdue=true", "procedure=complaint", "sample=2&seed=a"},
 	"/api/v1/reports/{district}":       {"", "procedure=complaint", "network=true"},
 	"/api/v1/reports/{district}/cases": {"finding=overdue", "finding=idle"},
@@ -69,7 +69,7 @@ func (w *world) probes(caseID string) (addresses []string) {
 			name = "form"
 		}
 		address := strings.NewReplacer(
-			"{$}", "", "{district}", wardA, "{case}", cmp.Or(caseID, "none"), "{procedure}", "permit", "{name}", name, "{slip}", "receipt", "{as}", "db", "{change}", "leave",
+			"{$}", "", "{district}", wardA, "{case}", cmp.Or(caseID, "none"), "{procedure}", "permit", "{name}", name, "{slip}", "receipt", "{officer}", "hoa", "{as}", "db", "{change}", "leave",
 		).Replace(pattern)
 		address = regexp.MustCompile(`\{\w+\}`).ReplaceAllString(address, "1")
 		for _, query := range append(probeQueries[pattern], "")[:max(1, len(probeQueries[pattern]))] {

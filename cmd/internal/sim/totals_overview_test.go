@@ -73,17 +73,17 @@ func (c *counted) selects(q url.Values) bool {
 	if q.Has("own") && c.isExternal || q.Has("external") && !c.isExternal {
 		return false
 	}
-	if q.Has("overdue") != q.Has("step-late") {
-		return c.isOverdue && c.isStepLate == q.Has("step-late")
+	if q.Has("result_overdue") || q.Has("step_late") { // the second is a figure of the workbook, and has no link
+		return c.isOverdue && c.isStepLate == q.Has("step_late")
 	}
 	if !q.Has("settled") {
 		return c.isOverdue
 	}
-	return string(c.settled) == q.Get("settled") && (!q.Has("late") || c.isLate) && (!q.Has("on-time") || !c.isLate)
+	return string(c.settled) == q.Get("settled") && (!q.Has("late") || c.isLate) && (!q.Has("on_time") || !c.isLate)
 }
 
 var (
-	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>(?:\s|<span>[^<]*|<[^>]*>)*(\d+)`)
+	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>[^<\d]*(\d+)`)
 	caseLink   = regexp.MustCompile(`<p class="row-case">\s*<a href="/cases/([^"]+)"`)
 )
 
@@ -109,7 +109,7 @@ func checkOverview(w *world, own []view.CaseDetail) {
 		}
 		doc := decode[report.City](w, w.call(cityAuditor, http.MethodGet, "/overview?district="+ward, nil))
 		sum, settled := doc.Total(), "settled="+string(doc.Period)
-		figures := map[string]string{"Settled": settled, "On time": settled + "&on-time", "Late": settled + "&late", "Overdue now": "overdue", "Step late": "step-late"}
+		figures := map[string]string{"Settled": settled, "On time": settled + "&on_time", "Late": settled + "&late", "Overdue now": "result_overdue", "Step late": "step_late"}
 		if want := behind(""); sum.Overdue != len(want) {
 			w.fail("the overview's figure is not a count of its cases: overdue is %d, for %q", sum.Overdue, want)
 		}
@@ -120,29 +120,36 @@ func checkOverview(w *world, own []view.CaseDetail) {
 				}
 			}
 		}
-		checkOverviewPage(w, ward, behind)
+		checkOverviewPage(w, ward, doc.Period, behind)
 		checkWorkbook(w, ward, figures, behind)
 	}
 }
 
-// checkOverviewPage opens each figure of a ward's page. The figures of excess, loops and families are compared only with their lists.
-func checkOverviewPage(w *world, ward string, behind func(query string) []string) {
-	pages := w.get(cityAuditor, "/city?district="+ward).Body.String() + w.get(cityAuditor, "/city?details&district="+ward).Body.String()
+// checkOverviewPage opens each figure of a ward's page. Those that [counted] knows nothing of are compared only with their lists.
+func checkOverviewPage(w *world, ward string, month view.Period, behind func(query string) []string) {
+	// The page opens on a week, and counted knows results by their month.
+	pages := w.get(cityAuditor, "/city?district="+ward).Body.String() +
+		w.get(cityAuditor, "/city?district="+ward+"&period="+string(month)).Body.String()
 	for _, link := range figureLink.FindAllStringSubmatch(pages, -1) {
 		query := html.UnescapeString(link[1])
-		if strings.Contains(query, "office-habits") { // it counts units
-			continue
-		}
 		var listed []string
 		for _, row := range caseLink.FindAllStringSubmatch(w.get(cityAuditor, "/cases?"+query).Body.String(), -1) {
 			number, _ := url.PathUnescape(row[1])
 			listed = append(listed, number)
 		}
-		listed = filter(listed, func(number string) bool { // auditors can list the confidential cases, which are in no figure
-			return len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Number == number && isConfidential(c) })) == 0
-		})
+		if strings.Contains(query, "circulating") { // this filter keeps the confidential cases, which are in no figure
+			listed = filter(listed, func(number string) bool {
+				return len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Number == number && isConfidential(c) })) == 0
+			})
+		}
+		if strings.Contains(query, "excess_in") { // the figure is an amount of time
+			if len(listed) == 0 {
+				w.fail("a figure of the overview's page is not a count of its cases: %s has excess and opens no case", query)
+			}
+			continue
+		}
 		slices.Sort(listed)
-		isCounted := !regexp.MustCompile(`\b(excess-in|circling|between|family)=`).MatchString(query)
+		isCounted := !regexp.MustCompile(`\b(missed_in|circulating|pending)=|settled=\d+-W`).MatchString(query)
 		if link[2] != strconv.Itoa(len(listed)) || isCounted && !slices.Equal(listed, behind(query)) {
 			w.fail("a figure of the overview's page is not a count of its cases: %s is %s and opens %q, for %q", query, link[2], listed, behind(query))
 		}

@@ -55,6 +55,57 @@ func TestASupplementStartsEveryStepAfresh(t *testing.T) {
 		late 2: binh 58 (100%)`)
 }
 
+func TestAReissueStartsEveryStepAfreshAndKeepsAMissedDueDate(t *testing.T) {
+	const lateResult = reachesBinh + `
+		94 binh submit
+		95 chair sign
+		96 kim issue`
+	const secondResult = `
+		130 em reissue reason
+		140 binh submit
+		141 chair sign
+		142 kim issue
+		150`
+
+	for name, meanwhile := range map[string]string{
+		"before the hand-over": "",
+		"after it": `
+			100 em give
+			120 em correction.reopen reason
+			121 head correction.confirm`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile)
+			w.play(lateResult + meanwhile + secondResult)
+			w.want(`
+				check 4/8
+				examine 90/32: binh 58
+				sign 1/16
+				stamp 1/8
+				examine 10/32
+				sign 1/16
+				stamp 1/8
+				late 8: binh 58 (100%)`)
+		})
+	}
+}
+
+func TestAReissueGivesNewRowsEvenIfItStartsNoClock(t *testing.T) {
+	w := newWard(t, edited(licence, "starts: [check, examine]", "starts: [check]"), wardFile)
+	w.play(reachesBinh + `
+		34 binh submit
+		35 chair sign
+		36 kim issue
+		40 em reissue reason
+		70`)
+	w.want(`
+		check 4/8
+		examine 30/32
+		sign 1/16
+		stamp 1/8
+		examine 30/32`)
+}
+
 func TestTheLatenessOfAllRunsAddsUp(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `

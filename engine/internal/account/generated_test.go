@@ -215,7 +215,7 @@ func (g *generator) whoHas(unit, officer string, at int) (reason, party, heldBy 
 
 // enter begins a visit.
 func (g *generator) enter(step string) {
-	if g.visit != nil && g.visit.step == "lacking" {
+	if g.visit != nil && (g.visit.step == "lacking" || g.visit.step == "collect") {
 		g.run++
 		g.extension = 0
 		g.did["restart"] = true
@@ -456,12 +456,34 @@ func (g *generator) ruleOn(s *sheet, target string) {
 	s.decisions = append(s.decisions, d)
 }
 
+// reissue tries to withdraw the result after a while. It may have been handed over meanwhile.
+func (g *generator) reissue() {
+	from := g.now
+	isHandedOver := g.number(3) > 0 && g.try("em give")
+	g.pass(g.someMinutes())
+	if isHandedOver && !g.correct("em correction.reopen") {
+		g.t.Fatalf("the hand-over cannot be undone")
+	}
+	if !g.try("em reissue reason") {
+		return
+	}
+
+	g.noteGap(from, g.now, "waiting", "", 0)
+	g.open = nil
+	g.follow()
+	g.did["reissue"] = true
+	g.did["reissue after a hand-over"] = g.did["reissue after a hand-over"] || isHandedOver
+}
+
 // generate returns a case after up to 25 random acts.
 func generate(t *rapid.T) *generator {
 	g := newGenerator(t)
 	for range 1 + g.number(25) {
 		g.note(g.pass(g.someMinutes()))
 		g.act()
+		if g.isSettled && g.number(4) > 0 {
+			g.reissue()
+		}
 		if g.isSettled {
 			break
 		}
@@ -555,7 +577,7 @@ func TestTheGeneratorReachesEveryFeature(t *testing.T) {
 	for _, feature := range []string{
 		"ruled", "backlog", "unrecorded", "waiting", "outside", "asked", "vacant", "unassigned", "leave", "held",
 		"void", "reopening", "take-back", "earlier receipt", "late supplement", "restart", "revocation",
-		"forward", "back", "prolong", "suspend", "proceed", "issue",
+		"forward", "back", "prolong", "suspend", "proceed", "issue", "reissue", "reissue after a hand-over",
 		"share of fire", "share of province:highways", "share of tax office", "share of excused", "share of backlog",
 		"share of land/binh", "share of procedure",
 	} {

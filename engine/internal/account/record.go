@@ -19,6 +19,8 @@ type recorder struct {
 	rulings  []ruling
 	// lacksReplaced reports that the journal of a replaced case could not be read.
 	lacksReplaced bool
+	// reissues counts the results that have been withdrawn so far.
+	reissues int
 
 	// history is the one being recorded, and ownVisits are its visits.
 	history   *history.History
@@ -61,8 +63,8 @@ func (r *recorder) record(h *history.History) {
 	r.addPeriod(h.Machine, h.Case, int64(len(h.Entries)), now, calendar.Later(now, whole(h.Until)))
 }
 
-// note records what an entry does besides dividing the time: it may end a visit or find it overdue, make requests, or
-// rename the steps.
+// note records what an entry does besides dividing the time: it may end a visit or find it overdue, withdraw the
+// result, make requests, or rename the steps.
 func (r *recorder) note(e *history.Entry) {
 	switch {
 	case !e.Before.Started() || e.Before.Ended(): // the case was in no visit
@@ -73,6 +75,9 @@ func (r *recorder) note(e *history.Entry) {
 		visit.Expiries = append(visit.Expiries, e.Seq)
 	}
 
+	if e.Reissues {
+		r.reissues++
+	}
 	for i := range e.ChildRequests {
 		r.addRequest(e, &e.ChildRequests[i])
 	}
@@ -167,9 +172,9 @@ func (r *recorder) addEarlierReceipt(gap Span) {
 func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
 	h := r.history
 
-	// The case had acted on a request's false ending. That mistake is in the request's account, and for this case the
-	// wait has simply gone on.
-	if reopening.IsReturnToWait() {
+	// In two cases a wait has simply gone on. If the case had acted on a request's false ending, that mistake is in the
+	// request's account. And a hand-over cut no work short; its time is in the account only if a reissue follows.
+	if reopening.IsReturnToWait() || h.UndoesHandOver(reopening) {
 		machine, waiting := h.After(reopening)
 		r.addPeriod(machine, waiting, reopening.Seq, gap.From, gap.To)
 		return
@@ -177,10 +182,9 @@ func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
 
 	// No unit has made a mistake if the applicant, a timeout or the parent ended the case. But an office whose silence
 	// ended a request has caused the gap, and could otherwise undo its lateness by having the request reopened.
-	// Apply accepts no reopening without TakesBack, so that test merely guards the index.
 	gap.Wait = reopening.Gap.Wait
 	gap.Unruled = Attribution{Reason: Waiting}
-	if reopening.TakesBack > 0 && gap.Wait != casefile.WaitParent {
+	if gap.Wait != casefile.WaitParent {
 		if ending := &h.Entries[reopening.TakesBack-1]; ending.ByOfficer() || r.isLateSilence(ending) {
 			gap.Unruled = r.unrecordedBy(ending.Actor, &gap)
 		}

@@ -8,8 +8,8 @@ import (
 )
 
 // Row is the time of one step. All its visits add up, so a return, a forward or a reassignment renews no allowance. A
-// step gets a new row only when a clock of the case starts afresh. Each wait for others has a row of its own, and so
-// has each gap.
+// step gets a new row only when a clock of the case starts afresh, or the result is reissued. Each wait for others has
+// a row of its own, and so has each gap.
 type Row struct {
 	// Step is "" for a gap. The steps that get the rest of the total share one row, which has the name of the first.
 	Step string

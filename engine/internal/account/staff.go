@@ -127,8 +127,7 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 	unit := r.unit(c.Holder.Unit, span.sample)
 	switch {
 	case c.Wait == procedure.WaitsForAgency:
-		agency := cmp.Or(history.AgencyOf(m, c), unnamedAgency)
-		return Attribution{Reason: Outside, Party: Party{Kind: OutsideParty, Agency: agency}}
+		return Attribution{Reason: Outside, Party: AwaitedBody(m, c)}
 	case c.Wait == procedure.WaitsForChild:
 		return r.attributeWait(&span.Span)
 	case c.Wait != "":
@@ -144,4 +143,9 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 
 	officer := Party{Kind: OfficerParty, District: unit.District, Unit: unit.Unit, Officer: span.officer}
 	return Attribution{Reason: Held, Party: officer}
+}
+
+// AwaitedBody returns the party of a case that waits for an outside body.
+func AwaitedBody(m *procedure.Machine, c *casefile.Case) Party {
+	return Party{Kind: OutsideParty, Agency: cmp.Or(history.AgencyOf(m, c), unnamedAgency)}
 }

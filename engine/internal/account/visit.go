@@ -34,7 +34,7 @@ type Visit struct {
 
 	// allowed is the working time until Due.
 	allowed time.Duration
-	// round counts how often a clock of the case had started afresh.
+	// round grows whenever a clock of the case starts afresh, and with each reissue, even if that starts no clock.
 	round int
 	// isRest reports that the step gets the rest of the total. total is the clock of the applicant's due date, or nil.
 	isRest bool
@@ -62,7 +62,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 	key := visitKey{number: c.Visits, started: c.Visit.Started.UnixMicro(), isSupplied: c.Supplied}
 	visit := r.ownVisits[key]
 	if visit == nil {
-		visit = &Visit{Case: r.history.Case.ID, round: restarts(c)}
+		visit = &Visit{Case: r.history.Case.ID, round: restarts(c) + r.reissues}
 		r.ownVisits[key] = visit
 		r.visits = append(r.visits, visit)
 	}
@@ -74,7 +74,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 
 	visit.Machine = m
 	visit.State = m.State(c.State)
-	visit.isRest = getsRest(visit.State)
+	visit.isRest = GetsRest(visit.State)
 	// The clock may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
@@ -96,8 +96,8 @@ func restarts(c *casefile.Case) (n int) {
 	return n
 }
 
-// getsRest reports whether a step has no time of its own in the published table.
-func getsRest(state *procedure.State) bool {
+// GetsRest reports whether a step has no time of its own in the published table. Such steps share one [Row].
+func GetsRest(state *procedure.State) bool {
 	return state != nil && len(state.Within.Limits) > 0 && state.Within.Limits[0].Limit.IsRest
 }
 
@@ -118,7 +118,7 @@ func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (du
 	// A step that gets the rest of the total has no published time of its own; setAllowance works out what it is allowed.
 	published, _ := casefile.PublishedTime(m, c)
 	publishedTime := time.Duration(published.N) * time.Minute
-	if getsRest(m.State(c.State)) || publishedTime <= allowed {
+	if GetsRest(m.State(c.State)) || publishedTime <= allowed {
 		return due, allowed
 	}
 

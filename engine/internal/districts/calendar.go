@@ -62,7 +62,7 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Fa
 		return nil
 	}
 
-	note := i18n.T("the hours on «%s» are counter hours: applicants see them, but they do not count towards time limits", days)
+	note := i18n.Rewordable("the hours on «%s» are counter hours: applicants see them, but they do not count towards time limits", days)
 	return source.Faults{file.Warning("sessions", note)}
 }
 

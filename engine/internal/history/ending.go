@@ -17,8 +17,9 @@ func (h *History) Decided() (at time.Time) {
 		return time.Time{}
 	}
 
-	for i := range h.Entries {
-		e := &h.Entries[i]
+	entries := sinceLastReissue(h.Entries)
+	for i := range entries {
+		e := &entries[i]
 		switch {
 		// A move that stays in its state or suspends the case can issue documents too, but does not date the decision.
 		case e.Kind.ChangesState() && e.issuesDecision():
@@ -33,6 +34,21 @@ func (h *History) Decided() (at time.Time) {
 		}
 	}
 	return at
+}
+
+// LastReissue returns the sequence number of the last entry that withdrew a result, or 0 if none did.
+func (h *History) LastReissue() int64 {
+	return int64(len(h.Entries) - len(sinceLastReissue(h.Entries)))
+}
+
+// sinceLastReissue returns the entries after the last one that withdrew a result, or all if none did.
+func sinceLastReissue(entries []Entry) []Entry {
+	for i := range slices.Backward(entries) {
+		if entries[i].Reissues {
+			return entries[i+1:]
+		}
+	}
+	return entries
 }
 
 // isDecision reports whether an outcome is a result or a refusal.
@@ -68,7 +84,7 @@ func (h *History) UndoesHandOver(reopening *Entry) bool {
 	if !isHandedOverBy(h.Entries[undone].Actor) {
 		return false
 	}
-	return slices.ContainsFunc(h.Entries[:undone], func(e Entry) bool { return e.Settles })
+	return slices.ContainsFunc(sinceLastReissue(h.Entries[:undone]), func(e Entry) bool { return e.Settles })
 }
 
 // isHandedOverBy reports whether an ending by that actor can be a hand-over, rather than the end of a time limit or of

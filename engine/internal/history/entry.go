@@ -23,8 +23,10 @@ type Entry struct {
 	Move *procedure.Move
 	// Refuted is set if a later entry lifts this one.
 	Refuted bool
-	// Settles is set if no office owes work on the case from this entry on.
+	// Settles is set if no office owes work on the case from this entry on, or until an entry that Reissues.
 	Settles bool
+	// Reissues is set if the entry withdraws a result that awaited collection, so that work is owed again.
+	Reissues bool
 	// Route is how the entry passed the case on.
 	Route Route
 	// HasFacts is set if the entry brings a document or a field value, or comes from the
@@ -48,7 +50,7 @@ const (
 	// Forwarded is a forward to another unit.
 	Forwarded
 	// Corrected is a move marked sends_back out of a review state, where one person checks
-	// another's work (not_by, the four-eyes principle).
+	// another's work (not_by, the four-eyes principle). The return of a wrong result is one too.
 	Corrected
 	// Relieved means that the district took this work away from the unit, as when units are
 	// abolished overnight. The case leaves by the reorganisation itself or by a forward;
@@ -63,7 +65,7 @@ func (r Route) IsDetour() bool { return r.IsDeflection() || r == Corrected }
 // have worked on it.
 func (r Route) IsDeflection() bool { return r == SentBack || r == Forwarded }
 
-// IsReturn reports whether the move is marked sends_back.
+// IsReturn reports whether the move is marked sends_back, or returns a wrong result.
 func (r Route) IsReturn() bool { return r == SentBack || r == Corrected }
 
 // IsArrival reports whether the entry begins a visit or brings the case to another
@@ -140,6 +142,10 @@ func (h *History) classify(entry *Entry) {
 		canReturn := false
 		if entry.Move != nil { // nil if the history's version does not define the move, which then counts as designed
 			entry.Route, canReturn = routeOf(h.Machine.State(h.Case.State), entry.Move, entry.Branch)
+		}
+		if entry.Reissues { // whoever finds the mistake in a result passes on no work of their own
+			entry.Route = Corrected
+			canReturn = true
 		}
 		bringsValues := !canReturn && len(entry.Data) > 0
 		entry.HasFacts = entry.HasFacts || byApplicant || bringsValues
@@ -245,7 +251,7 @@ func (h *History) trackHolders(e *Entry) {
 		h.progressSeq = e.Seq
 	}
 
-	// A colleague has moved or forwarded a case that had returned to another officer. A claim sets TakenFrom too, but
+	// A colleague has moved or forwarded another officer's case, which was not locked. A claim sets TakenFrom too, but
 	// not HeldBy, and begins its period as an ordinary arrival.
 	if e.TakenFrom != "" && e.HeldBy != "" {
 		h.beginTakeOver(e)
@@ -257,7 +263,7 @@ func (h *History) trackHolders(e *Entry) {
 	// h.pool keeps the move or forward that left the case to a unit, for the period of the officer who takes it next.
 	// That includes a move after which the case stays with its mover, as between two steps of one role: nobody chose
 	// that officer, so the case is not locked and a colleague may still take it.
-	staysWithMover := e.Holder.Returned && e.Holder.Officer == e.HeldBy
+	staysWithMover := e.Holder.MayBeTakenOver() && e.Holder.Officer == e.HeldBy
 	isHandover := e.Kind.ChangesState() || e.Kind == casefile.Forwarded
 	switch {
 	case isHandover && (e.Holder.Officer == "" || staysWithMover):
@@ -267,7 +273,7 @@ func (h *History) trackHolders(e *Entry) {
 	}
 }
 
-// beginTakeOver begins the holding period of an officer who moves a colleague's returned case, as if they had claimed
+// beginTakeOver begins the holding period of an officer who moves a colleague's unlocked case, as if they had claimed
 // it first. The move is then theirs, and not the colleague's.
 func (h *History) beginTakeOver(e *Entry) {
 	period := HoldingPeriod{

@@ -55,7 +55,7 @@ type History struct {
 	Recounts []Recount
 
 	// Settled is the instant since which no office owes work on the case, because its result
-	// is ready for collection or it has ended. It is zero while work is owed.
+	// is ready for collection or it has ended. It is zero while work is owed, as it is again after a reissue.
 	Settled time.Time
 	// Rulings are the entries of the rulings that have not been revoked, in the order of the journal.
 	Rulings []*casefile.Entry
@@ -128,12 +128,16 @@ func (h *History) Append(entry *casefile.Entry) error {
 		Before:      h.snapshot(),
 		Machine:     h.Machine,
 		DayCalendar: h.Register.Calendar(entry.Calendar),
+		Reissues:    h.withdrawsResult(entry),
 	})
 	added := &h.Entries[len(h.Entries)-1]
 	h.Calendar = added.DayCalendar
 	h.classify(added)
 	h.trackHolders(added)
 
+	if added.Reissues {
+		h.Settled = time.Time{}
+	}
 	// Only the first such entry counts: handing over a result that awaits collection does not settle the case again.
 	if h.Settled.IsZero() && h.leavesNoWork(entry) {
 		h.Settled = entry.EffectiveAt()
@@ -151,6 +155,12 @@ func (h *History) Append(entry *casefile.Entry) error {
 		}
 	}
 	return casefile.Apply(h.Case, entry)
+}
+
+// withdrawsResult reports whether an entry is the move reissue, and takes a settled case back to work.
+func (h *History) withdrawsResult(e *casefile.Entry) bool {
+	isReissue := e.Kind == casefile.Moved && e.Event == procedure.ReissueEvent
+	return isReissue && !h.Settled.IsZero() && !h.leavesNoWork(e)
 }
 
 // leavesNoWork reports whether an entry ends the case, or brings it to a state from which no office owes work.
@@ -232,8 +242,11 @@ func (h *History) rebuildFrom(entries []Entry) {
 	for i := range entries {
 		e := &entries[i]
 		h.trackHolders(e)
-		if e.Settles {
+		switch {
+		case e.Settles:
 			h.Settled = e.EffectiveAt()
+		case e.Reissues:
+			h.Settled = time.Time{}
 		}
 	}
 }
@@ -370,7 +383,7 @@ func (h *History) FinalEntry() *Entry {
 
 // settles reports whether a case that reaches a state has its result: the state is
 // final, or it waits for the applicant and no path from it leads to more work for an
-// office. seen holds the states on the path so far.
+// office, other than by a reissue. seen holds the states on the path so far.
 func settles(m *procedure.Machine, name string, seen []string) bool {
 	state := m.State(name)
 	if state == nil { // a state that the version lacks gives no ground to say that the work is done
@@ -385,6 +398,9 @@ func settles(m *procedure.Machine, name string, seen []string) bool {
 
 	seen = append(seen, name)
 	for _, move := range state.Moves {
+		if move.Event == procedure.ReissueEvent { // no work is owed unless somebody finds the result wrong
+			continue
+		}
 		for i := range move.Branches {
 			// A branch without a target leaves the case in this state, where it goes on waiting for the applicant.
 			if to := move.Branches[i].To; to != "" && !settles(m, to, seen) {

@@ -71,6 +71,7 @@ func (c *Case) ApplicantEntry(e *casefile.Entry) view.Entry {
 func EntryWithoutOfficers(e casefile.Entry) casefile.Entry {
 	e.Holder.Officer = ""
 	e.Holder.Returned = false
+	e.Holder.AutoAssigned = false
 	e.HeldBy = ""
 	e.TakenFrom = ""
 	e.Readers = nil
@@ -110,7 +111,7 @@ func (c *Case) ApplicantsDocuments() []casefile.Document {
 
 // issued returns the attachment of a document that was issued last, or nil. A move issues the documents that it names,
 // and those that it brings together with the result or a refusal. A correction of an issued attachment is issued too,
-// but not an attachment that a later move files under its name.
+// but not an attachment that a later move files under its name. A reissue withdraws all that was issued before it.
 func (c *Case) issued(name string) *casefile.Document {
 	find := func(list []casefile.Document) *casefile.Document {
 		if i := slices.IndexFunc(list, func(d casefile.Document) bool { return d.Name == name }); i >= 0 {
@@ -119,9 +120,13 @@ func (c *Case) issued(name string) *casefile.Document {
 		return nil
 	}
 
+	lastReissue := c.History.LastReissue()
 	var issued *casefile.Document
 	isCurrent := false // whether issued is still the case's attachment for that document
 	for _, e := range casefile.WithoutTakenBack(c.Entries) {
+		if e.Seq < lastReissue {
+			continue
+		}
 		if named := find(e.IssuedFiles); named != nil {
 			issued = named
 			isCurrent = true

@@ -67,9 +67,15 @@ func (c *Case) handoverClauses(e *casefile.Entry) []string {
 	if e.Assigns() && e.Kind != casefile.Assigned { // the action of an assignment names the officer already
 		clauses = append(clauses, c.say("assigned to %s", c.OfficerAt(e.Holder.Officer, e.At)))
 	}
-	// Returned stays set on the later entries of the same holder, so only the entry that brought the case mentions it.
-	if e.Holder.Returned && (e.Kind.ChangesState() || e.Kind == casefile.Forwarded) {
+
+	// Both marks stay set on the later entries of the same holder, so only the entry that brought the case
+	// mentions them.
+	bringsCase := e.Kind.ChangesState() || e.Kind == casefile.Forwarded
+	if bringsCase && e.Holder.Returned {
 		clauses = append(clauses, c.say("returns to %s", c.OfficerAt(e.Holder.Officer, e.At)))
+	}
+	if bringsCase && e.Holder.AutoAssigned {
+		clauses = append(clauses, c.say("assigned automatically to %s", c.OfficerAt(e.Holder.Officer, e.At)))
 	}
 
 	if came := e.StatedSupply(); !came.IsZero() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
@@ -160,6 +161,17 @@ func (d *ExternalCase) Settlement() finding.Settlement {
 		IsLate: result.IsLate,
 		Month:  string(view.MonthOf(result.At.Date)),
 	}
+}
+
+// MissedOn returns the day of the due date that the case has missed, if it was settled late or is overdue, or else 0.
+func (d *ExternalCase) MissedOn() calendar.Date {
+	if result, _ := externallist.ResultOf(d.Seen); result.IsCounted && result.IsLate {
+		return result.Due.Date
+	}
+	if d.Summary().ResultOverdue {
+		return d.Last().Due.Date
+	}
+	return 0
 }
 
 // WhyUncounted says which impossible date keeps an ended case out of the results, or returns "".

@@ -46,6 +46,7 @@ func (c *Case) Overdue() view.OverdueCase {
 	doc := overdueSince(c.Summary(), c.Calendar(), first.Due, c.Now)
 	doc.Limit = first.Timer
 	doc.LimitTitle = title.In(c.Lang)
+	doc.Shares = accountWriter{Case: c, shown: c.Account()}.shares()
 	return doc
 }
 
@@ -56,5 +57,11 @@ func (d *ExternalCase) Overdue(now time.Time) view.OverdueCase {
 }
 
 func overdueSince(c view.Case, cal *calendar.Calendar, due, now time.Time) view.OverdueCase {
-	return view.OverdueCase{Case: c, Calendar: cal, PassedAt: due, LateMinutes: int64(cal.Between(due, now) / time.Minute)}
+	return view.OverdueCase{
+		Case:        c,
+		Calendar:    cal,
+		PassedAt:    due,
+		LateMinutes: int64(cal.Between(due, now) / time.Minute),
+		Shares:      []view.Share{},
+	}
 }

@@ -57,11 +57,12 @@ func (d *District) UnitTitleAt(id string, at time.Time) string {
 // holderAt describes a holder by the names in force at an instant.
 func (d *District) holderAt(h casefile.Holder, at time.Time) view.Holder {
 	return view.Holder{
-		Unit:        h.Unit,
-		UnitTitle:   d.UnitTitleAt(h.Unit, at),
-		Role:        h.Role,
-		Officer:     orNull(h.Officer),
-		OfficerName: d.NameAt(h.Officer, at),
-		Returned:    h.Returned,
+		Unit:         h.Unit,
+		UnitTitle:    d.UnitTitleAt(h.Unit, at),
+		Role:         h.Role,
+		Officer:      orNull(h.Officer),
+		OfficerName:  d.NameAt(h.Officer, at),
+		Returned:     h.Returned,
+		AutoAssigned: h.AutoAssigned,
 	}
 }

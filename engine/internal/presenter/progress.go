@@ -255,6 +255,7 @@ func (d *District) deskOf(unit string) view.Desk {
 	for u := org.Unit(id); u != nil; u = org.Unit(u.Parent) {
 		desk.Phone = cmp.Or(desk.Phone, u.Phone)
 		desk.Address = cmp.Or(desk.Address, u.Address)
+		desk.Email = cmp.Or(desk.Email, u.Email)
 	}
 	return desk
 }

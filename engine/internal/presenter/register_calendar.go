@@ -3,8 +3,10 @@ package presenter
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -96,8 +98,18 @@ func (r *changeDescriber) closures(what string, list []calendar.Closure) []strin
 func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
 	return joinMapped(sessions, "; ", func(s calendar.Sessions) string {
 		season := s.Season.String()
-		return s.Days.String() + view.FormatSessions(s.Hours) + textIf(season != "", " ("+season+")")
+		return r.weekdays(s.Days) + view.FormatSessions(s.Hours) + textIf(season != "", " ("+season+")")
 	})
+}
+
+// weekdays names some days of the week, such as "Monday–Wednesday, Friday".
+func (r *changeDescriber) weekdays(days calendar.Weekdays) string {
+	// A file writes a day as the first three letters of its English name.
+	words := []string{"-", "–"}
+	for day := time.Sunday; day <= time.Saturday; day++ {
+		words = append(words, strings.ToLower(day.String()[:3]), i18n.Weekday(day).In(r.Lang))
+	}
+	return strings.NewReplacer(words...).Replace(days.String())
 }
 
 // closuresNotIn returns the closures that others lacks.

@@ -42,6 +42,9 @@ func (r *changeDescriber) newUnit(title string, unit *organisation.Unit) string 
 	if unit.Head != "" {
 		parts = append(parts, r.Say("head ")+r.officer(unit.Head))
 	}
+	if unit.Assignment != "" {
+		parts = append(parts, r.Say("assignment of cases")+" "+r.assignment(unit))
+	}
 	if len(unit.Succeeds) > 0 {
 		parts = append(parts, r.Say("succeeds ")+r.titleList(&unit.Succeeds, r.units))
 	}
@@ -67,8 +70,10 @@ func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string 
 	differs("level", old.Level, now.Level)
 	differs("division", old.Division, now.Division)
 	differs("head", r.officer(old.Head), r.officer(now.Head))
+	differs("assignment of cases", r.assignment(old), r.assignment(now))
 	differs("telephone", old.Phone, now.Phone)
 	differs("address", old.Address, now.Address)
+	differs("of_unit::e-mail", old.Email, now.Email)
 	differs("succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
 
 	if staff := r.officers(old.Officers, now.Officers); len(staff) > 0 {
@@ -79,6 +84,14 @@ func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string 
 		r.addition = ""
 	}
 	return parts
+}
+
+// assignment says how the cases of a unit get an officer.
+func (r *changeDescriber) assignment(unit *organisation.Unit) string {
+	if unit.Assignment == organisation.LeastLoaded {
+		return r.Say("to the officer with the fewest")
+	}
+	return r.Say("assignment::by hand")
 }
 
 // officers describes who joined, who left and whose roles changed.

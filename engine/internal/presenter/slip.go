@@ -168,7 +168,9 @@ func (c *Case) titlesOfDocumentsIn(entries []history.Entry) []string {
 func (c *Case) makeSignedRefusal(slip *view.Slip, signature *history.Entry) {
 	slip.Number = ""
 	slip.Title = c.say("signed::Notice of refusal")
-	slip.ResultNumber = c.Values()[procedure.ResultNumber]
+	if !c.hasWithdrawnNumber() {
+		slip.ResultNumber = c.Values()[procedure.ResultNumber]
+	}
 
 	slip.HeadSigns = true
 	slip.Signer = c.OfficerAt(signature.Actor, signature.At)
@@ -177,6 +179,16 @@ func (c *Case) makeSignedRefusal(slip *view.Slip, signature *history.Entry) {
 	if holder := signature.Before.Holder; holder.Role != procedure.RankSigner { // a body that decides in its own name
 		slip.Office = c.UnitTitleAt(holder.Unit, signature.At)
 	}
+}
+
+// hasWithdrawnNumber reports whether a result was reissued and no entry has given a number since. Any number that the
+// case still has is then that of the old result.
+func (c *Case) hasWithdrawnNumber() bool {
+	isNumber := func(datum casefile.Datum) bool { return datum.Name == procedure.ResultNumber }
+	givesNumber := func(e history.Entry) bool { return slices.ContainsFunc(e.Data, isNumber) }
+
+	reissue := c.History.LastReissue()
+	return reissue > 0 && !slices.ContainsFunc(c.History.Entries[reissue:], givesNumber)
 }
 
 // signerFor returns the name of whoever signs the slip of an entry for a head: the head or, during the head's leave, a

@@ -16,20 +16,34 @@ const (
 	fieldExactMark = "#"
 )
 
-// FieldSearchValues returns the search values for those of some data whose fields are declared searchable. They have
-// no sequence number yet.
+// IsSearchable reports whether the values of a field are in the search index. The number of a result is there even
+// without a declaration, unless it is personal.
+func IsSearchable(field procedure.Field) bool {
+	return field.Search || (field.Name == procedure.ResultNumber && !field.Personal)
+}
+
+// FieldSearchValues returns the search values for those of some data whose fields are searchable. They have no sequence
+// number yet.
 func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []store.PrivateValue) {
 	for i := range data {
 		name := data[i].Name
-		if field := m.Field(name); field == nil || !field.Search {
+		field := m.Field(name)
+		if field == nil || !IsSearchable(*field) {
 			continue
 		}
 
 		value := data[i].Input().Text
-		found = append(found, store.PrivateValue{
-			Name:  store.SearchPrefix + fieldExactMark + name,
-			Value: []byte(FieldSearchText(name, value)),
-		})
+		if field.Search {
+			found = append(found, store.PrivateValue{
+				Name:  store.SearchPrefix + fieldExactMark + name,
+				Value: []byte(FieldSearchText(name, value)),
+			})
+		}
+		if name == procedure.ResultNumber {
+			text := ResultNumberSearchText(m.Name, value)
+			found = append(found, store.PrivateValue{Name: resultNumberName, Value: []byte(text)})
+		}
+
 		// A value without letters or digits has no words, and is found only by its exact text. The words in reverse
 		// are left out: they serve to find a person by the last word of a name, and a searchable field is not personal.
 		if words := SearchValues(name, value); len(words) > 0 {
@@ -79,6 +93,22 @@ func isTakenIn(e *casefile.Entry) bool { return e.Opening != nil && strings.Cont
 // TakenInSearchText returns the text that finds the cases which the desk of a district took in for another. No typed
 // text matches it.
 func TakenInSearchText(district string) string { return "\x03" + district + "\x00" }
+
+// resultNumberName is the name of the search value that [ResultNumberSearchText] finds. No erasure names it.
+const resultNumberName = store.SearchPrefix + fieldExactMark + "@result"
+
+// ResultNumberSearchText returns the text that finds the cases of a procedure whose result has had a number, whatever
+// its letter case and spaces. No typed text matches it.
+func ResultNumberSearchText(procedureName, number string) string {
+	text := NormalResultNumber(number) + "\x00"
+	return "\x04" + procedureName + "\x00" + text[:min(len(text), maxSearchBytes)]
+}
+
+// NormalResultNumber returns the number of a result in the form in which two are compared: in upper case, and without
+// spaces. Diacritics count, because «QĐ» and «QD» may be different books.
+func NormalResultNumber(number string) string {
+	return norm.NFC.String(strings.ToUpper(strings.Join(strings.Fields(number), "")))
+}
 
 // IsFieldSearchValue reports whether p is one of the [EntrySearchValues].
 func IsFieldSearchValue(p store.PrivateValue) bool {

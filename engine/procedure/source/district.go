@@ -121,11 +121,22 @@ func unitKeys(u *organisation.Unit) mapping {
 		key("level", word(&u.Level)),
 		key("division", word(&u.Division)),
 		key("head", officerID(&u.Head)),
+		key("assignment", with(&u.Assignment, (*reader).assignment)),
 		key("phone", str(&u.Phone)),
 		key("address", str(&u.Address)),
+		key("email", with(&u.Email, (*reader).email)),
 		key("officers", entries(&u.Officers, officer)),
 		key("succeeds", words(&u.Succeeds)),
 	}
+}
+
+// assignment reads the rule by which a unit's cases get an officer.
+func (r *reader) assignment(n *node, path string) organisation.Assignment {
+	rule := organisation.Assignment(r.str(n, path, wantString))
+	if rule != organisation.LeastLoaded && !r.hasFault(path, path) {
+		r.fault("C04", path, excerpt(string(rule)), string(organisation.LeastLoaded))
+	}
+	return rule
 }
 
 // officer decodes either an officer's roles or a map with the keys of officerKeys.

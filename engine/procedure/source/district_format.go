@@ -119,8 +119,10 @@ func formatUnit(unit *organisation.Unit) (f form) {
 	f.set("level", scalar(unit.Level))
 	f.set("division", scalar(unit.Division))
 	f.set("head", scalar(unit.Head))
+	f.set("assignment", scalar(string(unit.Assignment)))
 	f.set("phone", scalar(unit.Phone))
 	f.set("address", scalar(unit.Address))
+	f.set("email", scalar(unit.Email))
 	f.set("succeeds", set(unit.Succeeds))
 
 	var officers form

@@ -44,7 +44,7 @@ var (
 
 	templateEvents = []string{
 		"accept", "decline", "request_supplement", "supplied", "lapse", "send_back", "give_result", "withdraw", "apologise",
-		"refuse", "propose_refusal", "record_refusal", "give_refusal",
+		"refuse", "propose_refusal", "record_refusal", "give_refusal", procedure.ReissueEvent,
 	}
 
 	standardRoles = []procedure.Named{
@@ -411,7 +411,7 @@ func (x *expansion) askForSupplement(step string) procedure.MoveDef {
 // title and move only to that of the result.
 func (x *expansion) addHandOvers(described step) {
 	anyTime := i18n.Text{VI: "Người nộp đến nhận lúc nào cũng được", EN: "It may be collected at any time"}
-	waitForCollection := func(name string, duty i18n.Text, move procedure.MoveDef) procedure.StateDef {
+	waitForCollection := func(name string, duty i18n.Text, moves ...procedure.MoveDef) procedure.StateDef {
 		return procedure.StateDef{
 			Name:           name,
 			NationalStatus: statusHandled,
@@ -419,7 +419,7 @@ func (x *expansion) addHandOvers(described step) {
 			Duty:           duty,
 			WaitsFor:       procedure.WaitsForApplicant,
 			Within:         procedure.AllowanceDef{Reason: cmp.Or(described.state.Within.Reason, anyTime)},
-			Moves:          []procedure.MoveDef{move},
+			Moves:          moves,
 		}
 	}
 
@@ -431,7 +431,7 @@ func (x *expansion) addHandOvers(described step) {
 		To:    "done",
 	}
 	duty := cmp.Or(described.state.Duty, i18n.Text{VI: "Trả kết quả", EN: "Hand over the result"})
-	x.addStep(waitForCollection(collectState, duty, giveResult))
+	x.addStep(waitForCollection(collectState, duty, giveResult, x.reissue()))
 
 	// Each procedure has a way to refuse (see addRow), so a move leads to this state. No step describes it, so addStep
 	// does not apply.

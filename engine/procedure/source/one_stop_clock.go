@@ -13,8 +13,8 @@ import (
 
 // This file is the part of [oneStop] that counts the total.
 
-// addClock adds the legal clock. It starts at the first counted step, and again from zero when a supplied case returns
-// to a counted step.
+// addClock adds the legal clock. It starts at the first counted step, and again from zero when a supplied case or a
+// wrong result returns to a counted step.
 func (x *expansion) addClock() {
 	clock := procedure.ClockDef{
 		Name:   legalClock,
@@ -29,18 +29,31 @@ func (x *expansion) addClock() {
 		clock.WarnAt = defaultWarning(x.within.Limits)
 	}
 
+	afterReissue := x.firstCountedFrom(x.reissuingStep())
 	for _, row := range x.steps {
 		name := row.state.Name
 		// A supplied case returns to the step that asked, so each asker that is counted starts the clock too.
 		switch {
 		case row.pauses:
 			clock.PausedIn = append(clock.PausedIn, name)
-		case len(clock.Starts) == 0 || slices.Contains(x.askers, name):
+		case len(clock.Starts) == 0 || slices.Contains(x.askers, name) || name == afterReissue:
 			clock.Starts = append(clock.Starts, name)
 		}
 	}
 
 	x.def.Clocks = []procedure.ClockDef{clock}
+}
+
+// firstCountedFrom returns the first step that does not pause the clock, beginning with the named one, or "".
+func (x *expansion) firstCountedFrom(name string) string {
+	isReached := false
+	for _, row := range x.steps {
+		isReached = isReached || row.state.Name == name
+		if isReached && !row.pauses {
+			return row.state.Name
+		}
+	}
+	return ""
 }
 
 // defaultWarning warns a day before the due, when an apology must be sent at the latest. It

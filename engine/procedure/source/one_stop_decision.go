@@ -107,3 +107,20 @@ func (x *expansion) refuseAsDecided() procedure.MoveDef {
 	m.NotBy = x.steps[x.deciding].move.NotBy
 	return m
 }
+
+// reissue returns the move with which the hand-over sends a wrong result back to be made again.
+func (x *expansion) reissue() procedure.MoveDef {
+	move := sendBackTo(x.reissuingStep())
+	move.Event = procedure.ReissueEvent
+	move.Title = i18n.Text{VI: "Làm lại kết quả bị sai", EN: "Reissue a wrong result"}
+	return move
+}
+
+// reissuingStep returns the step at which a wrong result is made again: the one to which the deciding step sends a case
+// back, or the deciding step itself if it sends none back.
+func (x *expansion) reissuingStep() string {
+	if returns := x.sendBack(x.deciding); len(returns) > 0 {
+		return returns[0].To
+	}
+	return x.steps[x.deciding].state.Name
+}

@@ -26,35 +26,38 @@ type IdempotencyParam struct {
 // ListParams are the filters, order and paging of a list of cases.
 type ListParams struct {
 	AsOfParam
-	District     string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-	Procedure    string   `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
-	State        string   `query:"state" maxLength:"64" doc:"Only cases in this state"`
-	Outcome      string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
-	Unit         string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
-	Officer      string   `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
-	WaitsFor     string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this party or event"`
-	Task         string   `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
-	TakenInBy    string   `query:"taken_in_by" maxLength:"64" doc:"Only cases that the desk of this district received for another; name your own district for all that your desk took in"`
-	Values       []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated"`
-	Open         bool     `query:"open" doc:"Only open cases"`
-	Ended        bool     `query:"ended" doc:"Only ended cases"`
-	Overdue      bool     `query:"overdue" doc:"Only cases that are overdue or late in a step"`
-	Suspended    bool     `query:"suspended" doc:"Only suspended cases"`
-	Circulating  bool     `query:"circulating" doc:"Only open cases that are in a loop"`
-	Settled      string   `query:"settled" maxLength:"7" doc:"Only cases settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
-	OnTime       bool     `query:"on_time" doc:"With settled: only cases settled on time"`
-	Late         bool     `query:"late" doc:"With settled: only cases settled late"`
-	ExcessIn     string   `query:"excess_in" maxLength:"7" doc:"Only the cases behind the excess time of this month, quarter or year in the overview, and so no confidential case"`
-	Charged      string   `query:"charged" maxLength:"64" doc:"With excess_in: only cases with excess that is charged to this unit or its officers"`
-	Step         string   `query:"step" maxLength:"64" doc:"With excess_in: only cases with excess in this step"`
-	External     bool     `query:"external" doc:"Only external cases, which are tracked from the lists of official systems"`
-	DueFrom      string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
-	DueUntil     string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
-	OpenedFrom   string   `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`
-	OpenedUntil  string   `query:"opened_until" maxLength:"40" doc:"Opened on or before this date or time"`
-	ChangedFrom  string   `query:"changed_from" maxLength:"40" doc:"Last changed on or after this date or time"`
-	ChangedUntil string   `query:"changed_until" maxLength:"40" doc:"Last changed on or before this date or time"`
-	Order        string   `query:"order" enum:"opened,due,changed,-opened,-due,-changed,urgency" doc:"The time to sort by; a leading - puts the latest first. With urgency, overdue cases come first, and the others follow by their earliest deadline"`
-	Limit        int      `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The maximum number of cases per page"`
-	After        string   `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
+	District      string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
+	Procedure     string   `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
+	State         string   `query:"state" maxLength:"64" doc:"Only cases in this state"`
+	Outcome       string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
+	Unit          string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
+	Officer       string   `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
+	WaitsFor      string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this party or event"`
+	Task          string   `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
+	TakenInBy     string   `query:"taken_in_by" maxLength:"64" doc:"Only cases that the desk of this district received for another; name your own district for all that your desk took in"`
+	Values        []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated"`
+	Open          bool     `query:"open" doc:"Only open cases"`
+	Ended         bool     `query:"ended" doc:"Only ended cases"`
+	Pending       bool     `query:"pending" doc:"Only cases that have no result yet and have not ended"`
+	ResultOverdue bool     `query:"result_overdue" doc:"Only cases that are past the applicant's due date"`
+	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue or late in a step"`
+	Suspended     bool     `query:"suspended" doc:"Only suspended cases"`
+	Circulating   bool     `query:"circulating" doc:"Only open cases that are in a loop"`
+	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
+	Settled       string   `query:"settled" maxLength:"18" doc:"Only cases settled in this period, such as 2026-W50, 2026-11, 2026-Q4 or 2026"`
+	OnTime        bool     `query:"on_time" doc:"With settled: only cases settled on time"`
+	Late          bool     `query:"late" doc:"With settled: only cases settled late"`
+	ExcessIn      string   `query:"excess_in" maxLength:"18" doc:"Only the cases behind the excess time of this period in the overview"`
+	Charged       string   `query:"charged" maxLength:"128" doc:"With excess_in: only cases with excess that is charged to this unit or its officers, or to this officer, which needs the right to their work log"`
+	Step          string   `query:"step" maxLength:"64" doc:"With excess_in: only cases with excess in this step"`
+	External      bool     `query:"external" doc:"Only external cases, which are tracked from the lists of official systems"`
+	DueFrom       string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
+	DueUntil      string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
+	OpenedFrom    string   `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`
+	OpenedUntil   string   `query:"opened_until" maxLength:"40" doc:"Opened on or before this date or time"`
+	ChangedFrom   string   `query:"changed_from" maxLength:"40" doc:"Last changed on or after this date or time"`
+	ChangedUntil  string   `query:"changed_until" maxLength:"40" doc:"Last changed on or before this date or time"`
+	Order         string   `query:"order" enum:"opened,due,changed,-opened,-due,-changed,urgency" doc:"The time to sort by; a leading - puts the latest first. With urgency, overdue cases come first, and the others follow by their earliest deadline"`
+	Limit         int      `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The maximum number of cases per page"`
+	After         string   `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
 }

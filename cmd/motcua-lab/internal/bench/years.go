@@ -120,9 +120,10 @@ func compareHistories(ctx context.Context, wards *[2]ward, pairs int) (*YearsRes
 		{"work list", "/"},
 		{"case", "/cases/CASE"},
 		{"search", "/cases?q=" + url.QueryEscape(applicantName(0))},
-		{"overview", "/city"},
+		{"week", "/city"},
+		{"process map", "/procedures/bench"},
 		{"findings", "/api/v1/reports/ward?from=2026-11-01&to=2026-11-30"},
-		{"work log", "/api/v1/work-log?month=2026-11"},
+		{"work log", "/api/v1/work-log?month=2026-12"}, // its 13 weeks must lie within the short history
 	}
 
 	result := new(YearsResult)

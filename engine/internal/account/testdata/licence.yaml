@@ -81,6 +81,7 @@ states:
     within: It may be collected at any time
     moves:
       give: {title: Hand over, to: granted}
+      reissue: {title: Reissue, needs: [reason], sends_back: true, to: examine}
   collect_refusal:
     owner: desk
     duty: Hand the refusal over

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -38,9 +37,7 @@ type builder struct {
 	loaded       []Item
 	streams      []*summaryStream
 
-	// The parsed Query.Settled and Query.ExcessIn. No case of these periods was last changed before changedFrom.
-	settledIn, excessIn store.MonthRange
-	changedFrom         time.Time
+	settledIn, missedIn, excessIn period // the parsed fields of the query
 }
 
 // page returns the cases of one page, and the cursor of the next or "".

@@ -3,12 +3,8 @@ package listing
 import (
 	"context"
 	"slices"
-	"time"
 
-	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -46,7 +42,6 @@ func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 
 // matchesQuery applies the filters that need only the summary of a case.
 func matchesQuery(q *view.Query, c *view.Case) bool {
-	fits := func(want, got string) bool { return want == "" || want == got }
 	holder := deref(c.Holder)
 
 	stageFits := fits(q.Procedure, c.Procedure) && fits(q.State, c.State) && fits(q.Outcome, deref(c.Outcome))
@@ -56,8 +51,17 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 		return false
 	}
 
+	// The overview counts a case that waits for somebody else with no unit and no officer, and this is its list.
+	asksForWorkload := q.Pending && q.WaitsFor == "" && (q.Unit != "" || q.Officer != "")
+	if asksForWorkload && c.WaitsFor != nil {
+		return false
+	}
+
 	return q.Due.Contains(deref(c.Due)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
 }
+
+// fits reports whether a value passes a filter, which is "" if it is not set.
+func fits(want, got string) bool { return want == "" || want == got }
 
 // matchesFlags is the part of matchesQuery for the boolean filters. Open and Ended together cancel each other out.
 func matchesFlags(q *view.Query, c *view.Case) bool {
@@ -67,6 +71,10 @@ func matchesFlags(q *view.Query, c *view.Case) bool {
 	case q.Open != q.Ended && q.Ended != isEnded:
 		return false
 	case q.Overdue && !c.Overdue:
+		return false
+	case q.ResultOverdue && !c.ResultOverdue:
+		return false
+	case q.Pending && isEnded:
 		return false
 	case q.Suspended && !c.Suspended:
 		return false
@@ -87,40 +95,6 @@ func deref[T any](p *T) (v T) {
 	return v
 }
 
-// matchesSettlement applies Query.Settled, and the filters that narrow it.
-func (b *builder) matchesSettlement(settled finding.Settlement) bool {
-	query := b.query
-	if query.Settled == "" {
-		return true
-	}
-
-	isInPeriod := !settled.At.IsZero() && b.settledIn.Contains(settled.Month)
-	if !isInPeriod {
-		return false
-	}
-
-	if settled.IsLate {
-		return !query.OnTime
-	}
-	return !query.Late
-}
-
-// matchesExcess applies Query.ExcessIn, and the filters that narrow it.
-func (b *builder) matchesExcess(summary *store.Summary) bool {
-	query := b.query
-	if !b.excessIn.Contains(summary.CountsIn) {
-		return false
-	}
-
-	// Malformed figures count in no total either, and the audit reports them.
-	figures, _ := summary.Figures.List()
-	return slices.ContainsFunc(figures, func(figure store.Figure) bool {
-		stepFits := query.Step == "" || query.Step == figure.Step
-		unitFits := query.Charged == "" || query.Charged == record.Party(figure.Party).Unit
-		return figure.Excess > 0 && stepFits && unitFits
-	})
-}
-
 // matchesSummary applies the filters that the store cannot apply to a summary.
 func (b *builder) matchesSummary(summary *store.Summary) bool {
 	// A voided case may be stored as uncounted. Its outcome is checked once it is loaded.
@@ -129,23 +103,14 @@ func (b *builder) matchesSummary(summary *store.Summary) bool {
 		return false
 	}
 
-	settled := finding.Settlement{At: summary.Settled, IsLate: summary.SettledLate, Month: summary.Month}
-	if !b.matchesSettlement(settled) {
+	if !b.mayBeInFigure(summary) {
 		return false
 	}
-
-	// The figures of an open case may have grown since they were counted, so its journal decides. CountedAt is set only
-	// for such a case.
-	mayHaveGrown := !summary.CountedAt.IsZero() && b.excessIn.Contains(summary.CountsIn)
-	if b.query.ExcessIn != "" && !mayHaveGrown && !b.matchesExcess(summary) {
-		return false
-	}
-
 	return !AsksForLoops(b.query) || presenter.IsCirculating(summary.Group())
 }
 
-// matchesHistory applies the filters that need the journal of a case: on follow-ups, settlement, excess and loops.
-// The first adds to the item its follow-ups, and the second when it was settled.
+// matchesHistory applies the filters that may need the journal of a case: on follow-ups, figures and loops. The first
+// adds to the item its follow-ups.
 func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) {
 	query := b.query
 	if query.FollowUp {
@@ -158,42 +123,26 @@ func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) 
 		}
 	}
 
-	asksForLoops := AsksForLoops(query)
-	needsOwnCase := asksForLoops || query.ExcessIn != ""
-	if query.Settled == "" && !needsOwnCase {
+	if AsksForFigure(query) {
+		isInFigure, err := b.matchesFigure(ctx, item)
+		if err != nil {
+			return false, err
+		}
+		if !isInFigure {
+			return false, nil
+		}
+	}
+
+	if !AsksForLoops(query) {
 		return true, nil
 	}
-
-	own := item.Own
-	// An external case has no journal, no account and no loop. So it can match only a query that asks for Settled alone.
-	if own == nil {
-		settled := item.External.Settlement()
-		item.View.Settled = &settled.At
-		return !needsOwnCase && b.matchesSettlement(settled), nil
+	if item.Own == nil { // an external case is in no loop
+		return false, nil
 	}
-
-	if err := b.read.AddJournal(ctx, own); err != nil {
+	if err := b.read.AddJournal(ctx, item.Own); err != nil {
 		return false, err
 	}
-	if query.Settled != "" {
-		settled := finding.RowOf(own.History, own.Replacement, time.Time{}, own.History.Until).Result
-		item.View.Settled = &settled.At
-		if !b.matchesSettlement(settled) {
-			return false, nil
-		}
-	}
-
-	if query.ExcessIn != "" {
-		// The figures do not depend on the findings, so none are sought.
-		summary, err := record.FullSummary(own.Register, own.Machine, own.File, own.History, nil, own.Replacement)
-		if err != nil {
-			return false, errmap.Wrap(err)
-		}
-		if !b.matchesExcess(&summary) {
-			return false, nil
-		}
-	}
-	return !asksForLoops || isInLoop(own, query.Between), nil
+	return isInLoop(item.Own, query.Between), nil
 }
 
 // isInLoop reports whether a case circulates between two units or, if between is zero, between any.

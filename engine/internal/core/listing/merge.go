@@ -21,11 +21,15 @@ func (b *builder) merge(ctx context.Context, yield func(Item) bool) error {
 		if err := b.loadBatch(ctx, batch); err != nil {
 			return err
 		}
+
 		// A search by text compares the private values of many cases; see matchesText.
 		if b.query.Text != "" {
 			if err := b.read.LoadPrivate(ctx, OwnCases(batch)); err != nil {
 				return err
 			}
+		}
+		if err := b.loadJournals(ctx, batch); err != nil {
+			return err
 		}
 
 		for i := range batch {
@@ -81,6 +85,21 @@ func (b *builder) loadBatch(ctx context.Context, batch []Item) error {
 		}
 	}
 	return nil
+}
+
+// loadJournals loads together the journals and the relatives that matchesHistory would read for each case of a batch.
+func (b *builder) loadJournals(ctx context.Context, batch []Item) error {
+	if !needsJournal(b.query) && !AsksForLoops(b.query) {
+		return nil
+	}
+
+	var keys []store.Key
+	for i := range batch {
+		if item := &batch[i]; item.Own != nil {
+			keys = append(keys, item.Key())
+		}
+	}
+	return b.LoadWithRelatives(ctx, keys)
 }
 
 // next removes and returns the first remaining item. One that comes from a stream is not loaded yet.

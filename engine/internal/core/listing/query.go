@@ -2,16 +2,15 @@ package listing
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -30,9 +29,15 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	if err != nil {
 		return "", err
 	}
-	// The filters on excess name a second state and a second unit, but no officer.
-	if query.Step != "" || query.Charged != "" {
-		err = l.find.ResolveFilters(ctx, district, &query.Procedure, &query.Step, &query.Charged, new(""))
+	if query.Step != "" {
+		err = l.find.ResolveFilters(ctx, district, &query.Procedure, &query.Step, new(""), new(""))
+		if err != nil {
+			return "", err
+		}
+	}
+
+	if query.Charged != "" {
+		district, err = l.resolveCharged(ctx, district, query)
 		if err != nil {
 			return "", err
 		}
@@ -77,6 +82,46 @@ func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (distric
 		return "", errmap.AsInvalid(err)
 	}
 	return district, nil
+}
+
+// officerMark precedes the id in a resolved Query.Charged if it is an officer's, because a unit may have the same id.
+const officerMark = "officer:"
+
+// resolveCharged replaces Query.Charged with the id of a unit, or with the marked id of an officer whose work log the
+// caller may read. It returns the district to list, which for an officer is theirs.
+func (l *Lister) resolveCharged(ctx context.Context, district string, query *view.Query) (string, error) {
+	typed := strings.TrimSpace(query.Charged)
+	unit, unitErr := l.find.Resolve(ctx, errs.NounUnit, district, "", typed)
+	if unit == typed {
+		query.Charged = unit
+		return district, errmap.AsInvalid(unitErr)
+	}
+
+	// A part of a name is enough to find a unit, so the id of an officer such as "lan" may also fit the unit "Land".
+	officersDistrict, officer, officerErr := l.resolveOfficerIn(ctx, district, typed)
+	fitsNoUnit := errors.Is(unitErr, errs.ErrNotFound)
+	fitsNoOfficer := errors.Is(officerErr, errs.ErrNotFound)
+	meansOfficer := officer == typed || (fitsNoUnit && !fitsNoOfficer)
+	if !meansOfficer {
+		query.Charged = unit
+		return district, errmap.AsInvalid(unitErr)
+	}
+	if officerErr != nil {
+		return "", officerErr
+	}
+
+	query.Charged = officerMark + officer
+	return officersDistrict, l.rights.Check(ctx, auth.OpWorkLog, officersDistrict, officer)
+}
+
+// resolveOfficerIn finds an officer in the district to which the request or another filter has narrowed a list. For ""
+// it finds their district too.
+func (l *Lister) resolveOfficerIn(ctx context.Context, listed, typed string) (district, officer string, err error) {
+	if listed == "" {
+		return l.find.ResolveOfficer(ctx, typed)
+	}
+	officer, err = l.find.Officer(ctx, listed, typed)
+	return listed, officer, err
 }
 
 // checkSearchable returns an ErrInvalid unless a version of a procedure, or for "" of any, makes a field searchable.
@@ -261,37 +306,4 @@ func checkFilters(q *view.Query) error {
 			WithHint("use 0 for all")
 	}
 	return nil
-}
-
-// parsePeriods checks the filters that need a period, and records the months of their periods.
-func (b *builder) parsePeriods() (err error) {
-	query := b.query
-	if query.Settled == "" && (query.OnTime || query.Late) {
-		return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
-	}
-	if query.ExcessIn == "" && (query.Charged != "" || query.Step != "") {
-		return errs.New(errs.ErrInvalid, "a filter on where cases took too long needs a period")
-	}
-
-	b.settledIn, err = b.parsePeriod(query.Settled)
-	if err != nil {
-		return err
-	}
-	b.excessIn, err = b.parsePeriod(query.ExcessIn)
-	return err
-}
-
-// parsePeriod returns the months of a period, unless it is "", and moves changedFrom up to its start.
-func (b *builder) parsePeriod(period view.Period) (store.MonthRange, error) {
-	if period == "" {
-		return store.MonthRange{}, nil
-	}
-	firstDay, lastDay, err := presenter.ParsePeriod(period)
-	if err != nil {
-		return store.MonthRange{}, err
-	}
-
-	// The day before, in UTC, begins before the period does in any time zone.
-	b.changedFrom = calendar.Later(b.changedFrom, calendar.Offset(0).Zone().At(firstDay-1, 0))
-	return store.MonthRange{First: string(view.MonthOf(firstDay)), Last: string(view.MonthOf(lastDay))}, nil
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -209,7 +208,7 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 	// The index may have found the case by a value that a field no longer has, or by a field that only a former
 	// version made searchable. If neither is possible, it found a personal value. A case with needsTextCheck did not
 	// come from the index at all, so its values have not been compared yet.
-	hasSearchableField := slices.ContainsFunc(m.Fields, func(field procedure.Field) bool { return field.Search })
+	hasSearchableField := slices.ContainsFunc(m.Fields, record.IsSearchable)
 	mayBeStale := hasSearchableField || len(file.Former) > 0
 	if !item.needsTextCheck && !mayBeStale {
 		return true, nil

@@ -84,9 +84,10 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		Limit:      b.batchSize()/b.logCount + 1, // this log's share of a batch
 	}
 
-	// Only open cases are followed up, circulate or wait for a task, so these filters need not read the ended ones.
-	matchesOnlyOpen := query.Open || query.FollowUp || AsksForLoops(query) || query.Task != ""
-	if matchesOnlyOpen {
+	// These filters match only open cases, so they need not read the ended ones.
+	asksForOpen := query.Open || query.Pending || query.ResultOverdue || query.Suspended
+	asksForUnfinishedWork := query.FollowUp || AsksForLoops(query) || query.Task != ""
+	if asksForOpen || asksForUnfinishedWork {
 		filter.Status = store.Open
 	} else if query.Ended {
 		filter.Status = store.Ended
@@ -95,12 +96,12 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		filter.Outcome = "" // a voided case may be stored as uncounted, so matchesSummary decides
 	}
 
-	if query.Overdue {
+	if query.Overdue || query.ResultOverdue {
 		filter.Late = b.At
 	}
-	// A result, an ending and a missed due date each add an entry, so a case that was last changed before a period
-	// cannot count in it.
-	filter.Changed.From = calendar.Later(filter.Changed.From, b.changedFrom)
+	for _, p := range []period{b.settledIn, b.missedIn, b.excessIn} {
+		p.narrow(&filter)
+	}
 
 	// In the order by urgency, overdue cases come before all that a stream yields. If the previous page ended with one
 	// of them, the stream starts at its beginning.

@@ -153,7 +153,7 @@ func (w *workload) mayInclude(summary *store.Summary) bool {
 		return true
 	}
 
-	// A colleague has it. It may only have returned to them, and then others of the unit may take it over.
+	// A colleague has it. It may not be locked, and then others of the unit may take it over.
 	unit := w.org.Unit(summary.Unit)
 	return unit != nil && slices.ContainsFunc(w.people, unit.ListsOfficer)
 }
@@ -240,9 +240,10 @@ func (w *workload) whyWithoutOwner(item *Item) view.Why {
 	officer := deref(holder.Officer)
 	isOpen := c.Outcome == nil
 	awaitsClaim := isOpen && officer == "" && c.WaitsFor == nil && !c.Suspended
-	// A case that has returned to a colleague is open to the others in the role. While it waits there is nothing to
+	// A colleague's case that is not locked is open to the others in the role. While it waits there is nothing to
 	// take over, so it then counts only if the colleague is away without a substitute.
-	mayNeedTakeOver := holder.Returned && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
+	isUnlocked := holder.Returned || holder.AutoAssigned
+	mayNeedTakeOver := isUnlocked && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
 
 	// Whoever leads the unit sees the cases that would otherwise lie unattended: nobody has the role, the officer is
 	// away without a substitute, or nobody has claimed the case although it is ready to be worked on. The first two

@@ -282,6 +282,7 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 	c.MustDo(punctual, "pass", "an", march(2, 10))
 	c.MustDo(slowBoss, "pass", "an", march(2, 10))
 	c.MustDo(punctual, "sign", "chi", march(2, 11))
+	c.MustDo(punctual, "give", "an", march(2, 14))
 	c.MustDo(slowDesk, "pass", "an", march(5, 10))
 	c.MustDo(slowDesk, "sign", "chi", march(5, 11))
 	c.MustDo(slowBoss, "sign", "chi", march(6, 10))
@@ -298,6 +299,18 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 			{engine.Query{ExcessIn: "2026", Step: "sign"}, []string{slowBoss}},
 			{engine.Query{ExcessIn: "2026-03", Step: "sign", Charged: "desk"}, nil},
 			{engine.Query{ExcessIn: "2026-04"}, nil},
+
+			// The two slow cases were signed in time, in week 10. Monday 9 March begins week 11.
+			{engine.Query{ExcessIn: "2026-W10"}, []string{slowDesk, slowBoss}},
+			{engine.Query{ExcessIn: "2026-W11..2026-W14"}, []string{forgotten}},
+			{engine.Query{ExcessIn: "2026-W10", Charged: "chi"}, []string{slowBoss}},
+			{engine.Query{Settled: "2026-W10", OnTime: true}, []string{punctual}}, // the other results lapsed
+			{engine.Query{Settled: "2026-W11"}, nil},
+			{engine.Query{MissedIn: "2026-W10"}, nil},
+			{engine.Query{MissedIn: "2026-W11"}, []string{forgotten}},
+			{engine.Query{MissedIn: "2026-04"}, nil},
+			{engine.Query{Pending: true}, []string{forgotten}},
+			{engine.Query{ResultOverdue: true}, []string{forgotten}},
 		} {
 			got := c.CaseIDs(test.query)
 			if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(test.want))) {
@@ -322,7 +335,16 @@ func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
 	if totals := wantRecount(c, "with a late case"); len(totals) > 0 {
 		t.Errorf("the totals are %v", totals)
 	}
-	if all, late := c.CaseIDs(engine.Query{}), c.CaseIDs(engine.Query{ExcessIn: "2026"}); len(all) != 1 || len(late) != 0 {
-		t.Errorf("of the cases %q, the figures have %q", all, late)
+	if all := c.CaseIDs(engine.Query{}); len(all) != 1 {
+		t.Errorf("the cases are %q", all)
+	}
+
+	// The operator has the rights of an auditor, and so gets the case by naming its procedure.
+	for _, query := range []engine.Query{{ExcessIn: "2026"}, {MissedIn: "2026"}, {Pending: true}, {ResultOverdue: true}} {
+		unnamed := c.CaseIDs(query)
+		query.Procedure = "permit"
+		if named := c.CaseIDs(query); len(unnamed) != 0 || len(named) != 1 {
+			t.Errorf("%+v lists %q, and without its procedure %q", query, named, unnamed)
+		}
 	}
 }

@@ -83,6 +83,7 @@ type Cases struct {
 	long             *longJournals                             // of the stored data, and so shared with queries
 	page             *cache.Recent[store.Key, *record.Journal] // what a query has folded last; nil outside a query
 	locks            caseLocks
+	assignments      caseLocks                 // by district, without a case; see Txn.LockAssignment
 	uploadsCleanedAt atomic.Pointer[time.Time] // when unattached uploads were last removed
 }
 
@@ -105,6 +106,7 @@ func New(config Config) *Cases {
 		committer:       batch.NewCommitter(config.Store, config.Health.BeginCommit),
 		written:         newWriteCache(),
 		locks:           caseLocks{held: map[store.Key]*caseLock{}},
+		assignments:     caseLocks{held: map[store.Key]*caseLock{}},
 	}
 
 	if below := config.Below; below != nil {

@@ -74,13 +74,14 @@ type Txn struct {
 	// Result is valid once Commit has reported done.
 	Result Result
 
-	cases    *Cases
-	request  Request
-	unlock   func()
-	reloads  int
-	command  *casefile.Command
-	decision casefile.Decision
-	rejected error // the refusal or error of the last Decide
+	cases            *Cases
+	request          Request
+	unlock           func()
+	unlockAssignment func() // nil unless LockAssignment has succeeded
+	reloads          int
+	command          *casefile.Command
+	decision         casefile.Decision
+	rejected         error // the refusal or error of the last Decide
 }
 
 // Load locks the case of a request and loads it, from the cache if possible. The caller
@@ -99,8 +100,12 @@ func (cs *Cases) Load(ctx context.Context, req Request) (*Txn, error) {
 	return &Txn{Loaded: loaded, cases: cs, request: req, unlock: unlock}, nil
 }
 
-// Close unlocks the case. It may be called more than once.
+// Close releases the locks of the transaction. It may be called more than once.
 func (tx *Txn) Close() {
+	if tx.unlockAssignment != nil {
+		tx.unlockAssignment()
+		tx.unlockAssignment = nil
+	}
 	if tx.unlock != nil {
 		tx.unlock()
 		tx.unlock = nil
@@ -117,6 +122,28 @@ func (tx *Txn) Decide(cmd *casefile.Command) {
 	tx.command = cmd
 	tx.rejected = casefile.DecideIn(loaded.Machine, reg, reg.Timeline, loaded.Case, cmd, now, &tx.decision)
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
+}
+
+// Candidates returns the officers among whom the caller may choose an assignee for the command of the last Decide; see
+// [casefile.Decision.Candidates]. It returns nil if that command was rejected.
+func (tx *Txn) Candidates() []string {
+	if tx.rejected != nil {
+		return nil
+	}
+	return tx.decision.Candidates
+}
+
+// LockAssignment waits until no other transaction of this process is assigning a case in a district, and keeps the
+// others waiting until tx is closed. Commands that come together would otherwise count the same open cases, and all
+// choose the same officer. It may be called more than once.
+func (tx *Txn) LockAssignment(ctx context.Context, district string) error {
+	if tx.unlockAssignment != nil {
+		return nil
+	}
+
+	var err error
+	tx.unlockAssignment, err = tx.cases.assignments.lock(ctx, store.Key{District: district})
+	return err
 }
 
 // HasEntry reports whether the journal of the loaded case has the entry that base names. That includes the entries of

@@ -1,0 +1,323 @@
+package render
+
+import (
+	_ "embed"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// MapStyle is the style sheet of the drawings of a [ProcessMap].
+//
+//go:embed map.css
+var MapStyle string
+
+// MapOptions say what [Map] shows besides the procedure.
+type MapOptions struct {
+	// Lang is the language of all texts.
+	Lang i18n.Lang
+	// Figures are those of the version that is drawn. Without them, the map shows the usual time allowed.
+	Figures *report.ProcedureMap
+	// QueueURL returns the address of the cases that are in a step. If it is nil, no card is a link.
+	QueueURL func(step string) string
+}
+
+// ProcessMap is the picture of a procedure.
+type ProcessMap struct {
+	// Main is the main path.
+	Main MapPath
+	// Exceptions are the other paths, in the order of their letters.
+	Exceptions []MapPath
+	// OtherEndings lists, in one line, the endings besides that of the main path. It is "" if there are none.
+	OtherEndings string
+}
+
+// MapPath is one path of a [ProcessMap].
+type MapPath struct {
+	// Letter is "" for the main path.
+	Letter string
+	// Anchor is the id that a page must give to the path, because connectors link to it.
+	Anchor string
+	// Title is that of the procedure for the main path. For an exception, it says what happens.
+	Title string
+	// Origin says from which steps an exception is entered, and how often. It is "" for the main path.
+	Origin string
+	// Queue counts the cases that are in the path now.
+	Queue MapQueue
+	// Wide and Phone are svg elements, for a wide screen and for a narrow one. All text in them is escaped, so
+	// they can go into an HTML page, which must also include [MapStyle].
+	Wide, Phone string
+
+	wideHeight int
+}
+
+// MapQueue counts the cases that are in some steps now.
+type MapQueue struct {
+	// Text is such as "3 here" or "2 of 7 overdue". It is "" if there are no cases.
+	Text string
+	// Overdue is the number of cases that are past the applicant's due date.
+	Overdue int
+	// StepLate is the number of other cases that are past the due date of their step.
+	StepLate int
+}
+
+// Map draws the process map of a procedure. Time runs down, with one card for each step and a lane for each role.
+// No two cards overlap, and no line crosses a card.
+func Map(proc *view.Procedure, options MapOptions) ProcessMap {
+	subject := newMapSubject(proc, options)
+	drawn := mapSlice(subject.paths, subject.drawPath)
+	return ProcessMap{Main: drawn[0], Exceptions: drawn[1:], OtherEndings: subject.otherEndings()}
+}
+
+// Standalone returns an SVG file that has the wide drawings of all paths below each other, and their style.
+func (m ProcessMap) Standalone() string {
+	const margin = 20
+
+	var body strings.Builder
+	y := margin
+	writeLine := func(class, text string) {
+		for _, line := range wrap(class, text, wideMap.width, maxCardLines) {
+			fmt.Fprintf(&body, `<text class="%s" x="%d" y="%d">%s</text>`+"\n", class, margin, y+baseline, escape(line.text))
+			y += lineHeight
+		}
+	}
+
+	for _, path := range slices.Concat([]MapPath{m.Main}, m.Exceptions) {
+		writeLine("m-heading", joinPhrases(" · ", path.Letter, path.Title, path.Origin))
+		y += lineHeight / 2
+		fmt.Fprintf(&body, `<g id="%s" transform="translate(%d %d)">%s</g>`+"\n", path.Anchor, margin, y, path.Wide)
+		y += path.wideHeight + margin
+	}
+	writeLine("m-title", m.OtherEndings)
+
+	const file = `<svg xmlns="http://www.w3.org/2000/svg" class="process-map" viewBox="0 0 %d %d" width="%[1]d" height="%[2]d">
+<title>%s</title>
+<style>%s</style>
+%s</svg>
+`
+	return fmt.Sprintf(file, wideMap.width+2*margin, y+margin, escape(m.Main.Title), MapStyle, body.String())
+}
+
+// mapSubject holds what all drawings of a map share, and puts its parts into words.
+type mapSubject struct {
+	MapOptions
+	proc  *view.Procedure
+	paths procedure.Paths
+	lanes [][]string // the roles of each lane; nil if there would be too many lanes
+}
+
+func newMapSubject(proc *view.Procedure, options MapOptions) *mapSubject {
+	if options.Figures == nil {
+		options.Figures = &report.ProcedureMap{} // drawn like a period without cases
+	}
+	paths := procedure.NewPaths(proc.Machine, proc.Definition)
+	return &mapSubject{MapOptions: options, proc: proc, paths: paths, lanes: chooseMapLanes(paths)}
+}
+
+// drawPath draws a path in both sizes, and describes it.
+func (s *mapSubject) drawPath(path procedure.Path) MapPath {
+	drawn := MapPath{
+		Letter: path.Letter,
+		Anchor: pathAnchor(path.Letter),
+		Title:  s.pathTitle(path),
+		Queue:  s.queue(path.Steps...),
+	}
+	if path.Letter != "" {
+		entries := s.entries(path)
+		drawn.Origin = joinPhrases(" · ", s.origin(path), textIf(s.hasMoves(), s.say("%d {time|times}", entries)))
+	}
+
+	wide := newPathLayout(s, path, wideMap)
+	drawn.Wide = drawLayout(wide, drawn.Title)
+	drawn.wideHeight = wide.height
+	drawn.Phone = drawLayout(newPathLayout(s, path, phoneMap), drawn.Title)
+	return drawn
+}
+
+// pathAnchor returns the id of the path with a letter.
+func pathAnchor(letter string) string { return "path" + textIf(letter != "", "-"+letter) }
+
+func (s *mapSubject) say(msg i18n.Msg, args ...any) string { return msg.In(s.Lang, args...) }
+
+func (s *mapSubject) duration(seconds int64) string {
+	return view.WorkingSpan(time.Duration(seconds)*time.Second, s.Figures.Workday).In(s.Lang)
+}
+
+func (s *mapSubject) roleTitle(name string) string {
+	return s.proc.Machine.Role(name).Title.In(s.Lang)
+}
+
+// hasMoves reports whether the figures count any move. If not, the lines are drawn without counts.
+func (s *mapSubject) hasMoves() bool { return len(s.Figures.Moves) > 0 }
+
+// countMoves adds up the moves that matches accepts. An opening comes from "".
+func (s *mapSubject) countMoves(matches func(from string, move report.MapMove) bool) (count int) {
+	for _, move := range s.Figures.Moves {
+		if matches(deref(move.From), move) {
+			count += move.Count
+		}
+	}
+	return count
+}
+
+// linkCount returns how often a link of a step was taken.
+func (s *mapSubject) linkCount(step procedure.Step, link procedure.Link) int {
+	return s.countMoves(func(from string, move report.MapMove) bool {
+		return from == step.Name && move.To == link.To.Name && move.SendsBack == link.SendsBack
+	})
+}
+
+// entries returns how many cases were opened if path is the main path, or else how often its first step was entered
+// from outside it.
+func (s *mapSubject) entries(path procedure.Path) int {
+	return s.countMoves(func(from string, move report.MapMove) bool {
+		if path.Letter == "" {
+			return from == ""
+		}
+		return move.To == path.Steps[0].Name && !hasStep(path, from)
+	})
+}
+
+func hasStep(path procedure.Path, name string) bool {
+	return slices.ContainsFunc(path.Steps, func(step procedure.Step) bool { return step.Name == name })
+}
+
+// waysInto returns the numbers of the other paths' steps that lead to the first step of an exception, and for each of
+// them the first move that does so.
+func (s *mapSubject) waysInto(exception procedure.Path) (numbers []string, moves []*procedure.Move) {
+	first := exception.Steps[0].State
+	for _, step := range s.paths.Steps() {
+		i := slices.IndexFunc(step.Links, func(link procedure.Link) bool { return link.To == first })
+		if i >= 0 && !hasStep(exception, step.Name) {
+			numbers = append(numbers, step.Number)
+			moves = append(moves, step.Links[i].Move)
+		}
+	}
+	return numbers, moves
+}
+
+// pathTitle names the main path after the procedure, and an exception after the move that starts it. A move with
+// several branches also leads elsewhere, so its title would mislead, and the first step gives the name instead.
+func (s *mapSubject) pathTitle(path procedure.Path) string {
+	if path.Letter == "" {
+		return s.proc.Title.In(s.Lang)
+	}
+
+	_, moves := s.waysInto(path)
+	if len(moves) > 0 && len(moves[0].Branches) == 1 {
+		return moves[0].Title.In(s.Lang)
+	}
+	return path.Steps[0].Title.In(s.Lang)
+}
+
+// origin says where the cases of a path come from.
+func (s *mapSubject) origin(path procedure.Path) string {
+	switch {
+	case path.Letter == "" && s.hasMoves():
+		return s.say("map::%d received", s.entries(path))
+	case path.Letter == "":
+		return s.proc.Open.Title.In(s.Lang)
+	}
+
+	switch numbers, _ := s.waysInto(path); len(numbers) {
+	case 0:
+		return s.say("from the opening")
+	case 1:
+		return s.say("from step %s", numbers[0])
+	default:
+		return s.say("from steps %s", strings.Join(numbers, ", "))
+	}
+}
+
+// queue counts the cases that are in some steps, and names the worst of their conditions.
+func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
+	here := 0
+	for _, step := range steps {
+		figures := s.Figures.Step(step.Name)
+		here += figures.Here
+		queue.Overdue += figures.ResultOverdue
+		queue.StepLate += figures.StepLate
+	}
+
+	switch {
+	case queue.Overdue > 0:
+		queue.Text = s.say("map::%d of %d overdue", queue.Overdue, here)
+	case queue.StepLate > 0:
+		queue.Text = s.say("map::%d of %d step late", queue.StepLate, here)
+	case here > 0:
+		queue.Text = s.say("map::%d here", here)
+	}
+	return queue
+}
+
+// isBottleneck reports whether a step is the one with the most excess.
+func (s *mapSubject) isBottleneck(step procedure.Step) bool {
+	return deref(s.Figures.Bottleneck) == step.Name
+}
+
+// stepNote says what is special about a step, or returns "".
+func (s *mapSubject) stepNote(step procedure.Step) string {
+	switch {
+	case !step.Agency.IsZero():
+		return s.say("Waits for: %s", step.Agency)
+	case step.WaitsFor == procedure.WaitsForApplicant:
+		return s.say("Waits for the applicant")
+	case step.WaitsFor == procedure.WaitsForDate:
+		return s.say("Waits for a date")
+	case step.WaitsFor == procedure.WaitsForProgram:
+		return s.say("Waits for a program")
+	case step.WaitsFor != "":
+		return s.say("Waits for another office")
+	case step.Name == s.proc.Definition.Decides:
+		return s.say("Decides the case")
+	case len(step.Opens) > 0:
+		return s.say("May ask %d {office|offices}", len(step.Opens))
+	}
+	return ""
+}
+
+// usualAllowance returns the limit of a step that applies unless a condition holds, or "" if it has no limit.
+func (s *mapSubject) usualAllowance(step procedure.Step) string {
+	limits := step.Within.Limits
+	if len(limits) == 0 {
+		return ""
+	}
+	return procedure.Allowance{Limits: limits[len(limits)-1:]}.Text().In(s.Lang)
+}
+
+// ending names a final state and, if moves are counted, says how many cases have ended in it.
+func (s *mapSubject) ending(state *procedure.State) string {
+	title := state.Title.In(s.Lang)
+	if !s.hasMoves() {
+		return title
+	}
+
+	count := s.countMoves(func(_ string, move report.MapMove) bool { return move.To == state.Name })
+	return fmt.Sprintf("%s (%d)", title, count)
+}
+
+func (s *mapSubject) otherEndings() string {
+	var endings []string
+	for _, written := range s.proc.States { // in the order of the file
+		state := s.proc.Machine.State(written.Name)
+		if state.Final() && state != s.paths[0].Next {
+			endings = append(endings, s.ending(state))
+		}
+	}
+
+	if len(endings) == 0 {
+		return ""
+	}
+	return s.say("Other endings: %s", strings.Join(endings, " · "))
+}
+
+// joinPhrases joins the phrases that are not empty.
+func joinPhrases(separator string, phrases ...string) string {
+	return strings.Join(slices.DeleteFunc(phrases, func(phrase string) bool { return phrase == "" }), separator)
+}

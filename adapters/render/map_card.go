@@ -1,0 +1,393 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/report"
+)
+
+// The measures of a card, in pixels.
+const (
+	cardPadding   = 11
+	minCardHeight = 52 // so that the places at which lines meet its side lie between its corners
+	maxCardLines  = 7  // of a title; the tooltip has the rest
+
+	dotPitch   = 12
+	maxDotRows = 4 // in a longer queue, each dot stands for several cases
+
+	tagHeight      = 18
+	numberOverhang = 7  // to the left of its card
+	bulletHeight   = 34 // with the allowance above the bar
+)
+
+// mapCard is a step, or the ending of a path, with its place. An ending has no number and no links.
+type mapCard struct {
+	procedure.Step
+	box
+	lane    int
+	text    label
+	figures report.MapStep
+	queue   MapQueue
+}
+
+// newStepCard returns the card of a step, with its size and its lane. Its top is 0.
+func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
+	card := mapCard{Step: step, figures: l.Figures.Step(step.Name), queue: l.queue(step)}
+	card.lane, card.x = l.column(step.Owner)
+	room := card.inner().length()
+
+	laneNamesRole := l.hasLanes() && len(l.lanes[card.lane]) == 1
+	card.text = slices.Concat(
+		wrap("m-note", textIf(!laneNamesRole, l.roleTitle(step.Owner)), room, 2),
+		wrapEvenly("m-title", step.Title.In(l.Lang), room, maxCardLines),
+		wrap("m-note", l.stepNote(step), room, 3),
+		wrap("m-count m-amber", l.excessText(card), room, 3),
+	)
+
+	height := card.text.height() + card.queueHeight() + 2*cardPadding
+	if l.isPhone {
+		height += l.timesHeight(card, room)
+	}
+	card.y = span{0, max(height, minCardHeight)}
+	return card
+}
+
+// newEndingCard returns the card of a final state, in the lane of the last step. Its top is 0.
+func (l *pathLayout) newEndingCard(state *procedure.State, last mapCard) mapCard {
+	card := mapCard{Step: procedure.Step{State: state}, lane: last.lane}
+	card.x = last.x
+	card.text = wrapEvenly("m-head m-white", l.ending(state), card.inner().length(), maxCardLines)
+	card.y = span{0, card.text.height() + lineHeight}
+	return card
+}
+
+// wrapEvenly is [wrap] with lines of about equal length, so that no word stands alone on the last.
+func wrapEvenly(class, text string, room, maxLines int) label {
+	const step = 8
+
+	best := wrap(class, text, room, maxLines)
+	for narrower := room - step; len(best) > 1 && narrower > 0; narrower -= step {
+		lines := wrap(class, text, narrower, len(best))
+		if lines.isTruncated() {
+			break
+		}
+		best = lines
+	}
+	return best
+}
+
+// inner returns the horizontal room for the content of a card.
+func (c mapCard) inner() span { return c.x.grow(-cardPadding) }
+
+// sideTowards returns the side of a card that faces x.
+func (c mapCard) sideTowards(x int) int {
+	if x > c.x.middle() {
+		return c.x.end
+	}
+	return c.x.start
+}
+
+// upwardPort returns the height at which a line to a card further up meets the side of this one.
+func (c mapCard) upwardPort() int {
+	if c.Final() { // its sides are round
+		return c.y.middle()
+	}
+	return c.y.middle() - portOffset
+}
+
+func (c mapCard) linksTo(state *procedure.State) bool {
+	return slices.ContainsFunc(c.Links, func(link procedure.Link) bool { return link.To == state })
+}
+
+// dotsPerRow returns how many dots of a queue fit side by side.
+func (c mapCard) dotsPerRow() int { return c.inner().length() / dotPitch }
+
+// dotRows returns how many rows the dots need above the text of the queue. It is 0 if they fit beside the text.
+func (c mapCard) dotRows() int {
+	if c.figures.Here*dotPitch+labelPadding+textWidth("m-count", c.queue.Text) <= c.inner().length() {
+		return 0
+	}
+	return min(maxDotRows, (c.figures.Here+c.dotsPerRow()-1)/c.dotsPerRow())
+}
+
+// queueLabel returns the text of the queue, in the colour of its worst case.
+func (c mapCard) queueLabel() label {
+	return wrap("m-count "+c.caseTone(0), c.queue.Text, c.inner().length(), 2)
+}
+
+func (c mapCard) queueHeight() int {
+	if c.figures.Here == 0 {
+		return 0
+	}
+	return labelPadding + c.dotRows()*dotPitch + c.queueLabel().height()
+}
+
+// caseTone returns the class that colours the case at an index of the queue. The worst cases come first.
+func (c mapCard) caseTone(index int) string {
+	switch {
+	case index < c.queue.Overdue:
+		return "m-red"
+	case index < c.queue.Overdue+c.queue.StepLate:
+		return "m-amber"
+	}
+	return "m-plain"
+}
+
+// hasBullet reports whether the times of a step can be drawn against an allowance.
+func (c mapCard) hasBullet() bool {
+	return c.figures.Measured > 0 && deref(c.figures.AllowedSeconds) > 0
+}
+
+// excessText gives the excess of the bottleneck, and is "" for any other card.
+func (l *pathLayout) excessText(card mapCard) string {
+	if !l.isBottleneck(card.Step) {
+		return ""
+	}
+	return l.say("map::%s of excess", l.duration(card.figures.ExcessSeconds))
+}
+
+// allowanceText says how long a step may take.
+func (l *pathLayout) allowanceText(card mapCard) string {
+	usual := l.usualAllowance(card.Step)
+	switch {
+	case card.hasBullet():
+		return l.say("map::allowed %s", l.duration(*card.figures.AllowedSeconds))
+	case usual == "":
+		return l.say("map::no time limit")
+	case l.isPhone || l.hasMoves():
+		return l.say("map::allowed: %s", usual)
+	}
+	return usual // the heading of the column says what it is
+}
+
+// allowanceLabel stands in the place of the times of a step that was not measured.
+func (l *pathLayout) allowanceLabel(card mapCard, room int) label {
+	class := "m-note"
+	if !l.isPhone && !l.hasMoves() && len(card.Within.Limits) > 0 { // on a bare map, limits are all that the column has
+		class = "m-title"
+	}
+	return wrap(class, l.allowanceText(card), room, 2)
+}
+
+// timesHeight returns the height of what [pathDrawing.drawTimes] draws.
+func (l *pathLayout) timesHeight(card mapCard, room int) int {
+	switch {
+	case card.hasBullet():
+		return bulletHeight + lineHeight
+	case card.figures.Measured > 0:
+		return lineHeight
+	}
+	return l.allowanceLabel(card, room).height()
+}
+
+// drawStep draws the card of a step. Its tooltip, which is also its name for a screen reader, has all that it shows.
+func (d *pathDrawing) drawStep(card mapCard) {
+	class := "m-step" + textIf(card.WaitsFor != "", " m-waits") + textIf(d.isBottleneck(card.Step), " m-bottleneck")
+	element := "g"
+	attribute := `role="img"`
+	if d.QueueURL != nil && card.figures.Here > 0 {
+		element = "a"
+		attribute = `href="` + escape(d.QueueURL(card.Name)) + `"`
+	}
+	d.printf(`<%s class="%s" data-step="%s" %s><title>%s</title>`,
+		element, class, escape(card.Name), attribute, escape(d.describeStep(card)))
+	d.rect("m-card", card.box, 9)
+
+	// A card with little content is higher than that content, which then stands in its middle.
+	inner := card.inner()
+	timesHeight := 0
+	if d.isPhone {
+		timesHeight = d.timesHeight(card, inner.length())
+	}
+	y := card.y.middle() - (card.text.height()+card.queueHeight()+timesHeight)/2
+
+	d.writeLines(card.text, inner.start, y, alignStart)
+	y += card.text.height()
+	d.drawQueue(card, y+labelPadding)
+	if d.isPhone {
+		d.drawTimes(card, inner, y+card.queueHeight())
+	}
+	d.printf("</%s>", element)
+
+	left := card.x.start - numberOverhang
+	number := box{x: span{left, left + tagWidth(card.Number)}, y: around(card.y.start, tagHeight/2)}
+	d.printf(`<g class="m-number" aria-hidden="true">`)
+	d.drawTag(card.Number, number, tagHeight/2)
+	d.printf("</g>")
+	d.drawConnectors(card)
+}
+
+// describeStep says in words what the card of a step and its times show.
+func (d *pathDrawing) describeStep(card mapCard) string {
+	var times string
+	if figures := card.figures; figures.Measured > 0 {
+		times = d.say("map::median %s", d.duration(*figures.MedianSeconds)) + ", " +
+			d.say("map::90%% within %s", d.duration(*figures.P90Seconds))
+	}
+
+	return joinPhrases(". ", card.Number, card.Duty.In(d.Lang), d.roleTitle(card.Owner), d.stepNote(card.Step),
+		d.excessText(card), card.queue.Text, times, d.allowanceText(card))
+}
+
+// drawQueue draws a dot for each case in a step, and counts them.
+func (d *pathDrawing) drawQueue(card mapCard, top int) {
+	if card.figures.Here == 0 {
+		return
+	}
+
+	left := card.inner().start
+	rows := card.dotRows()
+	perRow := card.dotsPerRow()
+	firstY := top + dotPitch/2
+	textX := left
+	if rows == 0 { // the dots stand before the text, on its line
+		firstY = top + lineHeight/2
+		textX += card.figures.Here*dotPitch + labelPadding/2
+	}
+
+	dots := min(card.figures.Here, perRow*maxDotRows)
+	for i := range dots {
+		tone := card.caseTone(i * card.figures.Here / dots)
+		x := left + i%perRow*dotPitch + dotPitch/2 - 1
+		d.printf(`<circle class="m-dot %s" cx="%d" cy="%d" r="4.75"/>`, tone, x, firstY+i/perRow*dotPitch)
+	}
+	d.writeLines(card.queueLabel(), textX, top+rows*dotPitch, alignStart)
+}
+
+// drawTimes draws how long a step takes or, if that was not measured, how long it may take.
+func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
+	if card.figures.Measured == 0 {
+		d.writeLines(d.allowanceLabel(card, room.length()), room.start, top, alignStart)
+		return
+	}
+	if card.hasBullet() {
+		d.drawBullet(card, room, top)
+		top += bulletHeight
+	}
+
+	emphasise := func(msg i18n.Msg, seconds int64) string {
+		isOver := card.hasBullet() && seconds > *card.figures.AllowedSeconds
+		value := d.duration(seconds)
+		before, after, _ := strings.Cut(d.say(msg, value), value)
+		return fmt.Sprintf(`%s<tspan class="m-value%s">%s</tspan>%s`,
+			escape(before), textIf(isOver, " m-amber"), escape(value), escape(after))
+	}
+	median := emphasise("map::median %s", *card.figures.MedianSeconds)
+	p90 := emphasise("map::90%% within %s", *card.figures.P90Seconds)
+	d.printf(`<text class="m-note" x="%d" y="%d">%s · %s</text>`, room.start, top+baseline, median, p90)
+}
+
+// drawBullet draws the median and the 90th percentile of a step as bars. The allowance is always in the middle of the
+// scale, so that those of all steps line up. A bar of more than twice the allowance is shown as cut.
+func (d *pathDrawing) drawBullet(card mapCard, room span, top int) {
+	const thickness, minLength, cutInset = 12, 3, 16
+
+	allowed := *card.figures.AllowedSeconds
+	band := span{top + bulletHeight - thickness - 4, top + bulletHeight - 4}
+	drawBar := func(class string, seconds int64) {
+		length := int(min(seconds, 2*allowed) * int64(room.length()) / (2 * allowed))
+		bar := box{x: span{room.start, room.start + max(length, minLength)}, y: band}
+		d.rect(class+textIf(seconds > allowed, " m-over"), bar, 3)
+	}
+	drawBar("m-track", allowed)
+	drawBar("m-p90", *card.figures.P90Seconds)
+	drawBar("m-median", *card.figures.MedianSeconds)
+
+	if *card.figures.P90Seconds > 2*allowed {
+		d.printf(`<path class="m-cut" d="M%d %dl-5 16m10 -16l-5 16"/>`, room.end-cutInset, band.start-2)
+	}
+	d.line("m-limit", box{x: around(room.middle(), 0), y: band.grow(4)})
+
+	// The allowance is named beside its mark, or above the bar if that is in the way.
+	textTop := band.middle() - lineHeight/2 - 1
+	if *card.figures.P90Seconds > allowed {
+		textTop = band.start - lineHeight
+	}
+	name := wrap("m-note", d.allowanceText(card), room.length()/2, 1)
+	d.writeLines(name, room.middle()+labelPadding, textTop, alignStart)
+}
+
+// connector stands for a link to another path.
+type connector struct {
+	text, tooltip, anchor string
+	sendsBack             bool
+}
+
+// connectors returns those of a card. The link by which a path rejoins has an arrow instead.
+func (d *pathDrawing) connectors(card mapCard) (all []connector) {
+	isLast := card.State == d.cards[len(d.cards)-1].State
+	for _, link := range distinctLinks(card.Links) {
+		isRejoining := isLast && link.To == d.path.Next && !link.SendsBack
+		if link.To.Final() || hasStep(d.path, link.To.Name) || isRejoining {
+			continue
+		}
+
+		number := d.paths.Number(link.To.Name)
+		letter := strings.TrimRight(number, "0123456789")
+		text := number
+		if letter != "" && number == letter+"1" { // the letter alone stands for the start of an exception
+			text = letter
+		}
+		all = append(all, connector{
+			text:      textIf(link.SendsBack, "« ") + text,
+			tooltip:   d.describeLink(link, d.linkCount(card.Step, link)) + " → " + number,
+			anchor:    pathAnchor(letter),
+			sendsBack: link.SendsBack,
+		})
+	}
+
+	slices.SortStableFunc(all, func(a, b connector) int { return strings.Compare(a.anchor, b.anchor) })
+	return all
+}
+
+// drawConnectors puts the connectors of a card on its top edge, to the right of the arrow that enters it. If they do
+// not fit there, the last one counts the rest, and its tooltip names them.
+func (d *pathDrawing) drawConnectors(card mapCard) {
+	const gap, besideArrow = 2, 9
+
+	all := d.connectors(card)
+	width := func(list []connector) (sum int) {
+		for _, c := range list {
+			sum += tagWidth(c.text) + gap
+		}
+		return sum
+	}
+
+	shown := all
+	for kept := len(all) - 2; kept >= 0 && width(shown) > card.x.length()/2-besideArrow; kept-- {
+		rest := all[kept:]
+		tooltip := joinMapped(rest, "; ", func(c connector) string { return c.tooltip })
+		more := connector{text: fmt.Sprintf("+%d", len(rest)), tooltip: tooltip, anchor: rest[0].anchor}
+		shown = append(slices.Clone(all[:kept]), more)
+	}
+
+	x := card.x.end - width(shown) - gap
+	for _, c := range shown {
+		d.printf(`<a class="m-connector%s" href="#%s"><title>%s</title>`,
+			textIf(c.sendsBack, " m-back"), c.anchor, escape(c.tooltip))
+		d.drawTag(c.text, box{x: span{x, x + tagWidth(c.text)}, y: around(card.y.start, tagHeight/2)}, 4)
+		d.printf("</a>")
+		x += tagWidth(c.text) + gap
+	}
+}
+
+func tagWidth(text string) int { return max(tagHeight, textWidth("m-tag", text)+8) }
+
+// drawTag draws a short text on a plate.
+func (d *pathDrawing) drawTag(text string, place box, corner int) {
+	d.rect("m-plate", place, corner)
+	d.writeLines(label{{"m-tag", text}}, place.x.middle(), place.y.start, alignMiddle)
+	d.obstacles = append(d.obstacles, place)
+}
+
+// drawEnding draws the card of a final state.
+func (d *pathDrawing) drawEnding(card mapCard) {
+	d.printf(`<g class="m-ending%s">`, textIf(card.Outcome == procedure.Done, " m-done"))
+	d.rect("m-card", card.box, lineHeight)
+	d.writeLines(card.text, card.x.middle(), card.y.start+lineHeight/2, alignMiddle)
+	d.printf("</g>")
+}

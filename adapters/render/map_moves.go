@@ -1,0 +1,118 @@
+package render
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// MoveGroup is a part of a [MoveTable]: the opening, a step, or the moves that most steps share.
+type MoveGroup struct {
+	// Title is the number and the duty of a step, or says what else the group is.
+	Title string
+	// Notes give the holder of a step, its time limits and its requests.
+	Notes []string
+	// Moves are in the order of the file.
+	Moves []MoveRow
+}
+
+// MoveRow describes a move.
+type MoveRow struct {
+	// Title is what the move is called.
+	Title string
+	// Targets say where each branch leads and, if there are several, under which condition.
+	Targets []string
+	// Conditions says who makes the move, when, and with what.
+	Conditions string
+}
+
+// MoveTable lists all moves of a procedure with their conditions, including those that its [Map] omits because they
+// stay in a step. The steps are in the order of the map.
+func MoveTable(proc *view.Procedure, lang i18n.Lang) []MoveGroup {
+	table := moveTable{procedurePrinter{NewPrinter(lang), newProcedurePhrases(lang, *proc)}, proc}
+	table.phrases.useTitles = true
+
+	groups := []MoveGroup{{Title: table.Say("map::Opening"), Moves: []MoveRow{table.row(proc.Open)}}}
+	steps := procedure.NewPaths(proc.Machine, proc.Definition).Steps()
+	for _, step := range steps {
+		groups = append(groups, table.stepGroup(step))
+	}
+
+	shared := MoveGroup{Title: table.Say("At every step")}
+	for _, written := range proc.Definition.Everywhere {
+		row, ok := table.sharedRow(written, steps)
+		if ok {
+			shared.Moves = append(shared.Moves, row)
+		}
+	}
+	if len(shared.Moves) > 0 {
+		groups = append(groups, shared)
+	}
+	return groups
+}
+
+// moveTable describes moves in the words of the printed text of a procedure.
+type moveTable struct {
+	procedurePrinter
+	proc *view.Procedure
+}
+
+func (t moveTable) state(name string) view.State {
+	return t.proc.States[slices.IndexFunc(t.proc.States, func(s view.State) bool { return s.Name == name })]
+}
+
+// move returns the move of a state for an event, which that state must have.
+func (t moveTable) move(state, event string) view.Move {
+	moves := t.state(state).Moves
+	return moves[slices.IndexFunc(moves, func(m view.Move) bool { return m.Event == event })]
+}
+
+// stepGroup describes a step with its own moves.
+func (t moveTable) stepGroup(step procedure.Step) MoveGroup {
+	group := MoveGroup{
+		Title: step.Number + ". " + step.Duty.In(t.Lang),
+		Notes: []string{t.phrases.role(step.Owner) + " · " + step.Within.Text().In(t.Lang)},
+	}
+	for _, child := range t.state(step.Name).Opens {
+		line := procedurePrinter{NewPrinter(t.Lang), t.phrases}
+		line.writeChild(child)
+		group.Notes = append(group.Notes, strings.TrimSpace(line.String()))
+	}
+
+	for _, written := range t.proc.Definition.State(step.Name).Moves {
+		group.Moves = append(group.Moves, t.row(t.move(step.Name, written.Event)))
+	}
+	return group
+}
+
+// sharedRow describes a move of everywhere, and names the steps that lack it. It reports false if all of them do.
+func (t moveTable) sharedRow(shared procedure.MoveDef, steps []procedure.Step) (row MoveRow, ok bool) {
+	var except []string
+	for _, step := range steps {
+		switch {
+		case slices.Contains(shared.Except, step.Name):
+			except = append(except, step.Number)
+		case !ok: // the first step that has the move stands for all
+			row = t.row(t.move(step.Name, shared.Event))
+			ok = true
+		}
+	}
+
+	if len(except) > 0 {
+		row.Conditions += t.Say("; except at step ") + strings.Join(except, ", ")
+	}
+	return row, ok
+}
+
+func (t moveTable) row(move view.Move) MoveRow {
+	row := MoveRow{Title: move.Title.In(t.Lang), Conditions: strings.Join(t.moveNotes(move), "; ")}
+	if len(move.Branches) == 1 {
+		row.Targets = []string{strings.TrimSpace(t.target(move.Branches))}
+	} else {
+		row.Targets = mapSlice(move.Branches, t.phrases.branch)
+	}
+	return row
+}

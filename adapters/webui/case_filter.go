@@ -1,0 +1,258 @@
+package webui
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// listFilters are the controls of the list of cases: its form, the labels of the other filters, and its headings.
+type listFilters struct {
+	Menus    []filterMenu
+	Statuses []filterStatus
+	Labels   []filterLabel
+	// Kept are the parameters that the form has no control for, and must send again.
+	Kept    url.Values
+	Columns []listColumn
+}
+
+// filterMenu selects one value of a parameter, or none.
+type filterMenu struct {
+	Name, Title string
+	Any         string // the title of no value
+	Value       string
+	Options     []view.Choice
+	IsBad       bool
+}
+
+// filterStatus is the check box of a flag.
+type filterStatus struct {
+	Name, Title      string
+	IsChecked, IsBad bool
+}
+
+// filterLabel describes a filter that the form does not offer.
+type filterLabel struct {
+	Text  string
+	URL   string // of the same list without the filter
+	IsBad bool
+}
+
+// listColumn is a heading that sorts the list.
+type listColumn struct {
+	Class, Title, URL string
+	Order             string // how the list is sorted, in words; "" if not by this column
+}
+
+// statusParams are the flags that the form offers.
+var statusParams = []string{"pending", "result_overdue", "overdue", "suspended", "open", "ended"}
+
+// filterBuilder builds the controls of a list.
+type filterBuilder struct {
+	*request
+	values  url.Values // without the cursor, because any change begins at the first page
+	list    caseQuery
+	badName string
+	// These give the titles of the list's district and procedure.
+	district       view.District
+	procedureTitle string
+	steps          []view.Choice
+}
+
+// newListFilters returns the controls of the list with some parameters, of which the one named badName is marked.
+func (req *request) newListFilters(values url.Values, badName string) *listFilters {
+	b := filterBuilder{request: req, values: maps.Clone(values), badName: badName, district: req.home}
+	b.values.Del("after")
+	b.list, _, _ = parseCaseQuery(b.values) // the caller reports a bad parameter
+	b.readTitles()
+
+	filters := &listFilters{Menus: b.menus(), Statuses: b.statuses(), Kept: b.list.values(), Columns: b.columns()}
+	for _, menu := range filters.Menus {
+		filters.Kept.Del(menu.Name)
+	}
+	for _, status := range filters.Statuses {
+		filters.Kept.Del(status.Name)
+	}
+	filters.Labels = b.labels(filters.Kept)
+	return filters
+}
+
+// readTitles reads the district and the procedure of the list. Either may be the bad parameter, so a failure only
+// leaves ids in the place of titles.
+func (b *filterBuilder) readTitles() {
+	if b.list.district != "" && b.list.district != b.home.District {
+		b.district, _ = b.client.Within(b.list.district).District(b.ctx())
+	}
+	if b.list.Procedure == "" {
+		return
+	}
+
+	version := 0 // the latest, unless the district runs another
+	for _, adopted := range b.district.Procedures {
+		if adopted.Procedure == b.list.Procedure {
+			version = adopted.Version
+		}
+	}
+	published, _ := b.client.Procedure(b.ctx(), b.list.Procedure, version)
+	for _, state := range published.States {
+		b.steps = append(b.steps, view.Choice{Value: state.Name, Title: state.Title.In(b.lang)})
+	}
+	b.procedureTitle = published.Title.In(b.lang)
+}
+
+func (b *filterBuilder) menus() []filterMenu {
+	var procedures, units, officers []view.Choice
+	for _, adopted := range b.district.Procedures {
+		procedures = append(procedures, view.Choice{Value: adopted.Procedure, Title: adopted.Title})
+	}
+	for _, unit := range b.district.Units {
+		units = append(units, view.Choice{Value: unit.ID, Title: unit.Title})
+		for id := range unit.Officers {
+			officers = append(officers, view.Choice{Value: id, Title: b.district.OfficerName(id)})
+		}
+	}
+
+	anyStep := b.say("All steps")
+	if b.list.Procedure == "" { // each procedure has its own steps
+		anyStep = b.say("Choose a procedure first")
+	}
+	return []filterMenu{
+		b.menu("procedure", b.say("Procedure"), b.say("All procedures"), byTitle(procedures)),
+		b.menu("state", b.say("Step"), anyStep, b.steps),
+		b.menu("unit", b.say("Unit"), b.say("All units"), byTitle(units)),
+		b.menu("officer", b.say("Officer"), b.say("All officers"), byTitle(officers)),
+	}
+}
+
+// byTitle sorts choices, and drops repeated ones.
+func byTitle(choices []view.Choice) []view.Choice {
+	slices.SortFunc(choices, func(x, y view.Choice) int {
+		return cmp.Or(compareTitles(x.Title, y.Title), cmp.Compare(x.Value, y.Value))
+	})
+	return slices.Compact(choices)
+}
+
+// menu returns the menu of a parameter. A value that is not among the options, such as a former officer, is added to
+// them, because the form would otherwise drop the filter.
+func (b *filterBuilder) menu(name, title, anyValue string, options []view.Choice) filterMenu {
+	value := b.list.values().Get(name)
+	isOffered := slices.ContainsFunc(options, func(option view.Choice) bool { return option.Value == value })
+	if value != "" && !isOffered {
+		options = append(options, view.Choice{Value: value, Title: b.titleOf(name, value)})
+	}
+	return filterMenu{Name: name, Title: title, Any: anyValue, Value: value, Options: options, IsBad: name == b.badName}
+}
+
+func (b *filterBuilder) statuses() (statuses []filterStatus) {
+	for _, param := range b.list.params() {
+		if slices.Contains(statusParams, param.name) {
+			statuses = append(statuses, filterStatus{
+				Name:      param.name,
+				Title:     b.say(param.label),
+				IsChecked: *param.flag,
+				IsBad:     param.name == b.badName,
+			})
+		}
+	}
+	return statuses
+}
+
+// labels describes the kept parameters, and a bad one that could not be read.
+func (b *filterBuilder) labels(kept url.Values) (labels []filterLabel) {
+	for _, param := range b.list.params() {
+		isBad := param.name == b.badName
+		isInHeadings := param.name == "order" && !isBad
+		if !kept.Has(param.name) || isInHeadings {
+			continue
+		}
+
+		var args []any
+		if param.text != nil {
+			args = append(args, b.titleOf(param.name, *param.text))
+		}
+		labels = append(labels, filterLabel{Text: b.say(param.label, args...), URL: b.urlWithout(param.name), IsBad: isBad})
+	}
+
+	if b.badName != "" && !b.list.values().Has(b.badName) {
+		labels = append(labels, filterLabel{Text: b.badName, URL: b.urlWithout(b.badName), IsBad: true})
+	}
+	return labels
+}
+
+// urlWithout returns the URL of the list without a parameter, and without those that narrow it.
+func (b *filterBuilder) urlWithout(name string) string {
+	values := maps.Clone(b.values)
+	values.Del(name)
+	for _, param := range b.list.params() {
+		if param.narrows == name {
+			values.Del(param.name)
+		}
+	}
+	return buildURL("/cases", values)
+}
+
+// titleOf returns the value of a parameter as people read it, or as it was typed if it has no title.
+func (b *filterBuilder) titleOf(name, value string) string {
+	title := ""
+	switch name {
+	case "district":
+		title = b.district.Title
+	case "procedure":
+		title = b.procedureTitle
+	case "step":
+		if i := slices.IndexFunc(b.steps, func(step view.Choice) bool { return step.Value == value }); i >= 0 {
+			title = b.steps[i].Title
+		}
+	case "officer":
+		title = b.district.Names[value]
+	case "charged":
+		title = cmp.Or(deref(b.district.Unit(value)).Title, b.district.Names[value])
+	case "missed_in", "settled", "excess_in":
+		if _, _, isPeriod := view.Period(value).Dates(); isPeriod {
+			title = view.Period(value).Title().In(b.lang)
+		}
+	}
+	return cmp.Or(title, value)
+}
+
+// orderTitles describe the orders of a list.
+var orderTitles = map[view.Order]i18n.Msg{
+	view.ByUrgency:       "most urgent first",
+	view.ByDue:           "earliest due date first",
+	"-" + view.ByDue:     "latest due date first",
+	view.ByOpening:       "oldest first",
+	"-" + view.ByOpening: "newest first",
+	view.ByChange:        "longest unchanged first",
+	"-" + view.ByChange:  "last changed first",
+}
+
+func (b *filterBuilder) columns() []listColumn {
+	return []listColumn{
+		b.column("row-time", b.say("column::Time"), view.ByUrgency, "-"+view.ByDue, view.ByDue),
+		b.column("row-case", b.say("column::Case"), "-"+view.ByOpening, view.ByOpening),
+		b.column("row-duty", b.say("column::Duty"), "-"+view.ByChange, view.ByChange),
+	}
+}
+
+// column returns a heading that leads to the first of its orders or, if the list has that one, to the second.
+func (b *filterBuilder) column(class, title string, orders ...view.Order) listColumn {
+	current := b.list.order()
+	if b.list.sortsPagesByUrgency() { // no heading describes that order
+		current = ""
+	}
+	next := b.list
+	next.Order = orders[0]
+	if current == orders[0] {
+		next.Order = orders[1]
+	}
+
+	column := listColumn{Class: class, Title: title, URL: buildURL("/cases", next.values())}
+	if slices.Contains(orders, current) {
+		column.Order = b.say(orderTitles[current])
+	}
+	return column
+}

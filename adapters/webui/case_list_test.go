@@ -1,0 +1,166 @@
+package webui_test
+
+import (
+	"context"
+	"fmt"
+	"html"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/internal/browsertest"
+)
+
+var listedApplicant = regexp.MustCompile(`<p class="row-case">\s*<a href="[^"]*">([^<]*)`)
+
+// listed returns the applicants on a page of a list, in its order.
+func (act *fixture) listed(officer, address string) (names []string) {
+	act.t.Helper()
+	page := act.get(officer, address)
+	act.expect(page, http.StatusOK)
+	for _, row := range listedApplicant.FindAllStringSubmatch(page.Body.String(), -1) {
+		names = append(names, html.UnescapeString(row[1]))
+	}
+	return names
+}
+
+// linkTo returns the target of the link on a page whose attributes or text go on as given.
+func (act *fixture) linkTo(officer, address, rest string) string {
+	act.t.Helper()
+	link := regexp.MustCompile(`<a href="([^"]*)"[^>]*` + regexp.QuoteMeta(rest))
+	match := link.FindStringSubmatch(act.get(officer, address).Body.String())
+	if match == nil {
+		act.t.Fatalf("%s has no link with %q", address, rest)
+	}
+	return html.UnescapeString(match[1])
+}
+
+// In the busy ward, Tám's four cases have results. Nở's has waited for the signature since 16 November, and Nam's has
+// just been sent back. The due date of Nở's, and of Tám's late one, was Monday 23 November, in week 48.
+func TestTheParametersOfTheListAreItsFilters(t *testing.T) {
+	p, _ := newBusyWard(t)
+	const tam, no, nam = "Lê Văn Tám", "Trần Thị Nở", "Vũ Nam"
+	for query, want := range map[string][]string{
+		"":                                 {tam, tam, tam, tam, no, nam},
+		"procedure=&state=&unit=&officer=": {tam, tam, tam, tam, no, nam},
+		"pending":                          {no, nam},
+		"pending=true&unit=mot-cua":        {nam},
+		"pending=false&q=tam":              {tam, tam, tam, tam},
+		"result_overdue=true":              {no},
+		"circulating":                      {nam},
+		"missed_in=2026-W48":               {tam, no},
+		"missed_in=2026-W47":               nil,
+		"settled=2026-W47..2026-W48":       {tam, tam},
+		"settled=2026-W48&late":            {tam},
+		"excess_in=2026-W48&charged=chi":   {tam, no},
+		"opened_from=2026-12-01&pending":   {nam},
+		"pending&at=2026-11-17":            {tam, no},
+	} {
+		got := p.listed("chi", "/cases?"+query)
+		if slices.Sort(got); !slices.Equal(got, want) {
+			t.Errorf("%s lists %q, want %q", query, got, want)
+		}
+	}
+	p.expect(p.get("binh", "/cases?excess_in=2026-W48&charged=chi"), http.StatusForbidden)
+}
+
+func TestAListWithABadParameterMarksIt(t *testing.T) {
+	p, _ := newBusyWard(t)
+	label := func(text string) string { return `<li class="bad">\s*` + text }
+	for query, mark := range map[string]string{
+		"colour=red":                       label("colour"),
+		"pending=perhaps":                  `name="pending" value="true" aria-invalid`,
+		"open&ended":                       `name="ended" value="true" checked aria-invalid`,
+		"procedure=none":                   `name="procedure" aria-invalid`,
+		"procedure=permit&state=none":      `name="state" aria-invalid`,
+		"unit=mot-cua&unit=lanh-dao":       `name="unit" aria-invalid`,
+		"pending&officer=nobody":           `name="officer" aria-invalid`,
+		"missed_in=2025-W53&settled=2026":  label("Trễ hạn trong 2025-W53"),
+		"settled=2026-W50..2026-W49":       label(".*2026-W50..2026-W49"),
+		"late":                             label("Xong quá hạn"),
+		"excess_in=2026&charged=nobody":    label(".*nobody"),
+		"due_from=2026-11-01&due_to=never": label(".*never"),
+		"at=never":                         label(".*never"),
+		"order=size":                       label(".*size"),
+		"limit=-1":                         label("-1"),
+		"after=start":                      label("after"),
+		"q=tam&mine":                       label("Việc của tôi"),
+		"unit=%zz":                         "notice fault",
+	} {
+		page := p.get("an", "/cases?"+query)
+		body := page.Body.String()
+		if page.Code != http.StatusBadRequest || !regexp.MustCompile(mark).MatchString(body) {
+			t.Errorf("%s: status %d, and no %s in:\n%s", query, page.Code, mark, body)
+		}
+		if listedCase.MatchString(body) {
+			t.Errorf("%s lists cases", query)
+		}
+	}
+}
+
+func TestALabelRemovesItsFilterAndAHeadingSorts(t *testing.T) {
+	p, _ := newBusyWard(t)
+	const address = "/cases?settled=2026-11&late&unit=mot-cua&limit=5"
+	p.expect(p.get("an", address), http.StatusOK, `name="settled" value="2026-11"`, `value="mot-cua" selected`)
+	if got := p.linkTo("an", address, "tháng 11/2026"); got != "/cases?limit=5&unit=mot-cua" {
+		t.Errorf("without its period, the list is %s", got)
+	}
+
+	newestFirst := p.linkTo("an", "/cases?pending", ">Hồ sơ<")
+	oldestFirst := p.linkTo("an", newestFirst, ">Hồ sơ<")
+	got := fmt.Sprint(p.listed("an", newestFirst), p.listed("an", oldestFirst))
+	if got != "[Vũ Nam Trần Thị Nở] [Trần Thị Nở Vũ Nam]" {
+		t.Errorf("the heading gives the orders %s", got)
+	}
+}
+
+func TestAListOfSeveralPagesIsCountedUnlessItHasTheWholeHistory(t *testing.T) {
+	p, _ := newBusyWard(t)
+	const results = "/cases?settled=2026&limit=3"
+	p.expect(p.get("an", results), http.StatusOK, "<b>4 hồ sơ</b>")
+	p.expect(p.get("an", p.linkTo("an", results, `rel="next"`)), http.StatusOK, "<b>4 hồ sơ</b>")
+	p.expect(p.get("an", "/cases?limit=3"), http.StatusOK, "<b>Hơn 3 hồ sơ</b>")
+
+	// A work list has only open cases.
+	fresh := newFixture(t)
+	fresh.fileCase("Vũ Nam")
+	fresh.fileCase("Trần Thị Nở")
+	fresh.expect(fresh.get("an", "/cases?mine&limit=1"), http.StatusOK, "<b>2 hồ sơ</b>")
+}
+
+func TestTheListInABrowser(t *testing.T) {
+	p, _ := newBusyWard(t)
+	p.listBeside()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "chi")))
+	}))
+	t.Cleanup(server.Close)
+
+	b := browsertest.Start(t)
+	b.Scripts(false)
+	b.Open(server.URL + "/cases?procedure=permit&excess_in=2026-W48&charged=chi&lang=vi")
+	b.Inspect("list-filtered-vi")
+	b.Open(server.URL + "/cases?unit=nowhere&missed_in=2026-W48&lang=en")
+	b.Inspect("list-refused-en")
+
+	b.Open(server.URL + "/cases?own")
+	b.Expect("6 cases")
+	b.Inspect("list-en")
+	b.Click("Pending")
+	b.Submit("Filter")
+	b.Expect("2 cases", "Received here")
+}
+
+func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
+	p, overdue := newBusyWard(t)
+	p.move(overdue, "chi", "claim")
+	p.listBeside()
+	for _, period := range []string{"", "2026-W48", "2026-W47..2026-W49", "2026-11"} {
+		p.followFigures("chi", "/city?period="+period, 1)
+	}
+	p.followFigures("chi", "/procedures/permit", 2) // the pending and the overdue
+	p.followFigures("chi", "/officers/chi", 1)
+	p.followFigures("chi", "/?tab=unit", 4) // the same two, of the unit and of Chi
+}

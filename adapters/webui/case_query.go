@@ -1,0 +1,198 @@
+package webui
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// casesURL returns the URL of the list of the cases that match a query, in a district or, for "", in all that the user
+// may list. The URL has those fields of the query that [caseQuery.params] names.
+func casesURL(district string, query engine.Query) string {
+	list := caseQuery{Query: query, district: district}
+	return buildURL("/cases", list.values())
+}
+
+// caseQuery is what the URL of the list of cases asks for.
+type caseQuery struct {
+	engine.Query
+	district string
+	isMine   bool
+	// These are as they were typed.
+	dates     engine.DateFilters
+	at, limit string
+}
+
+// listParam is a parameter of the list of cases. Either text or flag points to its field.
+type listParam struct {
+	name string
+	text *string
+	flag *bool
+	// label describes the filter, with %s for the value of a text.
+	label i18n.Msg
+	// narrows is the parameter without which this one means nothing, or "".
+	narrows string
+}
+
+// params returns the parameters of the list. They are the flags of the command case list, with q for its search,
+// except --as and those of a sample. Only own and follow_up have no flag. Each comes after those on which its validity
+// depends.
+func (q *caseQuery) params() []listParam {
+	return []listParam{
+		{name: "district", text: &q.district, label: "District: %s"},
+		{name: "at", text: &q.at, label: "As of %s"},
+		{name: "q", text: &q.Text, label: "Search: %s"},
+		{name: "mine", flag: &q.isMine, label: "My work"},
+
+		{name: "procedure", text: &q.Procedure, label: "Procedure: %s"},
+		{name: "state", text: &q.State, label: "Step: %s"},
+		{name: "unit", text: &q.Unit, label: "Unit: %s"},
+		{name: "officer", text: &q.Officer, label: "Officer: %s"},
+		{name: "outcome", text: &q.Outcome, label: "Outcome: %s"},
+		{name: "waits_for", text: (*string)(&q.WaitsFor), label: "Waits for: %s"},
+		{name: "task", text: &q.Task, label: "Task of a program: %s"},
+		{name: "taken_in_by", text: &q.TakenInBy, label: "Received by the desk of %s"},
+
+		{name: "pending", flag: &q.Pending, label: "filter::Pending"},
+		{name: "result_overdue", flag: &q.ResultOverdue, label: "filter::Overdue"},
+		{name: "overdue", flag: &q.Overdue, label: "Overdue or step late"},
+		{name: "suspended", flag: &q.Suspended, label: "filter::Suspended"},
+		{name: "open", flag: &q.Open, label: "filter::Open"},
+		{name: "ended", flag: &q.Ended, label: "filter::Ended"},
+		{name: "circulating", flag: &q.Circulating, label: "Cases in a loop"},
+		{name: "follow_up", flag: &q.FollowUp, label: "Unanswered findings in the units that you lead"},
+		{name: "external", flag: &q.External, label: "Official lists"},
+		{name: "own", flag: &q.Own, label: "Received here"},
+
+		{name: "missed_in", text: (*string)(&q.MissedIn), label: "Missed the due date in %s"},
+		{name: "settled", text: (*string)(&q.Settled), label: "Settled in %s"},
+		{name: "on_time", flag: &q.OnTime, label: "Settled on time", narrows: "settled"},
+		{name: "late", flag: &q.Late, label: "Settled late", narrows: "settled"},
+		{name: "excess_in", text: (*string)(&q.ExcessIn), label: "Took longer than allowed in %s"},
+		{name: "charged", text: &q.Charged, label: "Whose time: %s", narrows: "excess_in"},
+		{name: "step", text: &q.Step, label: "Too long in the step: %s", narrows: "excess_in"},
+
+		{name: "due_from", text: &q.dates.DueFrom, label: "Due from %s"},
+		{name: "due_to", text: &q.dates.DueUntil, label: "Due up to %s"},
+		{name: "opened_from", text: &q.dates.OpenedFrom, label: "Opened from %s"},
+		{name: "opened_to", text: &q.dates.OpenedUntil, label: "Opened up to %s"},
+		{name: "changed_from", text: &q.dates.ChangedFrom, label: "Last changed from %s"},
+		{name: "changed_to", text: &q.dates.ChangedUntil, label: "Last changed up to %s"},
+
+		{name: "order", text: (*string)(&q.Order), label: "Order: %s"},
+		{name: "limit", text: &q.limit, label: "%s on a page"},
+		{name: "after", text: &q.After, label: "Page: %s"},
+	}
+}
+
+// value returns the parameter as a URL has it, or "" if it is not set.
+func (p listParam) value() string {
+	switch {
+	case p.text != nil:
+		return *p.text
+	case *p.flag:
+		return "true"
+	}
+	return ""
+}
+
+// set reads the values that a URL has for the parameter. A flag is also set by its name alone.
+func (p listParam) set(values []string) (err error) {
+	if len(values) > 1 {
+		return badRequest(nil, "the filter «%s» is given more than once", p.name)
+	}
+
+	value := strings.TrimSpace(values[0])
+	switch {
+	case p.text != nil:
+		*p.text = value
+	case value == "":
+		*p.flag = true
+	default:
+		if *p.flag, err = strconv.ParseBool(value); err != nil {
+			return badRequest(err, "the filter «%s» must be true or false", p.name)
+		}
+	}
+	return nil
+}
+
+// values returns the parameters that are set.
+func (q *caseQuery) values() url.Values {
+	values := url.Values{}
+	for _, param := range q.params() {
+		if value := param.value(); value != "" {
+			values.Set(param.name, value)
+		}
+	}
+	return values
+}
+
+// parseCaseQuery reads the parameters of a list. If some are unknown or malformed, it returns the others, with the name
+// and the error of the last such parameter.
+func parseCaseQuery(values url.Values) (q caseQuery, badName string, err error) {
+	params := q.params()
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		paramErr := badRequest(nil, "there is no filter «%s»", name)
+		if i := slices.IndexFunc(params, func(p listParam) bool { return p.name == name }); i >= 0 {
+			paramErr = params[i].set(values[name])
+		}
+
+		if paramErr != nil {
+			badName = name
+			err = paramErr
+		}
+	}
+	return q, badName, err
+}
+
+// selectsOpenCases reports whether the query has a filter that finds work, and so only open cases.
+func (q *caseQuery) selectsOpenCases() bool {
+	isLate := q.Overdue || q.ResultOverdue
+	needsHead := q.Circulating || q.FollowUp
+	isUnfinished := q.Open || q.Pending || q.Suspended
+	return isUnfinished || q.isMine || isLate || needsHead
+}
+
+// isPlainSearch reports whether the query is the first page of a search without any filter but a district.
+func (q *caseQuery) isPlainSearch() bool { return q.Text != "" && q.hasOnly("q", "district") }
+
+// isWorkloadOfOfficer reports whether the query names an officer, and selects all their cases or all the pending ones.
+func (q *caseQuery) isWorkloadOfOfficer() bool {
+	return q.Officer != "" && q.hasOnly("officer", "district", "open", "pending", "own", "order", "limit", "after")
+}
+
+// hasOnly reports whether no parameter is set but some of the named ones.
+func (q *caseQuery) hasOnly(names ...string) bool {
+	others := q.values()
+	for _, name := range names {
+		others.Del(name)
+	}
+	return len(others) == 0
+}
+
+// hasPeriod reports whether the query selects the cases that count in a period.
+func (q *caseQuery) hasPeriod() bool { return q.MissedIn != "" || q.Settled != "" || q.ExcessIn != "" }
+
+// order returns the order of the list. Unless the URL names one, work begins with the most urgent case, a period with
+// the latest change, and any other list with the newest case.
+func (q *caseQuery) order() view.Order {
+	switch {
+	case q.Order != "":
+		return q.Order
+	case q.selectsOpenCases():
+		return view.ByUrgency
+	case q.hasPeriod():
+		return "-" + view.ByChange
+	}
+	return "-" + view.ByOpening
+}
+
+// sortsPagesByUrgency reports whether each page is sorted again, by itself. A search is, unless the URL names an order:
+// its first page has the newest cases, and among them the open ones are the likeliest to be meant.
+func (q *caseQuery) sortsPagesByUrgency() bool { return q.Text != "" && q.Order == "" }

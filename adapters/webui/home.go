@@ -1,0 +1,78 @@
+package webui
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// showHome shows the work list. After a sign-in, it sends the user to the page of their job.
+func (req *request) showHome() error {
+	if !req.r.URL.Query().Has(web.SignedInParameter) {
+		return req.showDesk()
+	}
+
+	address, err := req.landingURL()
+	if err != nil {
+		return err
+	}
+	return req.redirect(address)
+}
+
+// landingURL returns the page on which the user begins.
+func (req *request) landingURL() (string, error) {
+	receivesApplications := slices.ContainsFunc(req.home.Procedures, func(p view.DistrictProcedure) bool {
+		return p.MayOpen && p.IsForPublic
+	})
+	if receivesApplications {
+		return "/reception", nil
+	}
+
+	worksOnCases, err := req.worksOnCases()
+	if err != nil {
+		return "", err
+	}
+
+	district := req.user.District
+	switch {
+	case worksOnCases:
+		return "/", nil
+	case req.can(auth.OpDistrictLoad, district):
+		return "/admin", nil
+	// Every head may audit too, but only an auditor may export. A chair is better served by the overview.
+	case req.can(auth.OpAuditExport, district):
+		return "/audit", nil
+	case req.can(auth.OpReport, district):
+		return "/city", nil
+	}
+	return "/", nil
+}
+
+// worksOnCases reports whether the user has a role in a procedure of their district, or has work that needs no such
+// role: a child case, such as another district's request, or a case of an official list.
+func (req *request) worksOnCases() (bool, error) {
+	if slices.ContainsFunc(req.home.Procedures, req.hasRoleIn) {
+		return true, nil
+	}
+
+	work, err := req.counterCases(engine.Query{Mine: req.user.Officer})
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(work, func(c *view.ListedCase) bool { return c.Parent != nil || c.External != nil }), nil
+}
+
+// hasRoleIn reports whether the user has one of a procedure's roles, in a unit that the procedure binds to that role.
+func (req *request) hasRoleIn(p view.DistrictProcedure) bool {
+	for _, unit := range req.home.Units {
+		for _, role := range unit.Officers[req.user.Officer] {
+			if slices.Contains(p.Roles[role], unit.ID) {
+				return true
+			}
+		}
+	}
+	return false
+}

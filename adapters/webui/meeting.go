@@ -1,0 +1,346 @@
+package webui
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// meetingPage is the overview of one district, from which its weekly meeting is run. It keeps what is held now apart
+// from whose time it was in the period, and prints on one sheet.
+type meetingPage struct {
+	cityHead
+	Message string // for the group chat, if the URL asks for it
+
+	Charts     []weekChart
+	Overdue    []overdueRow
+	Queues     []queueRow
+	Units      []unitGroup
+	Bottleneck *bottleneckLine // nil if no step has excess
+	Findings   findingsLine
+
+	Definitions []string
+}
+
+// bottleneckLine names the step with the most excess in the period.
+type bottleneckLine struct {
+	Step, Procedure, Excess string
+	URL                     string // of the cases with excess in the step
+}
+
+// findingsLine counts the findings that await an answer.
+type findingsLine struct {
+	Count    int
+	Families []string // the count of each family that has any, in words
+	// FollowUpURL lists the cases whose findings go to the user. It is "" unless they head a unit of the district.
+	FollowUpURL string
+	Circling    figure // the cases that are in a loop
+
+	// Habits belong to no case, and nobody is asked to answer them.
+	Habits          []report.UnitHabits
+	AreHabitsUnread bool
+}
+
+// meetingPage adds the parts of the meeting to the head. An empty overview has none, because rows of zeros would
+// suggest that cases were checked.
+func (b *cityBuilder) meetingPage(head cityHead, withMessage bool) (meetingPage, error) {
+	page := meetingPage{cityHead: head}
+	if withMessage && len(b.doc.Districts) == 1 {
+		page.Message = render.OverviewMessage(*b.doc, b.lang)
+	}
+	if head.IsEmpty {
+		return page, nil
+	}
+
+	district, err := b.client.Within(b.doc.Districts[0].District).District(b.ctx())
+	if err != nil {
+		return meetingPage{}, err
+	}
+	meeting := meetingBuilder{request: b.request, doc: b.doc, district: &district}
+
+	page.Overdue, err = meeting.overdueRows()
+	if err != nil {
+		return meetingPage{}, err
+	}
+	page.Queues, err = meeting.queueRows()
+	if err != nil {
+		return meetingPage{}, err
+	}
+
+	page.Charts = meeting.charts()
+	page.Units = meeting.unitGroups()
+	page.Bottleneck = meeting.bottleneck()
+	page.Findings = meeting.findings()
+	page.Definitions = b.definitions()
+	return page, nil
+}
+
+// meetingBuilder turns the overview of one district into the parts of its page.
+type meetingBuilder struct {
+	*request
+	doc      *report.City
+	district *view.District
+}
+
+// count returns a number with the link to the list of the district's cases that it counts.
+func (b *meetingBuilder) count(n int, query engine.Query) figure {
+	counted := b.unlinked(n)
+	counted.URL = casesURL(b.district.District, query)
+	return counted
+}
+
+// excess returns working time as a figure without a link.
+func (b *meetingBuilder) excess(seconds int64) figure {
+	return figure{N: int(seconds), Text: b.workingSpan(seconds, b.doc.Workday)}
+}
+
+// workloadCells are the pending cases of a row, and the overdue ones among them.
+type workloadCells struct{ Pending, Overdue figure }
+
+// workload links the numbers of a workload to the cases that a query selects, narrowed to the pending and the overdue.
+func (b *meetingBuilder) workload(load report.Workload, query engine.Query) workloadCells {
+	query.Pending = true
+	pending := b.count(load.Pending, query)
+
+	query.ResultOverdue = true
+	return workloadCells{Pending: pending, Overdue: b.count(load.ResultOverdue, query)}
+}
+
+// plainWorkload returns the numbers of a workload that no list selects.
+func (b *meetingBuilder) plainWorkload(load report.Workload) workloadCells {
+	return workloadCells{Pending: b.unlinked(load.Pending), Overdue: b.unlinked(load.ResultOverdue)}
+}
+
+// charts returns the four charts, whose figures are those of the period. It returns nil for a period before the
+// district began.
+func (b *meetingBuilder) charts() []weekChart {
+	if len(b.doc.Weeks) == 0 {
+		return nil
+	}
+	period := b.doc.InPeriod
+
+	received := b.countChart(b.say("chart::Received"), "", func(w report.WeekCount) int { return w.Received })
+
+	missed := b.countChart(b.say("Missed their due date"), "danger", func(w report.WeekCount) int { return w.Missed })
+	missed.Figure = b.count(period.Missed, engine.Query{MissedIn: b.doc.Period})
+	missed.Whole = b.wholeOf(period.OnTime + period.Missed)
+
+	overdue := b.countChart(b.say("Overdue, of those pending"), "danger", func(w report.WeekCount) int {
+		return w.ResultOverdue
+	})
+	overdue.Whole = b.wholeOf(period.Pending)
+	countedAt := b.say("at the end of the period")
+	_, lastDay, _ := b.doc.Period.Dates()          // the overview has checked it
+	if lastDay >= b.doc.Zone.DateOf(b.doc.Until) { // a list shows the present, not the end of a past period
+		overdue.Figure = b.workload(period.Workload, engine.Query{}).Overdue
+		countedAt = b.say("chart::now")
+	}
+	if !b.isPeriodLastBar() { // unlike the other figures, this one is no sum over the period
+		overdue.Note = countedAt
+	}
+
+	excess := b.chart(b.say("Excess over the time allowed"), "warning",
+		func(w report.WeekCount) int64 { return w.ExcessSeconds }, b.excess)
+	excess.Figure.URL = casesURL(b.district.District, engine.Query{ExcessIn: b.doc.Period})
+
+	return []weekChart{received, missed, overdue, excess}
+}
+
+// isPeriodLastBar reports whether the period is the last week of the charts. Only then can its figures be compared with
+// a usual week.
+func (b *meetingBuilder) isPeriodLastBar() bool {
+	return b.doc.Period == b.doc.Weeks[len(b.doc.Weeks)-1].Week
+}
+
+// chart draws one amount of every week, below that of the period. describe formats an amount.
+func (b *meetingBuilder) chart(
+	title, tone string, amountOf func(report.WeekCount) int64, describe func(int64) figure,
+) weekChart {
+	var values []weekValue
+	for _, week := range b.doc.Weeks {
+		amount := amountOf(week)
+		values = append(values, weekValue{week: week.Week, amount: amount, text: describe(amount).Text})
+	}
+
+	chart := b.newWeekChart(title, tone, values)
+	chart.Figure = describe(amountOf(b.doc.InPeriod))
+	if !b.isPeriodLastBar() {
+		chart.Note = b.say("in the whole period")
+	} else if usual, ok := usualAmount(values); ok {
+		chart.Note = b.say("usually %s", describe(usual).Text)
+	}
+	return chart
+}
+
+// countChart is chart for a number of cases.
+func (b *meetingBuilder) countChart(title, tone string, countOf func(report.WeekCount) int) weekChart {
+	amountOf := func(w report.WeekCount) int64 { return int64(countOf(w)) }
+	return b.chart(title, tone, amountOf, func(n int64) figure { return b.unlinked(int(n)) })
+}
+
+// wholeOf returns the end of "6 of 64", or "" where it would read "0 of 0".
+func (b *meetingBuilder) wholeOf(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return b.say("whole::of %s", groupDigits(n, b.lang))
+}
+
+func (b *meetingBuilder) bottleneck() *bottleneckLine {
+	if len(b.doc.Bottlenecks) == 0 {
+		return nil
+	}
+
+	worst := &b.doc.Bottlenecks[0]
+	cases := engine.Query{ExcessIn: b.doc.Period, Procedure: worst.Procedure, Step: worst.Step}
+	return &bottleneckLine{
+		Step:      worst.Title,
+		Procedure: shortTitle(worst.ProcedureTitle),
+		Excess:    b.excess(worst.ExcessSeconds).Text,
+		URL:       casesURL(b.district.District, cases),
+	}
+}
+
+func (b *meetingBuilder) findings() findingsLine {
+	line := findingsLine{Circling: b.count(b.doc.Total().Circulating, engine.Query{Circulating: true})}
+	for _, family := range b.doc.Families {
+		if family.Unanswered > 0 {
+			line.Count += family.Unanswered
+			line.Families = append(line.Families, b.say("%s (%d)", family.Family.Title(), family.Unanswered))
+		}
+		if family.Family == finding.OfficeHabits {
+			line.Habits = family.Units
+			line.AreHabitsUnread = family.IsOmitted
+		}
+	}
+
+	if b.isHome() && slices.ContainsFunc(b.district.Units, b.heads) {
+		line.FollowUpURL = casesURL(b.district.District, engine.Query{FollowUp: true})
+	}
+	return line
+}
+
+// isHome reports whether the district is the user's own.
+func (b *meetingBuilder) isHome() bool { return b.district.District == b.home.District }
+
+// heads reports whether the user heads a unit of their own district.
+func (req *request) heads(unit view.Unit) bool { return deref(unit.Head) == req.user.Officer }
+
+// overdueRow is an overdue case, with who holds it now and whose time it was.
+type overdueRow struct {
+	Delay               string // "Overdue by 2 days"
+	URL, Name, Title    string // Name is the applicant's, or else the number of the case
+	Returns             int    // how often it was sent back
+	Holder, Step        string
+	Reminder            string // who has reminded the holder, and when
+	Shares              []shareCell
+	System, LateAlready string // of an external case, which has no shares: its system, and where it became late
+	Move                *moveButton
+}
+
+// shareCell is a party's share of the lateness of a case. Only an officer has a URL.
+type shareCell struct{ Title, URL, Percent string }
+
+// The most overdue cases that the meeting shows, and the most shares of each.
+const (
+	maxOverdueRows = 5
+	maxShareCells  = 2
+)
+
+// overdueRows returns the cases that have been overdue for longest.
+func (b *meetingBuilder) overdueRows() ([]overdueRow, error) {
+	// The overview lists the cases with a late step too, after the overdue ones.
+	var ids []string
+	for _, c := range firstN(b.doc.Overdue, maxOverdueRows) {
+		if !c.IsStepLate() {
+			ids = append(ids, c.ID)
+		}
+	}
+	if ids == nil { // a query without IDs would select every case
+		return nil, nil
+	}
+
+	// The overview has neither the applicants nor what the user can do.
+	query := engine.Query{IDs: ids, Applicants: true, Details: true}
+	found, err := b.findCases(b.client.Within(b.district.District), query)
+	if err != nil {
+		return nil, err
+	}
+
+	var rows []overdueRow
+	for _, overdue := range b.doc.Overdue {
+		if i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == overdue.ID }); i >= 0 {
+			rows = append(rows, b.overdueRow(&found.Cases[i], overdue.Shares))
+		}
+	}
+	return rows, nil
+}
+
+func (b *meetingBuilder) overdueRow(c *view.ListedCase, shares []view.Share) overdueRow {
+	listed := b.newCaseRow(c)
+	holder := deref(c.Holder)
+	row := overdueRow{
+		Delay:       listed.Left,
+		URL:         listed.URL,
+		Name:        cmp.Or(listed.Applicant, listed.Number),
+		Title:       shortTitle(c.Heading()),
+		Returns:     deref(c.Latest.Handover).Return,
+		Holder:      cmp.Or(holder.OfficerLabel(), holder.UnitTitle, holder.Unit), // never "Me": the page is handed round
+		Step:        c.StateTitle,
+		System:      listed.System,
+		LateAlready: listed.Cause,
+		Move:        b.followUpMove(c),
+	}
+
+	for _, prompt := range c.Prompts {
+		if prompt.Kind == casefile.Reminded {
+			row.Reminder = view.Capitalise(prompt.Message)
+		}
+	}
+
+	for _, share := range firstN(shares, maxShareCells) {
+		row.Shares = append(row.Shares, b.shareCell(share))
+	}
+	return row
+}
+
+func (b *meetingBuilder) shareCell(share view.Share) shareCell {
+	cell := shareCell{Title: share.Party.Title, Percent: share.PercentText()}
+	if share.Party.Officer == nil {
+		return cell
+	}
+
+	// The share is on the page of its case too, but the officer's page needs the right to their work log.
+	officer := *share.Party.Officer
+	cell.Title = b.district.OfficerName(officer)
+	if b.client.Within(b.district.District).Can(b.ctx(), auth.OpWorkLog, officer) == nil {
+		cell.URL = officerURL(b.district.District, officer, b.doc.Period)
+	}
+	return cell
+}
+
+// followUpMove returns what the user can do about a late case, or nil. It offers no second reminder on one day.
+func (b *meetingBuilder) followUpMove(c *view.ListedCase) *moveButton {
+	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
+		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
+	})
+
+	switch {
+	case isPossible(c.Next, engine.AcceptAnswer):
+		return &moveButton{Title: b.say("Read the answer"), FormURL: caseURL(c.Number)}
+	case deref(c.Holder).Officer == nil && isPossible(c.Next, engine.Assign):
+		return &moveButton{Title: b.say("Assign"), FormURL: formURL(c.Number, engine.Assign)}
+	case isRemindedToday || !isPossible(c.Next, engine.Remind):
+		return nil
+	case c.External != nil: // it takes no words, so it needs no form
+		return &moveButton{Title: b.say("Remind"), Case: c.Number, Event: engine.Remind, From: "city"}
+	}
+	return &moveButton{Title: b.say("Remind"), FormURL: formURL(c.Number, engine.Remind)}
+}

@@ -1,0 +1,222 @@
+package webui
+
+import (
+	"cmp"
+	"math"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/report"
+)
+
+// queueRow has the pending cases of a procedure, of an official system, or of all procedures without a row.
+type queueRow struct {
+	Title, URL string
+	Strip      *pathStrip // nil unless the district runs the procedure
+	workloadCells
+
+	// Step is the title of the step to look at, or "" in a row that is not of one procedure. Why counts the cases that
+	// are the reason, in the colour of Tone.
+	Step, Tone string
+	Why        figure
+}
+
+// procedureQueues are the queues of the steps of one procedure.
+type procedureQueues struct {
+	report.Workload
+	name, title string
+	steps       []report.Queue
+}
+
+// maxQueueRows is the most procedures that get a row of their own.
+const maxQueueRows = 5
+
+// queueRows returns the procedures with the most overdue and then the most pending cases, one row for the rest of
+// them, and one for each official system.
+func (b *meetingBuilder) queueRows() ([]queueRow, error) {
+	procedures, systems := groupQueues(b.doc.Queues)
+	shown := firstN(procedures, maxQueueRows)
+
+	var rows []queueRow
+	for i := range shown {
+		row, err := b.procedureRow(&shown[i])
+		if err != nil {
+			return nil, err
+		}
+		rows = append(rows, row)
+	}
+
+	if rest := procedures[len(shown):]; len(rest) > 0 {
+		var sum report.Workload
+		for _, queues := range rest {
+			sum.Pending += queues.Pending
+			sum.ResultOverdue += queues.ResultOverdue
+		}
+		title := b.say("%d other {procedure|procedures}", len(rest))
+		rows = append(rows, queueRow{Title: title, workloadCells: b.plainWorkload(sum)})
+	}
+
+	for _, system := range systems {
+		load := report.Workload{Pending: system.Here, ResultOverdue: system.ResultOverdue}
+		row := queueRow{Title: b.say("Official list of %s", system.System), workloadCells: b.plainWorkload(load)}
+		if len(systems) == 1 { // a list of cases cannot tell one system from another
+			row.workloadCells = b.workload(load, engine.Query{External: true})
+		}
+		rows = append(rows, row)
+	}
+	return rows, nil
+}
+
+// groupQueues adds up the queues of each procedure, in the order of their rows, and sets those of systems apart.
+func groupQueues(queues []report.Queue) (procedures []procedureQueues, systems []report.Queue) {
+	for _, queue := range queues {
+		if queue.System != "" {
+			systems = append(systems, queue)
+			continue
+		}
+
+		i := slices.IndexFunc(procedures, func(p procedureQueues) bool { return p.name == queue.Procedure })
+		if i < 0 {
+			i = len(procedures)
+			procedures = append(procedures, procedureQueues{name: queue.Procedure, title: queue.ProcedureTitle})
+		}
+		group := &procedures[i]
+		group.Pending += queue.Here
+		group.ResultOverdue += queue.ResultOverdue
+		group.steps = append(group.steps, queue)
+	}
+
+	slices.SortStableFunc(procedures, func(x, y procedureQueues) int {
+		return cmp.Or(cmp.Compare(y.ResultOverdue, x.ResultOverdue), cmp.Compare(y.Pending, x.Pending))
+	})
+	return procedures, systems
+}
+
+func (b *meetingBuilder) procedureRow(queues *procedureQueues) (queueRow, error) {
+	row := queueRow{
+		Title:         shortTitle(queues.title),
+		workloadCells: b.workload(queues.Workload, engine.Query{Procedure: queues.name, Own: true}),
+	}
+	b.addStepToLookAt(&row, queues.steps)
+
+	// The procedure of a request is not adopted, and neither is one that the district has given up. Both have no map.
+	version := b.district.Runs(queues.name).Version
+	if version == 0 {
+		row.URL = row.Pending.URL
+		return row, nil
+	}
+
+	adopted, err := b.client.Procedure(b.ctx(), queues.name, version)
+	if err != nil {
+		return queueRow{}, err
+	}
+	mainPath := procedure.NewPaths(adopted.Machine, adopted.Definition)[0]
+	row.Strip = b.newPathStrip(mainPath.Steps, queues)
+
+	query := url.Values{}
+	if !b.isHome() {
+		query.Set("district", b.district.District)
+	}
+	row.URL = buildURL("/procedures/"+url.PathEscape(queues.name), query)
+	return row, nil
+}
+
+// addStepToLookAt names the step with the most overdue cases, else the most step late, else the longest queue.
+func (b *meetingBuilder) addStepToLookAt(row *queueRow, steps []report.Queue) {
+	worst := slices.MaxFunc(steps, func(x, y report.Queue) int {
+		return cmp.Or(
+			cmp.Compare(x.ResultOverdue, y.ResultOverdue), cmp.Compare(x.StepLate, y.StepLate), cmp.Compare(x.Here, y.Here),
+		)
+	})
+	row.Step = worst.Title
+
+	query := engine.Query{Procedure: worst.Procedure, State: worst.Step, Pending: true}
+	switch {
+	case worst.ResultOverdue > 0:
+		query.ResultOverdue = true
+		row.Tone = "danger"
+		row.Why = b.count(worst.ResultOverdue, query)
+		row.Why.Text = b.say("%d of %d overdue", worst.ResultOverdue, worst.Here)
+	case worst.StepLate > 0:
+		query.Overdue = true // this also selects overdue cases, of which the step has none
+		row.Tone = "warning"
+		row.Why = b.count(worst.StepLate, query)
+		row.Why.Text = b.say("%d of %d step late", worst.StepLate, worst.Here)
+	default:
+		row.Why = b.count(worst.Here, query)
+		row.Why.Text = b.say("%d {case|cases}", worst.Here)
+	}
+}
+
+// pathStrip is the main path of a procedure in miniature. Its coordinates are those of the drawing in meeting.html.
+type pathStrip struct {
+	Stops      []pathStop
+	Start, End int    // the ends of the road
+	Elsewhere  int    // the pending cases that are not on the main path
+	Label      string // the drawing in words
+}
+
+// pathStop is a step on a pathStrip. Its area grows with its queue.
+type pathStop struct {
+	X            int
+	Radius, Ring float64 // Ring is the radius of the arcs
+	Here         int
+	// Overdue and Late are the lengths of the two arcs, in cases. Late includes Overdue, which is drawn over it.
+	Overdue, Late int
+	IsWait        bool
+	Tooltip       string
+}
+
+// newPathStrip draws the queues of a procedure on the steps of its main path.
+func (b *meetingBuilder) newPathStrip(steps []procedure.Step, queues *procedureQueues) *pathStrip {
+	const (
+		start     = 20  // the X of the first step
+		maxLength = 276 // from there to the last
+		maxPitch  = 46  // from one step to the next
+		minRadius = 8   // it leaves room for a digit
+		maxRadius = 14
+		ringGap   = 3
+	)
+	pitch := min(maxPitch, maxLength/max(1, len(steps)-1))
+	// On a long path the circles are small, so that neighbours do not cover each other's numbers.
+	largest := max(minRadius, min(maxRadius, float64(pitch)/2-ringGap))
+
+	strip := &pathStrip{Start: start, End: start, Elsewhere: queues.Pending}
+	var phrases []string
+	for i, step := range steps {
+		var queue report.Queue
+		if at := slices.IndexFunc(queues.steps, func(q report.Queue) bool { return q.Step == step.Name }); at >= 0 {
+			queue = queues.steps[at]
+		}
+
+		radius := math.Round(min(largest, minRadius+2*math.Sqrt(float64(queue.Here))))
+		stop := pathStop{
+			X:       start + i*pitch,
+			Radius:  radius,
+			Ring:    radius + ringGap,
+			Here:    queue.Here,
+			Overdue: queue.ResultOverdue,
+			Late:    queue.ResultOverdue + queue.StepLate,
+			IsWait:  step.WaitsFor != "",
+			Tooltip: b.say("Step %s: no cases", step.Number),
+		}
+		if queue.Here > 0 {
+			stop.Tooltip = b.say("%s: %d pending, %d overdue, %d step late",
+				queue.Title, queue.Here, queue.ResultOverdue, queue.StepLate)
+			phrases = append(phrases, stop.Tooltip)
+		}
+
+		strip.Stops = append(strip.Stops, stop)
+		strip.End = stop.X
+		strip.Elsewhere -= queue.Here
+	}
+
+	if strip.Elsewhere > 0 {
+		phrases = append(phrases, b.say("Off the main path: %d", strip.Elsewhere))
+	}
+	strip.Label = strings.Join(phrases, "; ")
+	return strip
+}

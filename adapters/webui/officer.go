@@ -1,0 +1,310 @@
+package webui
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// officerPage shows what an officer holds now, beside their work and their excess in a period.
+type officerPage struct {
+	layout
+	UnitTitle, OverviewURL string
+	Dateline               string
+	Headline               string
+	Excess                 string // the end of the headline, or "" if the officer has no excess
+
+	Pending, Overdue figure
+	StepLate         int
+	Absences         []string // sentences about their leave, and about whom they covered for
+
+	Period      string
+	Periods     []officerPeriod
+	ReassignURL string // "" unless the user can reassign the officer's cases
+
+	Charts   []weekChart
+	Steps    []stepWorkRow
+	Visits   []visitRow
+	Charged  []chargedRow // the first of those that AllCases counts
+	AllCases figure
+}
+
+// officerPeriod is an item of the menu of periods.
+type officerPeriod struct {
+	Title, URL string
+	IsCurrent  bool
+}
+
+// chargedRow is a case with an excess of the officer.
+type chargedRow struct {
+	caseRow
+	IsOwn  bool // the officer still holds it
+	Excess string
+}
+
+// maxChargedRows is the most cases with excess that an officer's page lists.
+const maxChargedRows = 5
+
+// officerURL returns the address of an officer's page for a period.
+func officerURL(district, officer string, period view.Period) string {
+	query := url.Values{"district": {district}, "period": {string(period)}}
+	return "/officers/" + url.PathEscape(officer) + "?" + query.Encode()
+}
+
+// showOfficer shows an officer of the district in the URL, or else of the user's, by default in the current week.
+func (req *request) showOfficer() error {
+	params := req.r.URL.Query()
+	client := req.client.Within(cmp.Or(params.Get("district"), req.user.District))
+	period := cmp.Or(params.Get("period"), string(view.WeekOf(req.cal.DateOf(req.now))))
+
+	log, err := report.For(client).WorkLog(req.ctx(), req.r.PathValue("officer"), period)
+	if err != nil {
+		return err
+	}
+	req.noteDamaged(log.AsOf.Damaged)
+
+	b := officerBuilder{request: req, log: &log}
+	b.district, err = client.District(req.ctx())
+	if err != nil {
+		return err
+	}
+	b.calendar, err = client.Calendar(req.ctx(), "")
+	if err != nil {
+		return err
+	}
+
+	page := b.page()
+	page.Charged, err = b.chargedRows(client)
+	if err != nil {
+		return err
+	}
+	return req.render(http.StatusOK, "officer.html", page)
+}
+
+// officerBuilder turns a work log into the parts of its page.
+type officerBuilder struct {
+	*request
+	log *report.WorkLog
+	// district and calendar are the officer's, who need not be in the district of the user.
+	district view.District
+	calendar *calendar.Calendar
+}
+
+// page returns all of the page but its rows of cases.
+func (b *officerBuilder) page() officerPage {
+	log := b.log
+	name := cmp.Or(log.OfficerName, log.Officer)
+	overview := url.Values{"district": {b.district.District}, "period": {string(log.Period)}}
+	page := officerPage{
+		layout:      b.newLayout(name, "/city"),
+		UnitTitle:   b.district.Title,
+		OverviewURL: buildURL("/city", overview),
+		Dateline:    b.dateline(),
+		Headline:    b.say("%[2]s: %[1]d {step|steps}", log.Steps, name),
+
+		Pending:  b.cases(log.Pending, engine.Query{Officer: log.Officer, Pending: true}),
+		Overdue:  b.cases(log.ResultOverdue, engine.Query{Officer: log.Officer, Pending: true, ResultOverdue: true}),
+		StepLate: log.StepLate,
+		Absences: b.absences(),
+
+		Period:   view.Capitalise(log.Period.Title().In(b.lang)),
+		Periods:  b.periods(),
+		Steps:    b.stepRows(),
+		Visits:   b.visitRows(),
+		AllCases: b.cases(len(log.Charged), engine.Query{ExcessIn: log.Period, Charged: log.Officer}),
+	}
+	page.Charts = b.charts(page.AllCases)
+
+	if unit := b.district.Unit(log.Unit); unit != nil { // the unit may have been dissolved since
+		page.UnitTitle = unit.Title
+	}
+	if len(log.Charged) > 0 {
+		page.Excess = b.say("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), b.span(log.ExcessSeconds))
+	}
+
+	isColleague := !b.isElsewhere(b.district.District)
+	if log.Pending > 0 && isColleague && b.leads(log.Officer) {
+		page.ReassignURL = reassignURL(log.Officer)
+	}
+	return page
+}
+
+// cases returns a count with the link to its list.
+func (b *officerBuilder) cases(n int, query engine.Query) figure {
+	query.Own = true // a work log counts no external case, although an official list may name the officer
+	return figure{N: n, Text: groupDigits(n, b.lang), URL: casesURL(b.district.District, query)}
+}
+
+func (b *officerBuilder) span(seconds int64) string { return b.workingSpan(seconds, b.log.Workday) }
+
+// workingDays returns the working days of the period that have begun.
+func (b *officerBuilder) workingDays() (days []calendar.Date) {
+	first, last, _ := b.log.Period.Dates() // WorkLog has checked it
+	for day := first; day <= min(last, b.calendar.DateOf(b.now)); day++ {
+		if b.calendar.Covers(day) && len(b.calendar.Hours(day)) > 0 {
+			days = append(days, day)
+		}
+	}
+	return days
+}
+
+// dateline gives the dates of the period, and on how many of its working days the officer was not on leave all day.
+func (b *officerBuilder) dateline() string {
+	first, last, _ := b.log.Period.Dates() // WorkLog has checked it
+	zone := b.calendar.Zone()
+	dates := b.say("dates::%s to %s", zone.FormatDate(first), zone.FormatDate(last))
+
+	days := b.workingDays()
+	if len(days) == 0 {
+		return dates
+	}
+	present := 0
+	for _, day := range days {
+		if leave := b.district.LeaveOn(b.log.Officer, day); leave == nil || len(leave.Hours) > 0 {
+			present++
+		}
+	}
+	return dates + " · " + b.say("present on %[2]d of %[1]d working {day|days}", len(days), present)
+}
+
+// absences describes the officer's leave in the period, and the leave of others for which they were the substitute.
+func (b *officerBuilder) absences() (sentences []string) {
+	days := b.workingDays()
+	for _, leave := range b.district.Leave {
+		count := 0
+		for _, day := range days {
+			if leave.From <= day && day <= leave.To {
+				count++
+			}
+		}
+
+		isOwn := leave.Officer == b.log.Officer
+		switch {
+		case count == 0:
+		case isOwn && leave.Substitute != "":
+			substitute := b.district.OfficerName(leave.Substitute)
+			sentences = append(sentences, b.say("Was on leave on %d {day|days}, covered by %s.", count, substitute))
+		case isOwn:
+			sentences = append(sentences, b.say("Was on leave on %d {day|days}, without a substitute.", count))
+		case leave.Substitute == b.log.Officer:
+			absent := b.district.OfficerName(leave.Officer)
+			sentences = append(sentences, b.say("Covered for %[2]s on %[1]d {day|days}.", count, absent))
+		}
+	}
+	return sentences
+}
+
+// periods returns the latest weeks, and then this month and the one before, for the monthly self-assessment.
+func (b *officerBuilder) periods() []officerPeriod {
+	today := b.calendar.DateOf(b.now)
+	firstOfMonth, _, _ := view.MonthOf(today).Dates()
+	offered := view.WeeksUntil(today, chartWeeks).Weeks()
+	slices.Reverse(offered)
+	offered = append(offered, view.MonthOf(today), view.MonthOf(firstOfMonth-1))
+
+	periods := make([]officerPeriod, len(offered))
+	for i, period := range offered {
+		periods[i] = officerPeriod{
+			Title:     view.Capitalise(period.Title().In(b.lang)),
+			URL:       officerURL(b.district.District, b.log.Officer, period),
+			IsCurrent: period == b.log.Period,
+		}
+	}
+	return periods
+}
+
+// charts returns the four figures of the period, each above its weeks. charged counts the cases with excess.
+func (b *officerBuilder) charts(charged figure) []weekChart {
+	log := b.log
+	count := func(n int64) string { return groupDigits(int(n), b.lang) }
+	var stepsByWeek, returnsByWeek, casesByWeek, excessByWeek []int64
+	for _, week := range log.Weeks {
+		stepsByWeek = append(stepsByWeek, int64(week.Steps))
+		returnsByWeek = append(returnsByWeek, int64(week.Returns))
+		casesByWeek = append(casesByWeek, int64(week.Cases))
+		excessByWeek = append(excessByWeek, week.ExcessSeconds)
+	}
+
+	steps := b.chart(b.say("Steps, finished or not"), "", stepsByWeek, count)
+	steps.Figure = figure{N: log.Steps, Text: count(int64(log.Steps))}
+	if median := log.UnitMedianSteps; median != nil {
+		// A median of whole numbers is whole, or a half.
+		text := count(int64(*median))
+		if hasHalf := *median > float64(int64(*median)); hasHalf {
+			text = b.say("number::%d.%d", int(*median), 5)
+		}
+		steps.Note = b.say("the unit's median is %s", text)
+	}
+
+	returns := b.chart(b.say("Cases sent back"), "", returnsByWeek, count)
+	returns.Figure = figure{N: log.Returns, Text: count(int64(log.Returns))}
+
+	cases := b.chart(b.say("Cases with excess"), "warning", casesByWeek, count)
+	cases.Figure = charged
+
+	excess := b.chart(b.say("officer::Excess"), "warning", excessByWeek, b.span)
+	excess.Figure = figure{N: charged.N, Text: b.span(log.ExcessSeconds), URL: charged.URL}
+
+	return []weekChart{steps, returns, cases, excess}
+}
+
+// chart draws an amount for each of the log's weeks.
+func (b *officerBuilder) chart(title, tone string, amounts []int64, format func(int64) string) weekChart {
+	values := make([]weekValue, len(b.log.Weeks))
+	for i, week := range b.log.Weeks {
+		values[i] = weekValue{week: week.Week, amount: amounts[i], text: format(amounts[i])}
+	}
+
+	chart := b.newWeekChart(title, tone, values)
+	// The figure of a longer period cannot be compared with a usual week.
+	if usual, ok := usualAmount(values); ok && len(b.log.Period.Weeks()) == 1 {
+		chart.Note = b.say("usually %s", format(usual))
+	}
+	return chart
+}
+
+// chargedRows returns the cases in which the officer has the most excess, with who holds each now.
+func (b *officerBuilder) chargedRows(client *engine.Client) (rows []chargedRow, err error) {
+	shown := firstN(b.log.Charged, maxChargedRows)
+	if len(shown) == 0 { // a query without ids would select all cases
+		return nil, nil
+	}
+
+	query := engine.Query{Applicants: true, Details: true}
+	for _, charged := range shown {
+		query.IDs = append(query.IDs, charged.ID)
+	}
+	found, err := b.findCases(client, query)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, charged := range shown {
+		i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == charged.ID })
+		if i >= 0 { // otherwise it has been damaged since the log was read
+			rows = append(rows, b.chargedRow(&found.Cases[i], charged))
+		}
+	}
+	return rows, nil
+}
+
+func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.ChargedCase) chargedRow {
+	row := chargedRow{caseRow: b.newCaseRow(listed), Excess: b.span(charged.ExcessSeconds)}
+	row.IsOwn = deref(deref(listed.Holder).Officer) == b.log.Officer
+	if charged.IsPending {
+		return row
+	}
+
+	row.Tone = ""
+	row.Left = b.say("Settled on time")
+	if charged.IsLate {
+		row.Left = b.say("Settled late")
+	}
+	return row
+}

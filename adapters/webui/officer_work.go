@@ -1,0 +1,89 @@
+package webui
+
+import (
+	"net/url"
+
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// stepWorkRow is an officer's work in one step of a procedure.
+type stepWorkRow struct {
+	report.StepWork
+	MapURL      string // "" if the district does not run the procedure, as with that of a request
+	Median, P90 timeBar
+	Allowed     string // "" if the step has no allowance, and so no bars
+}
+
+// timeBar is a time in a bullet chart. As on the process map, the allowance is in the middle of the scale.
+type timeBar struct {
+	Text    string
+	Percent int64 // of the chart's width
+	// IsOver reports that the time exceeds the allowance, and IsCut that it exceeds the scale too.
+	IsOver, IsCut bool
+}
+
+// visitRow is one step of an officer's work log.
+type visitRow struct {
+	Number, URL    string
+	Procedure, Did string
+	Received, Done string // Done is "" if the officer did not finish the step
+	Held           string
+	IsOver         bool
+}
+
+func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
+	for _, step := range b.log.ByStep {
+		allowed := deref(step.AllowedSeconds)
+		row := stepWorkRow{
+			StepWork: step,
+			Median:   b.timeBar(*step.MedianSeconds, allowed), // a step of the log has at least one time
+			P90:      b.timeBar(*step.P90Seconds, allowed),
+		}
+		if allowed > 0 {
+			row.Allowed = b.span(allowed)
+		}
+		if b.district.Runs(step.Procedure).Procedure != "" {
+			row.MapURL = buildURL("/procedures/"+step.Procedure, url.Values{"district": {b.district.District}})
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// timeBar measures some seconds against an allowance, which is 0 if there is none.
+func (b *officerBuilder) timeBar(seconds, allowed int64) timeBar {
+	bar := timeBar{Text: b.span(seconds)}
+	if allowed == 0 {
+		return bar
+	}
+
+	scale := 2 * allowed
+	bar.Percent = max(1, 100*min(seconds, scale)/scale) // even no time at all leaves a mark
+	bar.IsOver = seconds > allowed
+	bar.IsCut = seconds > scale
+	return bar
+}
+
+func (b *officerBuilder) visitRows() (rows []visitRow) {
+	for _, item := range b.log.Items {
+		if item.Step == nil { // a receipt
+			continue
+		}
+
+		row := visitRow{
+			Number:    item.Number,
+			URL:       caseURL(item.Number),
+			Procedure: item.Title,
+			Did:       item.Did,
+			Received:  view.FormatTime(item.Received, item.Zone),
+			Held:      b.span(int64(item.Held)),
+			IsOver:    item.Excess > 0,
+		}
+		if item.Finished {
+			row.Done = view.FormatTime(*item.Done, item.Zone)
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}

@@ -1,0 +1,137 @@
+package webui
+
+import (
+	"cmp"
+	"errors"
+	"html/template"
+	"net/url"
+	"time"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// drawnMap is a process map, ready for a template.
+type drawnMap struct {
+	Main         drawnPath
+	Exceptions   []drawnPath
+	OtherEndings string
+	IsNarrow     bool // it stands in a side column, and so has only the drawings for a phone
+}
+
+// drawnPath is a path whose drawings are marked as safe, because package render has escaped their texts.
+type drawnPath struct {
+	render.MapPath
+	WideSVG, PhoneSVG template.HTML
+}
+
+// mapHeadline says what the figures of a map come to.
+type mapHeadline struct {
+	Pending, Overdue       int
+	PendingURL, OverdueURL string
+	Bottleneck             string // a sentence, or "" if no step has excess
+	InGoneSteps            int
+	Period                 string
+	Periods                []mapPeriod
+}
+
+// mapPeriod is an item of the menu of periods.
+type mapPeriod struct {
+	Title, URL string
+	IsCurrent  bool
+}
+
+// mapFigures returns the figures of a procedure for the district and the period in the URL. They are nil if the
+// user may not read that district's reports, or if it does not run the procedure.
+func (req *request) mapFigures(name string) (*report.ProcedureMap, error) {
+	query := req.r.URL.Query()
+	district := cmp.Or(query.Get("district"), req.user.District)
+	if !req.can(auth.OpReport, district) {
+		return nil, nil
+	}
+
+	figures, err := report.For(req.client.Within(district)).Procedure(req.ctx(), name, view.Period(query.Get("period")))
+	if errors.Is(err, engine.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &figures, nil
+}
+
+// drawMap draws a procedure. figures may be nil.
+func (req *request) drawMap(doc *view.Procedure, figures *report.ProcedureMap) drawnMap {
+	options := render.MapOptions{Lang: req.lang, Figures: figures}
+	if figures != nil {
+		// A card counts all open cases. Those that wait to be collected have their result, and are not pending.
+		options.QueueURL = func(step string) string {
+			return mapCasesURL(figures, url.Values{"state": {step}, "open": {"true"}})
+		}
+	}
+	picture := render.Map(doc, options)
+
+	asHTML := func(path render.MapPath) drawnPath {
+		return drawnPath{MapPath: path, WideSVG: template.HTML(path.Wide), PhoneSVG: template.HTML(path.Phone)}
+	}
+	drawn := drawnMap{Main: asHTML(picture.Main), OtherEndings: picture.OtherEndings}
+	for _, exception := range picture.Exceptions {
+		drawn.Exceptions = append(drawn.Exceptions, asHTML(exception))
+	}
+	return drawn
+}
+
+// mapCasesURL returns the address of the list of a map's cases that pass a filter. It adds to the filter.
+func mapCasesURL(figures *report.ProcedureMap, filter url.Values) string {
+	filter.Set("district", figures.District)
+	filter.Set("procedure", figures.Procedure)
+	return buildURL("/cases", filter)
+}
+
+func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
+	headline := &mapHeadline{
+		Pending:     figures.Pending,
+		PendingURL:  mapCasesURL(figures, url.Values{"pending": {"true"}}),
+		Overdue:     figures.ResultOverdue,
+		OverdueURL:  mapCasesURL(figures, url.Values{"result_overdue": {"true"}}),
+		InGoneSteps: figures.InGoneSteps,
+		Period:      view.Capitalise(figures.Period.Title().In(req.lang)),
+		Periods:     req.mapPeriods(figures.Period),
+	}
+	for _, period := range headline.Periods {
+		if period.IsCurrent { // "Last 13 weeks" says more than the numbers of those weeks
+			headline.Period = period.Title
+		}
+	}
+
+	if figures.Bottleneck != nil {
+		step := figures.Step(*figures.Bottleneck)
+		excess := view.WorkingSpan(time.Duration(step.ExcessSeconds)*time.Second, figures.Workday)
+		headline.Bottleneck = req.say("Step %s is the bottleneck, with %s of excess.", step.Number, excess)
+	}
+	return headline
+}
+
+// mapPeriods returns the periods that the page offers: some recent weeks, and then this month and the one before.
+func (req *request) mapPeriods(current view.Period) (periods []mapPeriod) {
+	add := func(period view.Period, title string) {
+		query := req.r.URL.Query()
+		query.Set("period", string(period))
+		periods = append(periods, mapPeriod{Title: title, URL: withQuery(req.r, query), IsCurrent: period == current})
+	}
+
+	today := req.cal.DateOf(req.now)
+	add(view.WeekOf(today), req.say("This week"))
+	for _, weeks := range []int{4, 13, 26} {
+		add(view.WeeksUntil(today, weeks), req.say("Last %d weeks", weeks))
+	}
+
+	firstOfMonth, _, _ := view.MonthOf(today).Dates()
+	for _, month := range []view.Period{view.MonthOf(today), view.MonthOf(firstOfMonth - 1)} {
+		add(month, view.Capitalise(month.Title().In(req.lang)))
+	}
+	return periods
+}

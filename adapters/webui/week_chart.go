@@ -1,0 +1,109 @@
+package webui
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+// weekChart is a figure, above a bar for each of the weeks that lead up to it. The template weekCharts draws a row of
+// them.
+type weekChart struct {
+	Title string
+	Tone  string // "danger", "warning" or "": the colour of the bars, and of a figure that is not 0
+	// Figure links to its cases if it has a URL. Whole follows it, as in "6 of 64", and Note qualifies it.
+	Figure      figure
+	Whole, Note string
+
+	Bars        []weekBar
+	First, Last string // the labels under the outer bars; First is "" if there is only one bar
+	Label       string // the bars in words
+}
+
+// weekBar is the bar of one week. Its measures are percentages of the chart's width and height.
+type weekBar struct {
+	X, Y, Height float64
+	Tooltip      string
+}
+
+// weekValue is the amount of one week, with the text that says it.
+type weekValue struct {
+	week   view.Period
+	amount int64
+	text   string
+}
+
+// chartWeeks is the number of weeks for which a chart has room.
+const chartWeeks = 13
+
+// newWeekChart draws some weeks, the oldest first. The caller adds the figure and its note.
+func (req *request) newWeekChart(title, tone string, values []weekValue) weekChart {
+	const stub = 2 // the height of a week with nothing, which tells it from a week that is omitted
+
+	chart := weekChart{Title: title, Tone: tone}
+	values = values[max(0, len(values)-chartWeeks):]
+	if len(values) == 0 {
+		return chart
+	}
+
+	largest := int64(1) // it is a divisor
+	for _, value := range values {
+		largest = max(largest, value.amount)
+	}
+
+	// The latest week is always at the right edge, so a young district leaves room on the left.
+	firstSlot := chartWeeks - len(values)
+	var tooltips []string
+	for i, value := range values {
+		height := float64(max(stub, percentOf(value.amount, largest)))
+		bar := weekBar{
+			X:       float64(100*(firstSlot+i)) / chartWeeks,
+			Y:       100 - height,
+			Height:  height,
+			Tooltip: view.Capitalise(value.week.Title().In(req.lang)) + ": " + value.text,
+		}
+		chart.Bars = append(chart.Bars, bar)
+		tooltips = append(tooltips, bar.Tooltip)
+	}
+	chart.Label = title + ". " + strings.Join(tooltips, "; ")
+
+	if len(values) > 1 {
+		chart.First = req.say("From %s", req.mondayLabel(values[0].week))
+	}
+	last := values[len(values)-1].week
+	chart.Last = req.say("Week of %s", req.mondayLabel(last))
+	if last == view.WeekOf(req.cal.DateOf(req.now)) {
+		chart.Last = req.say("This week")
+	}
+	return chart
+}
+
+func (req *request) mondayLabel(week view.Period) string {
+	monday, _, _ := week.Dates()
+	return view.ShortDate(monday).In(req.lang)
+}
+
+// usualAmount returns the median of all weeks but the last, by nearest rank, so that it is an amount that some week
+// had. It returns false if there is no earlier week.
+func usualAmount(values []weekValue) (amount int64, ok bool) {
+	if len(values) < 2 {
+		return 0, false
+	}
+
+	var earlier []int64
+	for _, value := range values[:len(values)-1] {
+		earlier = append(earlier, value.amount)
+	}
+	slices.Sort(earlier)
+	return earlier[(len(earlier)-1)/2], true
+}
+
+// workingSpan describes seconds of working time in hours or in days of the given length, and no time as "0".
+func (req *request) workingSpan(seconds int64, workday time.Duration) string {
+	if seconds == 0 {
+		return "0"
+	}
+	return view.WorkingSpan(time.Duration(seconds)*time.Second, workday).In(req.lang)
+}

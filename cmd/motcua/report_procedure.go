@@ -1,0 +1,42 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func reportProcedureCmd(app *app) *cobra.Command {
+	var district, period, at string
+	cmd := &cobra.Command{
+		Use:   "procedure PROCEDURE",
+		Short: app.Say("Show where a procedure's cases queue, and how long each step takes"),
+		Long: app.Say(`Show the figures of a procedure's process map in one district. Each step has the cases that are in it
+now, the median and the 90th percentile of its working time, and its excess. The step with the most
+excess is the bottleneck. Repeated visits to a step add up.
+
+A case counts in the period in which it first missed a due date, or else in that of its result or ending.
+If the period includes today, the times and moves also cover every open case, as if its step ended now.`),
+		Example: "  motcua report procedure certified-copy\n  motcua report procedure certified-copy --period 2026-W50 --json",
+		Args:    cobra.ExactArgs(1),
+		RunE: app.query(&at, func(ctx context.Context, s *session, args []string) error {
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			doc, err := report.For(s.Client).Procedure(ctx, args[0], view.Period(period))
+			if err != nil {
+				return err
+			}
+			return s.printAsOf(doc, doc.AsOf)
+		}),
+	}
+
+	flags := app.Flags(cmd)
+	flags.Add(&period, "--period PERIOD", "Measure this period, such as 2026-W50, 2026-W38..2026-W50 or 2026-11 (default: the last 13 weeks)")
+	flags.Add(&district, "--district DISTRICT", "Filter by district")
+	addAsOfFlag(flags, &at)
+	return cmd
+}

@@ -1,0 +1,44 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Two results with one number are usually a slip of the hand, but one decision may also cover several applicants. So a
+// number that is taken needs a reason, which every move that takes the number accepts without declaring it.
+
+// isReasonForNumber reports whether name is that of the reason, and the move takes the number of a result.
+func isReasonForNumber(mv *procedure.Move, name string) bool {
+	return name == procedure.NeedReason && listsInput(mv, procedure.ResultNumber)
+}
+
+// checkResultNumber refuses a draft whose number another case has, unless it gives a reason.
+func (d *decider) checkResultNumber(draft *Entry) error {
+	number := findDatum(draft.Data, procedure.ResultNumber)
+	isTaken := number != nil && d.cmd.NumberTakenBy != ""
+	if !isTaken || !draft.Reason.IsZero() {
+		return nil
+	}
+
+	reason := i18n.T(
+		"case %s got the number «%s» this year; correct the number, or give a reason if one decision covers both cases",
+		d.cmd.NumberTakenBy, number.Input().Text)
+	return withArg(d.refuse(CodeNumberTaken, reason, procedure.ResultNumber), "case", d.cmd.NumberTakenBy)
+}
+
+// addReasonForNumber adds the reason to the form of a move whose number is taken, unless the form has it already.
+func (d *decider) addReasonForNumber(option *Option, now time.Time) {
+	isTaken := d.cmd.NumberTakenBy != "" && d.hasInput(procedure.ResultNumber)
+	hasReason := slices.ContainsFunc(option.Fields, func(f Field) bool { return f.Kind == ReasonField })
+	if !isTaken || hasReason {
+		return
+	}
+
+	field := d.needField(option.Move, procedure.Need{Name: procedure.NeedReason}, now)
+	field.Need = Conditional // another number would need none
+	option.Fields = append(option.Fields, field)
+}

@@ -1,0 +1,19 @@
+package engine_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/testcity"
+)
+
+// An works in the ward and Dung for the police, so no list can be about both.
+func TestAChargedOfficerDoesNotMoveAListToAnotherDistrict(t *testing.T) {
+	c := testcity.NewCity(t, memory.New(memory.Config{Virtual: true}), nil)
+	query := engine.Query{Officer: "an", ExcessIn: "2026-03", Charged: "dung"}
+	if _, err := c.Operator().Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("the list gives %v", err)
+	}
+}

@@ -1,0 +1,145 @@
+package listing
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Activity selects the cases that [Lister.EachActive] visits.
+type Activity struct {
+	// First and Last are the first and the last day of the period.
+	First, Last calendar.Date
+	// Procedure is the name of the only procedure to visit, or "" for all.
+	Procedure string
+	// WithConfidential adds those confidential cases that are not hidden from the caller.
+	WithConfidential bool
+	// WithUncounted adds the voided cases that count in no figure.
+	WithUncounted bool
+}
+
+// EachActive visits the own cases of a district's lineage that are open now, and those that were received by the end
+// of a period and have changed since it began. Every case that counts in the period is among them, because a result, an
+// ending and a missed due date each add an entry. [presenter.Case.CountsOn] tells which do.
+//
+// Each case has its history and its account, and is visited once. It leaves out the damaged cases, which the response
+// then names. The caller must have checked the right to the figures.
+//
+// Summaries only select the cases. Their journals are read a page at a time, so the figures are exact at any time, and
+// the cost grows with the period but not with the district's history.
+func (l *Lister) EachActive(ctx context.Context, district string, of Activity, visit func(*presenter.Case)) error {
+	logs, err := l.Districts.Logs(ctx, district)
+	if err != nil {
+		return err
+	}
+
+	for _, log := range logs {
+		ids, err := l.activeIDs(ctx, log, of)
+		if err != nil {
+			return err
+		}
+
+		for page := range slices.Chunk(store.Keys(log, ids), snapshot.PageSize) {
+			if err := l.visitActive(ctx, page, of, visit); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// activeIDs returns the sorted ids of the cases of a log that an activity may select.
+func (l *Lister) activeIDs(ctx context.Context, log string, of Activity) ([]uuid.UUID, error) {
+	// This brings the cases up to the time of the query, before their summaries are read.
+	if err := l.ProjectDistrict(ctx, log); err != nil {
+		return nil, err
+	}
+	described, err := l.District(ctx, log)
+	if err != nil {
+		return nil, err
+	}
+
+	// The summaries of these cases are missing or behind, so they are read whatever those say.
+	ids, err := l.Node.Summaries.Unsummarised(ctx, log)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	// The second query includes open cases, so that it finds any of the period that ends while the first is read.
+	cal := described.Calendar()
+	open := store.SummaryQuery{Status: store.Open, Order: store.ByDue}
+	changed := store.SummaryQuery{
+		Changed:  store.TimeRange{From: cal.Midnight(of.First)},
+		Received: store.TimeRange{Until: cal.Midnight(of.Last + 1)},
+		Order:    store.ByChange,
+	}
+	for _, query := range []store.SummaryQuery{open, changed} {
+		query.District = log
+		query.Procedure = of.Procedure
+		for summary, err := range store.AllSummaries(ctx, l.Store, query) {
+			if err != nil {
+				return nil, errmap.Wrap(err)
+			}
+			ids = append(ids, summary.Case)
+		}
+	}
+
+	slices.SortFunc(ids, record.CompareIDs)
+	return slices.Compact(ids), nil
+}
+
+// visitActive visits those of a page of cases that an activity selects.
+func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity, visit func(*presenter.Case)) error {
+	items, err := l.Load(ctx, page)
+	if err != nil {
+		return err
+	}
+
+	var selected []store.Key
+	for i := range items {
+		if of.selects(items[i].Own) {
+			selected = append(selected, items[i].Key())
+		}
+	}
+	cases, err := l.read.CasesForAccounts(ctx, selected)
+	if err != nil {
+		return err
+	}
+
+	for _, c := range cases {
+		// Whether a case was replaced takes a read, and matters only if it was late when it was voided.
+		if c.File.Voided && c.IsCounted() {
+			c.Replacement, err = l.Node.Cases.ReplacementOf(ctx, c.Register, c.File)
+			if err != nil && !errors.Is(err, store.ErrCorrupt) { // a damaged follower replaces nothing
+				return errmap.Wrap(err)
+			}
+		}
+		if c.IsCounted() || of.WithUncounted {
+			visit(c)
+		}
+	}
+	return nil
+}
+
+// selects reports whether the activity selects a case.
+func (a Activity) selects(c *presenter.Case) bool {
+	if c.Machine.Confidential && !a.WithConfidential {
+		return false
+	}
+	if a.Procedure != "" && c.File.Procedure != a.Procedure {
+		return false
+	}
+
+	cal := c.Calendar()
+	wasActive := cal.DateOf(c.File.CountsFrom()) <= a.Last && cal.DateOf(c.File.At) >= a.First
+	return wasActive || !c.File.Ended()
+}

@@ -1,0 +1,221 @@
+package listing
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// AsksForFigure reports whether a query selects the cases behind a figure of package report.
+func AsksForFigure(q *view.Query) bool { return q.ResultOverdue || needsJournal(q) }
+
+// needsJournal reports whether a query asks for a figure that only the history of a case decides.
+func needsJournal(q *view.Query) bool {
+	return q.Pending || q.Settled != "" || q.MissedIn != "" || q.ExcessIn != ""
+}
+
+// period is the local days from first to last, both inclusive. The zero period is that of a filter which is not set.
+type period struct{ first, last calendar.Date }
+
+// parsePeriod returns the days of a period, which may be "".
+func parsePeriod(text view.Period) (p period, err error) {
+	if text != "" {
+		p.first, p.last, err = presenter.ParsePeriod(text)
+	}
+	return p, err
+}
+
+// admits reports whether a day passes the filter. The day is 0 if the case has none.
+func (p period) admits(day calendar.Date) bool {
+	return p == period{} || (p.first <= day && day <= p.last)
+}
+
+// mayAdmit reports whether any day of a month, such as "2026-03", passes the filter. The month is "" if the case has
+// none.
+func (p period) mayAdmit(month string) bool {
+	if p == (period{}) {
+		return true
+	}
+	return store.MonthRange{First: string(view.MonthOf(p.first)), Last: string(view.MonthOf(p.last))}.Contains(month)
+}
+
+// narrow excludes from a filter the cases that cannot count in the period: those received after it, and those last
+// changed before it, since a result, an ending and a missed due date each add an entry. The bounds are a day wider
+// than the period in UTC, so that they hold in any time zone.
+func (p period) narrow(filter *store.SummaryQuery) {
+	if p == (period{}) {
+		return
+	}
+	utc := calendar.Offset(0).Zone()
+	filter.Changed.From = calendar.Later(filter.Changed.From, utc.At(p.first-1, 0))
+	filter.Received.Until = calendar.Sooner(filter.Received.Until, utc.At(p.last+2, 0))
+}
+
+// parsePeriods checks the filters that need a period, and parses the periods.
+func (b *builder) parsePeriods() (err error) {
+	query := b.query
+	if query.Settled == "" && (query.OnTime || query.Late) {
+		return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
+	}
+	if query.ExcessIn == "" && (query.Charged != "" || query.Step != "") {
+		return errs.New(errs.ErrInvalid, "a filter on where cases took too long needs a period")
+	}
+
+	b.settledIn, err = parsePeriod(query.Settled)
+	if err != nil {
+		return err
+	}
+	b.missedIn, err = parsePeriod(query.MissedIn)
+	if err != nil {
+		return err
+	}
+	b.excessIn, err = parsePeriod(query.ExcessIn)
+	return err
+}
+
+// mayBeInFigure reports whether a summary can be of a case that matchesFigure accepts. It saves loading the others.
+func (b *builder) mayBeInFigure(summary *store.Summary) bool {
+	query := b.query
+	if !AsksForFigure(query) {
+		return true
+	}
+	if summary.Group().IsConfidential() { // its summary has no figures
+		return query.Procedure != ""
+	}
+
+	if !b.settledIn.mayAdmit(summary.Month) || !b.matchesPunctuality(summary.SettledLate) {
+		return false
+	}
+	// A late case counts in the month in which it first missed its due date, but only a case with figures stores that.
+	if summary.Figures != "" && !b.missedIn.mayAdmit(summary.CountsIn) {
+		return false
+	}
+	return query.ExcessIn == "" || b.mayHaveExcess(summary)
+}
+
+// mayHaveExcess is the part of mayBeInFigure for Query.ExcessIn.
+func (b *builder) mayHaveExcess(summary *store.Summary) bool {
+	if !b.excessIn.mayAdmit(summary.CountsIn) {
+		return false
+	}
+	if !summary.CountedAt.IsZero() { // the case is open, so its excess may have grown since it was counted
+		return true
+	}
+
+	// A summary merges officers into their units, so it cannot rule an officer out.
+	unit := b.query.Charged
+	if strings.HasPrefix(unit, officerMark) {
+		unit = ""
+	}
+	// Malformed figures count in no total either, and the audit reports them.
+	figures, _ := summary.Figures.List()
+	return slices.ContainsFunc(figures, func(figure store.Figure) bool {
+		return figure.Excess > 0 && fits(b.query.Step, figure.Step) && fits(unit, record.Party(figure.Party).Unit)
+	})
+}
+
+// matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For Query.Settled it
+// adds to the item when it was settled.
+func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
+	own := item.Own
+	if own == nil {
+		return b.matchesExternalFigure(item), nil
+	}
+
+	if own.Machine.Confidential {
+		reach, err := b.rights.Reach(ctx, auth.OpAuditExport, own.File.District)
+		if err != nil {
+			return false, err
+		}
+		isAuditor := reach > auth.ReachNothing
+		if !isAuditor || b.query.Procedure == "" {
+			return false, nil
+		}
+	}
+
+	if !needsJournal(b.query) {
+		return true, nil
+	}
+	if err := b.read.AddJournal(ctx, own); err != nil {
+		return false, err
+	}
+	return b.matchesOwnFigure(item), nil
+}
+
+// matchesExternalFigure is matchesFigure for an external case, which is pending for as long as it is open, and has no
+// account.
+func (b *builder) matchesExternalFigure(item *Item) bool {
+	query := b.query
+	external := item.External
+	if query.Settled != "" && !b.matchesSettlement(item, external.Settlement(), external.Calendar()) {
+		return false
+	}
+	return query.ExcessIn == "" && b.missedIn.admits(external.MissedOn())
+}
+
+// matchesOwnFigure is matchesFigure for an own case that has its history.
+func (b *builder) matchesOwnFigure(item *Item) bool {
+	query := b.query
+	own := item.Own
+	if query.Pending && !own.IsPending() {
+		return false
+	}
+	if query.Settled != "" {
+		settled := finding.RowOf(own.History, own.Replacement, time.Time{}, own.History.Until).Result
+		if !b.matchesSettlement(item, settled, own.History.Calendar) {
+			return false
+		}
+	}
+	if query.MissedIn != "" && !b.missedIn.admits(own.MissedOn()) {
+		return false
+	}
+
+	if query.ExcessIn == "" {
+		return true
+	}
+	return b.excessIn.admits(own.CountsOn()) && slices.ContainsFunc(own.Account().Rows, b.matchesExcess)
+}
+
+// matchesSettlement applies Query.Settled and the filters that narrow it, and adds to the item when it was settled.
+func (b *builder) matchesSettlement(item *Item, settled finding.Settlement, cal *calendar.Calendar) bool {
+	if settled.At.IsZero() {
+		return false
+	}
+	item.View.Settled = &settled.At
+	return b.settledIn.admits(cal.DateOf(settled.At)) && b.matchesPunctuality(settled.IsLate)
+}
+
+// matchesPunctuality applies Query.OnTime and Query.Late to a result.
+func (b *builder) matchesPunctuality(isLate bool) bool {
+	if isLate {
+		return !b.query.OnTime
+	}
+	return !b.query.Late
+}
+
+// matchesExcess reports whether a row of an account has excess that fits Query.Step and Query.Charged.
+func (b *builder) matchesExcess(row *account.Row) bool {
+	// The excess of a wait for requests counts in the requests.
+	if row.IsAsked() || !fits(b.query.Step, row.Step) {
+		return false
+	}
+
+	officer, isOfficer := strings.CutPrefix(b.query.Charged, officerMark)
+	return slices.ContainsFunc(row.Charges, func(charge account.Charge) bool {
+		if isOfficer {
+			return charge.Time > 0 && charge.Party.Officer == officer
+		}
+		return charge.Time > 0 && fits(b.query.Charged, charge.Party.Unit)
+	})
+}

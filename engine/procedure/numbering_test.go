@@ -1,0 +1,86 @@
+package procedure_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// In winding, the first moves of check are a request for a supplement and a way that can only end in a refusal. The
+// names of the events are not in alphabetical order, and the conditional branch of pass comes first. The move sign
+// only chooses an ending.
+const winding = `language: 1
+procedure: winding
+version: 1
+title: Winding
+legal: {basis: [Bylaw 1]}
+roles: {clerk: Clerk}
+data: {is_large: {type: boolean, title: Large}}
+open: {title: Receive, by: clerk, needs: [is_large], to: check}
+everywhere:
+  withdraw: {title: Withdraw, to: withdrawn}
+states:
+  check:
+    owner: clerk
+    duty: Check
+    within: 1 working day
+    moves:
+      query: {title: Query, needs: [reason, lacks], at_most: 1, to: wait}
+      object: {title: Object, to: draft_refusal}
+      pass: {title: Pass, choose: [{when: data.is_large, to: visit}, {to: sign}]}
+      grant: {title: Grant at once, to: granted}
+  wait: {owner: clerk, duty: Wait, waits_for: applicant, within: 9 days, moves: {bring: {title: Bring, to: sign}}}
+  visit: {owner: clerk, duty: Visit, within: 1 working day, moves: {report: {title: Report, to: sign}}}
+  draft_refusal: {owner: clerk, duty: Draft, within: 1 working day, moves: {submit: {title: Submit, to: sign_refusal}}}
+  sign_refusal:
+    owner: clerk
+    duty: Sign the refusal
+    within: 1 working day
+    moves:
+      send_back: {title: Send back, sends_back: true, needs: [reason], to: check}
+      refuse: {title: Refuse, needs: [reason], to: refused}
+  sign:
+    owner: clerk
+    duty: Sign
+    within: 1 working day
+    moves: {sign: {title: Sign, choose: [{when: data.is_large, to: granted}, {to: granted_in_part}]}}
+  granted_in_part: {title: Granted in part, outcome: done}
+  granted: {title: Granted, outcome: done}
+  refused: {title: Refused, outcome: refused}
+  withdrawn: {title: Withdrawn, outcome: withdrawn}
+`
+
+func TestPathsFollowTheOrderOfTheFile(t *testing.T) {
+	machine, def, faults := source.Procedure("winding.yaml", []byte(winding), nil)
+	if machine == nil {
+		t.Fatal(faults)
+	}
+	paths := procedure.NewPaths(machine, def)
+
+	var got []string
+	for _, path := range paths {
+		var words []string
+		for _, step := range path.Steps {
+			words = append(words, step.Number, step.Name)
+		}
+		got = append(got, strings.Join(words, " ")+" → "+path.Next.Name)
+	}
+	want := []string{
+		"1 check 2 sign → granted",
+		"A1 wait → sign",
+		"B1 draft_refusal B2 sign_refusal → refused",
+		"C1 visit → sign",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	for name, want := range map[string]string{"sign": "2", "sign_refusal": "B2", "granted": "", "none": ""} {
+		if got := paths.Number(name); got != want {
+			t.Errorf("the number of %s is %q, want %q", name, got, want)
+		}
+	}
+}

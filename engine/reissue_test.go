@@ -1,0 +1,259 @@
+package engine_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+var wrongName = engine.Command{Values: map[string]string{engine.Reason: "The name is misspelt"}}
+
+// numbered returns the input of a move that gives a result its number.
+func numbered(number string) engine.Command {
+	return engine.Command{Values: map[string]string{"result_number": number}}
+}
+
+// sign takes the case from its first step to the clerk.
+func (c *beesCase) sign() {
+	c.T.Helper()
+	for _, step := range [][2]string{{"cuc", "examine"}, {"dao", "consult"}, {"binh", "review"}, {"an", "sign"}} {
+		c.do(step[0], step[1], engine.Command{})
+	}
+}
+
+// signAnother opens another case at a time, and takes it to the clerk.
+func (c *beesCase) signAnother(at time.Time) *beesCase {
+	c.T.Helper()
+	opening := engine.Opening{Procedure: "bees", Command: engine.Command{Actor: "dao", At: at}}
+	opened, err := c.OpenCase(c.T.Context(), opening)
+	testcity.Must(c.T, err)
+
+	other := &beesCase{City: c.City, id: opened.Number, now: at}
+	other.sign()
+	return other
+}
+
+// seal makes the clerk's move, and returns its error.
+func (c *beesCase) seal(cmd engine.Command) error {
+	cmd.Actor = "em"
+	cmd.Event = "seal"
+	cmd.At = c.now
+	return testcity.ErrOf(c.Do(c.T.Context(), c.id, cmd))
+}
+
+func TestAWrongResultIsIssuedAgain(t *testing.T) {
+	c := openBees(t, beesFile)
+	firstDue := *c.read().ResultDue
+	c.sign()
+	c.do("em", "seal", numbered("7/GP"))
+
+	c.now = c.now.AddDate(0, 0, 7)
+	v := c.do("dao", "reissue", wrongName)
+	if v.State != "examine" || testcity.Deref(v.Holder.Officer) != "cuc" {
+		t.Errorf("the case is in %s with %s", v.State, v.Holder.Label())
+	}
+	if v.Settled != nil || v.Decided != nil || !testcity.Deref(v.ResultDue).Equal(firstDue.AddDate(0, 0, 7)) {
+		t.Errorf("the case was settled %v and decided %v, and is due %v", v.Settled, v.Decided, v.ResultDue)
+	}
+
+	c.now = c.now.Add(time.Hour)
+	c.sign()
+	v = c.do("em", "seal", numbered("7/GP"))
+	if !testcity.Deref(v.Settled).Equal(c.now) || !testcity.Deref(v.Decided).Equal(c.now) {
+		t.Errorf("the case was settled %v and decided %v", v.Settled, v.Decided)
+	}
+	if len(v.Findings) != 1 || v.Findings[0].Indicator != "refiled" {
+		t.Errorf("the findings are %+v", v.Findings)
+	}
+	c.CheckAudit()
+}
+
+func TestTheApplicantIsNoLongerOfferedAReissuedResult(t *testing.T) {
+	c := openBeesWith(t, beesFile+"online: true\n", new(memory.Attachments))
+	portal := &auth.Service{Name: "portal", Procedures: []string{"bees"}, ForApplicants: true}
+	applicant := c.As(engine.Identity{District: "ward", Applicant: "keeper", Service: portal})
+	opened, err := applicant.OpenCase(t.Context(), engine.Opening{Procedure: "bees"})
+	testcity.Must(t, err)
+	c.id = opened.Case
+	c.do("dao", "accept", engine.Command{})
+
+	wantOffered := func(when string, want int) {
+		t.Helper()
+		v, err := applicant.Case(t.Context(), c.id)
+		testcity.Must(t, err)
+		if len(v.Documents) != want || v.Progress.IsReady != (want > 0) {
+			t.Errorf("%s, the applicant has %+v, and the result is ready: %v", when, v.Documents, v.Progress.IsReady)
+		}
+	}
+	issue := func(text string) {
+		file, err := c.Upload(t.Context(), strings.NewReader(text))
+		testcity.Must(t, err)
+		c.sign()
+		c.do("em", "seal", engine.Command{Documents: map[string]string{"signed": file.ID}})
+	}
+
+	issue("A licence for Hao")
+	wantOffered("after the first result", 1)
+	c.do("dao", "reissue", wrongName)
+	wantOffered("after the reissue", 0)
+	issue("A licence for Hoa")
+	wantOffered("after the second result", 1)
+}
+
+func TestAReissueAfterAHandOverIsReportedOnce(t *testing.T) {
+	c := openBees(t, beesFile)
+	c.sign()
+	c.do("em", "seal", engine.Command{})
+	c.do("dao", "give_result", engine.Command{})
+	c.do("dao", engine.Reopen, wrongName)
+	c.do("an", engine.Confirm, engine.Command{})
+	c.do("dao", "reissue", wrongName)
+	if found := c.found("refiled"); len(found) != 1 || !strings.Contains(found[0], "to be issued again") {
+		t.Errorf("the findings are %q", found)
+	}
+
+	// The case has no result now, so this ending is no hand-over, and its reopening is reported too.
+	c.now = c.now.Add(time.Hour)
+	c.do("dao", "withdraw", engine.Command{})
+	c.do("dao", engine.Reopen, wrongName)
+	c.do("binh", engine.Confirm, engine.Command{})
+	if found := c.found("refiled"); len(found) != 2 {
+		t.Errorf("the findings are %q", found)
+	}
+	c.CheckAudit()
+}
+
+func TestAReissueThatIsTakenBackLeavesTheResult(t *testing.T) {
+	c := openBees(t, beesFile)
+	c.sign()
+	settled := *c.do("em", "seal", engine.Command{}).Settled
+
+	c.now = c.now.Add(time.Hour)
+	c.do("dao", "reissue", wrongName)
+	v := c.do("dao", casefile.EventTakeBack, engine.Command{})
+	if !testcity.Deref(v.Settled).Equal(settled) || len(v.Findings) > 0 {
+		t.Errorf("the case was settled %v, and has the findings %+v", v.Settled, v.Findings)
+	}
+}
+
+func TestARefusalDoesNotBearTheNumberOfAWithdrawnResult(t *testing.T) {
+	for _, want := range []string{"", "3/TB"} {
+		c := openBees(t, beesFile)
+		c.sign()
+		c.do("em", "seal", numbered("7/GP"))
+		c.do("dao", "reissue", wrongName)
+		c.do("cuc", "propose_refusal", wrongName)
+		c.do("an", "sign_refusal", engine.Command{})
+
+		seal := engine.Command{Values: map[string]string{engine.Reason: "Too near a school"}}
+		if want != "" {
+			seal.Values["result_number"] = want
+		}
+		c.do("em", "seal_refusal", seal)
+
+		slip, err := c.Slip(t.Context(), engine.SlipQuery{Case: c.id, Kind: view.SlipRefusal})
+		testcity.Must(t, err)
+		if slip.ResultNumber != want {
+			t.Errorf("the refusal has the number %q, want %q", slip.ResultNumber, want)
+		}
+	}
+}
+
+func TestTwoResultsShareANumberOnlyWithAReason(t *testing.T) {
+	first := openBees(t, beesFile)
+	first.sign()
+	sealFirst := numbered("7/QĐ-UBND")
+	sealFirst.ID = "first"
+	testcity.Must(t, first.seal(sealFirst))
+
+	second := first.signAnother(first.now)
+	refused, ok := errors.AsType[*engine.RefusedError](second.seal(numbered(" 7 / qđ-ubnd")))
+	if !ok || refused.Refusal.Code != casefile.CodeNumberTaken || refused.Refusal.Args["case"] != first.id {
+		t.Fatalf("the second use gave %v", refused)
+	}
+
+	shared := numbered("7/QĐ-UBND")
+	shared.Values[engine.Reason] = "One decision for both"
+	testcity.Must(t, second.seal(shared))
+	testcity.Must(t, first.seal(sealFirst)) // a retry
+
+	// A reissued result keeps its number without another reason.
+	first.do("dao", "reissue", wrongName)
+	first.sign()
+	testcity.Must(t, first.seal(numbered("7/QĐ-UBND")))
+
+	if found := first.FindCases("ward", engine.Query{Text: "7/QĐ-UBND"}); len(found) != 2 {
+		t.Errorf("a search for the number finds %d cases", len(found))
+	}
+	first.CheckAudit()
+}
+
+func TestTheFormAsksForAReasonOnlyIfTheNumberIsTaken(t *testing.T) {
+	first := openBees(t, beesFile)
+	first.sign()
+	testcity.Must(t, first.seal(numbered("7/GP")))
+	second := first.signAnother(first.now)
+
+	for number, isTaken := range map[string]bool{"7/GP": true, "7/G": false, "17/GP": false} {
+		draft := engine.Opening{Command: numbered(number)}
+		draft.Event = "seal"
+		doc, err := first.AsOfficer("ward", "em").Options(t.Context(), second.id, draft)
+		testcity.Must(t, err)
+
+		option := doc.Options[0]
+		isReason := func(f view.FormField) bool { return f.Kind == casefile.ReasonField }
+		if option.Possible == isTaken || slices.ContainsFunc(option.Fields, isReason) != isTaken {
+			t.Errorf("with %s, the option is %+v", number, option)
+		}
+	}
+}
+
+func TestANumberIsFreeOnceCorrectedAndInTheNextYear(t *testing.T) {
+	first := openBees(t, beesFile)
+	first.sign()
+	testcity.Must(t, first.seal(numbered("7/GP")))
+
+	correction := numbered("8/GP")
+	correction.Values[engine.Reason] = "A slip"
+	first.do("dao", engine.Correct, correction)
+	first.do("an", engine.Confirm, engine.Command{})
+
+	second := first.signAnother(first.now)
+	if code := testcity.RefusalCode(second.seal(numbered("8/GP"))); code != "number_taken" {
+		t.Errorf("the corrected number gave %q", code)
+	}
+	testcity.Must(t, second.seal(numbered("7/GP")))
+
+	nextYear := first.signAnother(first.now.AddDate(1, 0, 0))
+	testcity.Must(t, nextYear.seal(numbered("7/GP")))
+}
+
+func TestANumberIsNotTakenByACaseThatTheCallerMayNotSee(t *testing.T) {
+	first := openBees(t, beesFile+"confidential: true\n")
+	first.sign()
+	testcity.Must(t, first.seal(numbered("7/GP")))
+
+	// Lan joins after the first case has left the clerks, and so is none of its readers.
+	_, err := first.TryLoad(testcity.Replaced(beesWard, "em: [clerk]", "em: [clerk], lan: [clerk]"), admin.LoadOptions{})
+	testcity.Must(t, err)
+	second := first.signAnother(first.now.Add(time.Hour))
+	seal := numbered("7/GP")
+	seal.Event = "seal"
+
+	_, err = first.AsOfficer("ward", "em").Do(t.Context(), second.id, seal)
+	if code := testcity.RefusalCode(err); code != "number_taken" {
+		t.Errorf("a reader of the first case got %v", err)
+	}
+	_, err = first.AsOfficer("ward", "lan").Do(t.Context(), second.id, seal)
+	testcity.Must(t, err)
+}

@@ -1,0 +1,250 @@
+package report_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// threeWeeks runs the ward until 09:00 on Wednesday 18 March, in week 12. Of three permits from Monday of week 10, one
+// is signed the next day. The others miss their due date in week 11: Binh still has one, after 96 working hours, and the
+// office let the other lie for 88. A fourth, of this week, waits for an opinion. It returns the one that Binh has.
+func threeWeeks(t *testing.T) (c *City, shelved string) {
+	c = overviewCity(t)
+	ids := openMany(c, 3)
+	c.MustDo(ids[0], engine.Claim, "binh", Monday)
+	moveAll(c, ids[1:], "pass", "an", Monday)
+	c.MustDo(ids[1], "sign", "chi", march(3, 9))
+	c.MustDo(ids[1], "give", "an", march(3, 9))
+
+	Must(t, c.Advance(t.Context(), march(16, 9)))
+	c.MustDo(c.OpenNow(), "consult", "an", march(16, 9))
+	c.MustDo(ids[2], "sign", "chi", march(17, 9))
+	Must(t, c.Advance(t.Context(), march(18, 9)))
+	return c, ids[0]
+}
+
+func weekFigures(w report.WeekCount) string {
+	return fmt.Sprintf("%s: %d received, %d on time, %d missed, %d pending, %d overdue, %d h",
+		w.Week, w.Received, w.OnTime, w.Missed, w.Pending, w.ResultOverdue, w.ExcessSeconds/3600)
+}
+
+// workloads describes the units of an overview, each followed by its officers and any remainder.
+func workloads(doc report.City) (rows []string) {
+	add := func(name string, held report.Workload, excess int64) {
+		rows = append(rows, fmt.Sprintf("%s %d/%d %d h", name, held.ResultOverdue, held.Pending, excess/3600))
+	}
+	for _, unit := range doc.Units {
+		add(unit.Unit, unit.Workload, unit.ExcessSeconds)
+		for _, officer := range unit.Officers {
+			add("- "+officer.Officer, officer.Workload, officer.ExcessSeconds)
+		}
+		if rest := unit.Remainder; rest != nil {
+			add("- rest", rest.Workload, rest.ExcessSeconds)
+		}
+	}
+	return rows
+}
+
+func TestWeeksCountUnfinishedWork(t *testing.T) {
+	c, _ := threeWeeks(t)
+	want := []string{
+		"2026-W10: 3 received, 1 on time, 0 missed, 2 pending, 0 overdue, 0 h",
+		"2026-W11: 0 received, 0 on time, 2 missed, 2 pending, 2 overdue, 154 h",
+		"2026-W12: 1 received, 0 on time, 0 missed, 2 pending, 1 overdue, 0 h",
+	}
+
+	for _, when := range []string{"before the summaries are written", "afterwards"} {
+		for period, weeks := range map[view.Period]int{"": 3, "2026-W10": 1, "2026-W10..2026-W11": 2, "2026-W09": 0} {
+			var got []string
+			for _, week := range overviewIn(c, "ward", period).Weeks {
+				got = append(got, weekFigures(week))
+			}
+			if !slices.Equal(got, want[:weeks]) {
+				t.Errorf("%s, %q:\n%s", when, period, strings.Join(got, "\n"))
+			}
+		}
+		Must(t, c.RunOnce(t.Context()))
+	}
+
+	for period, results := range map[view.Period]report.Punctuality{
+		"2026-W10": {Settled: 1, OnTime: 1}, "2026-W11": {}, "2026-W12": {Settled: 1},
+	} {
+		if got := overviewIn(c, "ward", period).Total().Punctuality; got != results {
+			t.Errorf("%s has the results %+v", period, got)
+		}
+	}
+
+	// These weeks have all the cases of March, whose figures come from the stored totals.
+	weeks, month := overviewIn(c, "ward", "2026-W10..2026-W13"), overviewIn(c, "ward", "2026-03")
+	if diff := cmp.Diff([]any{month.Units, month.Lost, month.Districts}, []any{weeks.Units, weeks.Lost, weeks.Districts}); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestAWeekKeepsItsOverdueCasesAtTheInstantOfItsEnd(t *testing.T) {
+	c, _ := threeWeeks(t)
+	Must(t, c.Advance(t.Context(), march(23, 0)))
+
+	// Binh's case is overdue. The one that waits for an opinion is not due before the evening of this Monday.
+	week := overviewIn(c, "ward", "2026-W12").Weeks[2]
+	if week.Workload != (report.Workload{Pending: 2, ResultOverdue: 1}) {
+		t.Error(weekFigures(week))
+	}
+}
+
+func TestAnOverviewKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
+	c, _ := threeWeeks(t)
+	for period, want := range map[view.Period][]string{
+		"2026-W11": {
+			"desk 1/1 81 h", "- binh 1/1 81 h", "- an 0/0 0 h", "- rest 0/0 0 h",
+			"office 0/0 73 h", "- chi 0/0 0 h", "- dung 0/0 0 h", "- rest 0/0 73 h",
+		},
+		// No case counts in this week, but the desk holds an overdue one.
+		"2026-W12": {"desk 1/1 0 h", "- binh 1/1 0 h", "- an 0/0 0 h", "- rest 0/0 0 h"},
+	} {
+		if diff := cmp.Diff(want, workloads(overviewIn(c, "ward", period))); diff != "" {
+			t.Errorf("%s: %s", period, diff)
+		}
+	}
+
+	doc, err := report.For(c.Within("ward").In("en")).Overview(t.Context(), report.OverviewQuery{Period: "2026-W11"})
+	Must(t, err)
+	var queues []string
+	for _, q := range doc.Queues {
+		queues = append(queues, fmt.Sprint(q.Procedure, " ", q.Step, " ", q.Here, q.ResultOverdue, q.StepLate))
+	}
+	if !slices.Equal(queues, []string{"permit check 1 1 0", "permit ask 1 0 0"}) || doc.OtherWaits.Pending != 1 {
+		t.Errorf("queues %q, other waits %+v", queues, doc.OtherWaits)
+	}
+	if held := c.FindCases("ward", engine.Query{Pending: true, Unit: "desk"}); len(held) != 1 {
+		t.Errorf("the list behind the desk's figure has %d cases", len(held))
+	}
+	wantText(t, doc, "2026-W11 · · 2 2 2 154", "Permit Check 1 1 ·", "Other waits 1", "whose time: binh (Desk) 100%")
+}
+
+func TestAnOfficersRowNeedsTheRightToTheirWorkLog(t *testing.T) {
+	c, _ := threeWeeks(t)
+	for caller, want := range map[string]string{
+		"em": "binh an rest chi dung rest", "dung": "chi dung rest", "chi": "chi", "hoa": "",
+	} {
+		doc, err := report.For(c.AsOfficer("ward", caller)).Overview(t.Context(), report.OverviewQuery{Period: "2026-W11"})
+		Must(t, err)
+
+		var got []string
+		for _, row := range workloads(doc) {
+			if fields := strings.Fields(row); fields[0] == "-" {
+				got = append(got, fields[1])
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s sees %q", caller, got)
+		}
+	}
+}
+
+// Binh has had the case for 81 hours too long when its fate is decided, and the figures are read a working day later.
+func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing.T) {
+	for fate, test := range map[string]struct {
+		cmd   engine.Command
+		hours int64
+	}{
+		"finished":   {engine.Command{Event: "pass", Actor: "binh"}, 81},
+		"reassigned": {engine.Command{Event: engine.Assign, Actor: "an", Officer: "an"}, 81},
+		"released":   {engine.Command{Event: engine.Release, Actor: "binh"}, 81},
+		"shelved":    {engine.Command{}, 89},
+	} {
+		c, shelved := threeWeeks(t)
+		if test.cmd.Event != "" {
+			Must(t, ErrOf(c.Do(t.Context(), shelved, test.cmd)))
+		}
+		Must(t, c.Advance(t.Context(), march(19, 9)))
+		Must(t, c.RunOnce(t.Context()))
+
+		for _, period := range []view.Period{"2026-W11", "2026-03"} {
+			doc := overviewIn(c, "ward", period)
+			binh := doc.Unit("ward", "desk").Officers[0]
+			if binh.Officer != "binh" || binh.Cases != 1 || binh.ExcessSeconds != test.hours*3600 || doc.InPeriod.Missed != 2 {
+				t.Errorf("%s, %s: %+v, and %d missed their due date", fate, period, binh, doc.InPeriod.Missed)
+			}
+		}
+	}
+}
+
+func TestTheMessageListsAnOverdueCaseUnderItsLargestShare(t *testing.T) {
+	c, shelved := threeWeeks(t)
+	c.MustDo(shelved, "pass", "binh", march(18, 9))
+	doc, err := report.For(c.Within("ward").In("en")).Overview(t.Context(), report.OverviewQuery{Urgent: true})
+	Must(t, err)
+
+	message := render.OverviewMessage(doc, i18n.EN)
+	if !strings.Contains(message, "Overdue:\n- binh (Desk): "+doc.Overdue[0].Number) || !strings.Contains(message, "; now with Office") {
+		t.Error(message)
+	}
+}
+
+func TestAWaitForAnOutsideBodyIsWithNoUnit(t *testing.T) {
+	c := CityRunning(t, Replaced(ConfidentialPermit, "confidential: true", ""))
+	c.MustDo(c.Open("").Case, "consult", "an", Monday)
+
+	doc := overviewIn(c, "ward", "")
+	if len(doc.Units) != 0 || len(doc.Bodies) != 1 || doc.Bodies[0].Pending != 1 || doc.OtherWaits.Pending != 0 {
+		t.Errorf("units %+v, bodies %+v, other waits %+v", doc.Units, doc.Bodies, doc.OtherWaits)
+	}
+}
+
+func TestAConfidentialCaseIsInNoWeekAndNoQueue(t *testing.T) {
+	c := CityRunning(t, ConfidentialPermit)
+	c.Open("")
+
+	doc := overviewIn(c, "ward", "")
+	if len(doc.Queues) != 0 || len(doc.Units) != 0 || doc.InPeriod != (report.WeekCount{Week: "2026-03"}) {
+		t.Errorf("queues %+v, units %+v, in the period %+v", doc.Queues, doc.Units, doc.InPeriod)
+	}
+}
+
+// On Monday of week 11, the lists have two cases that were due in week 10, and one that was settled then in time.
+func TestExternalCasesHaveOneQueue(t *testing.T) {
+	c := overviewCity(t)
+	Must(t, c.Advance(t.Context(), march(9, 9)))
+	Must(t, ErrOf(external.For(c.Client).Load(t.Context(), "", OfficialLists())))
+
+	doc := overviewIn(c, "ward", "2026-W10")
+	if got := doc.Weeks[0]; got.OnTime != 1 || got.Missed != 2 || got.Workload != (report.Workload{Pending: 2, ResultOverdue: 2}) {
+		t.Error(weekFigures(got))
+	}
+	if want := []report.Queue{{System: "H47", Here: 2, ResultOverdue: 2}}; !slices.Equal(doc.Queues, want) || len(doc.Units) != 0 {
+		t.Errorf("queues %+v, units %+v", doc.Queues, doc.Units)
+	}
+}
+
+func TestWeeksAreForOneDistrict(t *testing.T) {
+	c, _ := threeWeeks(t)
+	for period, district := range map[view.Period]string{"2026-W11": "", "2025-W53": "ward", "2026-W11..2026-W10": "ward"} {
+		_, err := report.For(c.Within(district)).Overview(t.Context(), report.OverviewQuery{Period: period})
+		if !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%s in %q: %v", period, district, err)
+		}
+	}
+
+	encoded, err := json.Marshal(overviewIn(c, "", "2026-03"))
+	Must(t, err)
+	for _, field := range []string{`"weeks"`, `"queues"`, `"officers"`} {
+		if strings.Contains(string(encoded), field) {
+			t.Errorf("several districts have %s", field)
+		}
+	}
+}

@@ -1,0 +1,82 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// findNumberHolder sets req.numberTakenBy, if the request gives a case the number of a result that another case of the
+// district and the procedure got this year. It ignores the cases that the caller may not see.
+//
+// Nothing locks the number, so two commands at the same moment can both get it. The check is meant for a person's slip
+// of the hand.
+func (x executor) findNumberHolder(
+	ctx context.Context, req *request, machine *procedure.Machine, file *casefile.Case,
+) error {
+	req.numberTakenBy = "" // an earlier attempt to commit may have set it
+
+	number := record.NormalResultNumber(req.cmd.Values[procedure.ResultNumber])
+	keepsNumber := number == resultNumberIn(file.Data) // a reissued result may do so, even if its number is shared
+	// A program could not answer the refusal, and an applicant may see no other case.
+	isExempt := req.cmd.Actor == Program || req.cmd.Actor == Applicant
+	if number == "" || keepsNumber || isExempt {
+		return nil
+	}
+
+	// The index has no years, but an office's book gives a number about once a year, so this finds few cases.
+	text := record.ResultNumberSearchText(machine.Name, number)
+	ids, err := x.Store.Search(ctx, req.key.District, text, math.MaxInt32)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	for _, id := range ids {
+		other, err := x.Read.Case(ctx, store.Key{District: req.key.District, Case: id})
+		// A case that was opened after the client's time is not found. A damaged one must not hold up the others.
+		if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+
+		isHidden, err := x.Rights.IsHidden(ctx, other.Machine, other.File)
+		if err != nil {
+			return err
+		}
+		if !isHidden && gotNumberInYearOf(other.History, number, req.now) {
+			req.numberTakenBy = other.Number
+			return nil
+		}
+	}
+	return nil
+}
+
+// gotNumberInYearOf reports whether a case has a normalised number, and was given it in the calendar year of now. A
+// number that has been corrected since is free again.
+func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
+	year := h.Calendar.Local(now).Year()
+	givesNumber := func(e history.Entry) bool {
+		return resultNumberIn(e.Data) == number && h.Calendar.Local(e.At).Year() == year
+	}
+	return resultNumberIn(h.Case.Data) == number && slices.ContainsFunc(h.Entries, givesNumber)
+}
+
+// resultNumberIn returns the normalised number of a result among some data, or "" if there is none or it is personal.
+func resultNumberIn(data []casefile.Datum) string {
+	i := slices.IndexFunc(data, func(d casefile.Datum) bool { return d.Name == procedure.ResultNumber })
+	if i < 0 {
+		return ""
+	}
+	return record.NormalResultNumber(data[i].Input().Text)
+}

@@ -1,0 +1,106 @@
+package view
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+const daysInWeek = 7
+
+// weekRangeSeparator stands between the first and the last week of a range.
+const weekRangeSeparator = ".."
+
+var weekSyntax = regexp.MustCompile(`^([12][0-9]{3})-W([0-5][0-9])$`)
+
+// WeekOf returns the ISO week of a date.
+func WeekOf(d calendar.Date) Period {
+	year, week := isoWeek(d)
+	return Period(fmt.Sprintf("%04d-W%02d", year, week))
+}
+
+// WeeksUntil returns the range of n weeks that ends with the week of a date. For one week, it is that week.
+func WeeksUntil(d calendar.Date, n int) Period {
+	if n <= 1 {
+		return WeekOf(d)
+	}
+	return WeekOf(d-calendar.Date(daysInWeek*(n-1))) + weekRangeSeparator + WeekOf(d)
+}
+
+// IsWeekly reports whether the period is a well-formed week or range of weeks.
+func (p Period) IsWeekly() bool {
+	_, _, ok := p.weekDates()
+	return ok
+}
+
+// Weeks returns the weeks that have a day of the period, the earliest first. A malformed period has none.
+func (p Period) Weeks() []Period {
+	first, last, ok := p.Dates()
+	if !ok {
+		return nil
+	}
+
+	var weeks []Period
+	for monday := mondayOf(first); monday <= last; monday += daysInWeek {
+		weeks = append(weeks, WeekOf(monday))
+	}
+	return weeks
+}
+
+// weekDates returns the first Monday and the last Sunday of a week or a range of weeks. It returns false for any other
+// period, for a week that does not exist, and for a reversed range.
+func (p Period) weekDates() (first, last calendar.Date, ok bool) {
+	from, to, isRange := strings.Cut(string(p), weekRangeSeparator)
+	if !isRange {
+		to = from
+	}
+
+	first, hasFirst := parseWeek(from)
+	lastMonday, hasLast := parseWeek(to)
+	if !hasFirst || !hasLast || lastMonday < first {
+		return 0, 0, false
+	}
+	return first, lastMonday + daysInWeek - 1, true
+}
+
+// parseWeek returns the Monday of a week such as "2026-W50".
+func parseWeek(text string) (monday calendar.Date, ok bool) {
+	match := weekSyntax.FindStringSubmatch(text)
+	if match == nil {
+		return 0, false
+	}
+	year, _ := strconv.Atoi(match[1])
+	week, _ := strconv.Atoi(match[2])
+
+	// 4 January is always in week 1. A week that its year lacks falls in another year, and so gets another name.
+	monday = mondayOf(calendar.DateOf(year, time.January, 4)) + calendar.Date(daysInWeek*(week-1))
+	return monday, WeekOf(monday) == Period(text)
+}
+
+// weeksTitle names the weeks from that of one day to that of another.
+func weeksTitle(first, last calendar.Date) i18n.Text {
+	firstYear, firstWeek := isoWeek(first)
+	lastYear, lastWeek := isoWeek(last)
+	switch {
+	case firstYear != lastYear:
+		return i18n.T("week %d of %d to week %d of %d", firstWeek, firstYear, lastWeek, lastYear)
+	case firstWeek != lastWeek:
+		return i18n.T("weeks %d to %d of %d", firstWeek, lastWeek, lastYear)
+	}
+	return i18n.T("week %d of %d", lastWeek, lastYear)
+}
+
+func isoWeek(d calendar.Date) (year, week int) {
+	year, month, day := d.Civil()
+	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC).ISOWeek()
+}
+
+func mondayOf(d calendar.Date) calendar.Date {
+	daysSinceMonday := (d.Weekday() - time.Monday + daysInWeek) % daysInWeek
+	return d - calendar.Date(daysSinceMonday)
+}
