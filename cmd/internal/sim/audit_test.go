@@ -120,7 +120,8 @@ func (f *forgery) run(w *world, accepted []string) {
 			honest = w.everythingShown(address)
 		}
 		// Law 5 lets an overview of several districts count an open case as of its stored summary. These columns can have
-		// the case counted afresh. The overview of each single district must stay the same even then.
+		// the case counted afresh. Its counts of cases, and the overview of each single district, must stay the same
+		// even then.
 		isCursor := strings.HasPrefix(column, "reader.")
 		if isCursor || column == "summary.edition" || column == "summary.again_at" {
 			delete(shown, "the overview")
@@ -154,7 +155,9 @@ func (w *world) everythingShown(address string) map[string]string {
 			shown[what] = fmt.Sprint(err, string(text))
 		}
 	}
-	show("the overview")(report.For(eng.Operator()).Overview(w.ctx, report.OverviewQuery{}))
+	overview, err := report.For(eng.Operator()).Overview(w.ctx, report.OverviewQuery{})
+	show("the overview")(overview, err)
+	show("the cases in the overview")(countsOfCases(&overview), err)
 	show("the metrics")(report.Totals(w.ctx, eng))
 	for _, district := range sortedKeys(w.districts) {
 		client := eng.Operator().Within(district)
@@ -174,6 +177,16 @@ func (w *world) everythingShown(address string) map[string]string {
 		}
 	}
 	return shown
+}
+
+// countsOfCases returns the numbers of cases in an overview, without the shares and hours that grow with time.
+func countsOfCases(overview *report.City) (counts []report.DistrictCount) {
+	for _, district := range overview.Districts {
+		compared := report.Comparison{Cases: district.Comparison.Cases}
+		district.Comparison = report.DistrictComparison{Comparison: compared}
+		counts = append(counts, district)
+	}
+	return counts
 }
 
 // tables is the operator's direct connection to a database.
