@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -165,6 +166,13 @@ func TestARefusalDoesNotBearTheNumberOfAWithdrawnResult(t *testing.T) {
 		testcity.Must(t, err)
 		if slip.ResultNumber != want {
 			t.Errorf("the refusal has the number %q, want %q", slip.ResultNumber, want)
+		}
+
+		register, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipRegister, From: calendar.DateOf(2026, 3, 1), Until: calendar.DateOf(2026, 4, 1)})
+		testcity.Must(t, err)
+		notes := strings.Join(register.Cases[0].Notes, "; ")
+		if strings.Contains(notes, "7/GP") || !strings.Contains(notes, want) {
+			t.Errorf("the register notes %q, want the number %q", notes, want)
 		}
 	}
 }

@@ -300,7 +300,11 @@ func (c *Case) RegisterRow() view.SlipCase {
 		switch field.Name {
 		case procedure.CollectedBy:
 			row.Recipient = field.Value
-		case procedure.ResultNumber, procedure.PostalCode, procedure.FeePaid:
+		case procedure.ResultNumber:
+			if !c.hasWithdrawnNumber() {
+				row.Notes = append(row.Notes, field.Title+": "+field.Value)
+			}
+		case procedure.PostalCode, procedure.FeePaid:
 			row.Notes = append(row.Notes, field.Title+": "+field.Value)
 		}
 	}
