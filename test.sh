@@ -187,7 +187,8 @@ lint() {
   fi
   say "golangci-lint"
   [ -x "$prefix/bin/golangci-lint" ] || install_golangci_lint "$prefix"
-  "$prefix/bin/golangci-lint" run
+  # Its cache holds absolute paths. One that is shared would report the files of another checkout, even a deleted one.
+  GOLANGCI_LINT_CACHE=$prefix/cache "$prefix/bin/golangci-lint" run
 }
 
 quick() {
