@@ -70,28 +70,11 @@ func isSameRun(a, b *casefile.Case) bool {
 // for the loop and then shelve the case for good.
 var loopLife = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// allLoops returns the findings of the detector "ping-pong", which it runs only once. The loops in s.found will not
-// do: FindLatest leaves out earlier ones, and Find may add designed ones.
-func (s *search) allLoops() []Finding {
-	if s.loops != nil {
-		return s.loops.found
-	}
-
-	s.loops = &search{History: s.History, framework: s.framework}
-	for _, c := range s.framework.cases {
-		if c.indicator.Detector == "ping-pong" {
-			s.loops.indicator = c.indicator
-			c.detector.find(s.loops)
-		}
-	}
-	return s.loops.found
-}
-
 // isInLoop reports whether a unit answers for a loop that had begun when a delay arose, that no progress had ended by
 // then, and that the delay has not outlived. Such a delay belongs to the loop's finding.
 func (s *search) isInLoop(unit string, arose, until time.Time) bool {
 	isEarlierProgress := func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(arose) }
-	return slices.ContainsFunc(s.allLoops(), func(loop Finding) bool {
+	return slices.ContainsFunc(s.loops, func(loop Finding) bool {
 		isParty := slices.ContainsFunc(loop.Answerable(), func(p Party) bool { return p.Unit == unit })
 		hadBegun := !arose.Before(loop.From)
 		hadEnded := slices.ContainsFunc(s.Entries[loop.Seq:], isEarlierProgress)

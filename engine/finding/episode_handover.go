@@ -97,12 +97,14 @@ func (s *search) isOneRun(a, b *Finding) bool {
 	return true
 }
 
-// unionOfCites returns the entries of two lists, sorted and each once. The findings of a long loop all begin with the
-// same entries. Leaving those out of b usually gives a list that is sorted already, which is many times faster to sort.
+// unionOfCites returns the entries of two sorted lists, in order and each once. It may return a itself.
 func unionOfCites(a, b []int64) []int64 {
 	shared := 0
 	for shared < min(len(a), len(b)) && a[shared] == b[shared] {
 		shared++
+	}
+	if shared == len(b) { // as in a long loop, where each finding cites what the one before it did, and one entry more
+		return a
 	}
 
 	union := slices.Concat(a, b[shared:])

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -59,6 +60,9 @@ func (d pingPong) find(s *search) {
 	}
 
 	s.reportEpisodes(slices.Concat(list, d.cycles(s), s.blockedReturns()))
+
+	// This detector runs first, so all that has been found are loops. The detectors of delay ask for them.
+	s.loops = slices.DeleteFunc(slices.Clone(s.found), func(f Finding) bool { return f.Designed })
 }
 
 var backAndForth = i18n.T("{returner} and {sender} passed the case back and forth: {count} returns since {from}, taking {lost} of working time")
@@ -180,14 +184,15 @@ type rally struct {
 func (d pingPong) rallies(s *search, level history.Level) []evidence {
 	// These cache the rally that ends with each handover, without and with designed rounds.
 	var plainRallies, designedRallies []rally
+	exchanges := chain(s.HoldingPeriods[level]).exchanges()
 
 	return s.eachHandover(level, func(periods chain, withDesigned bool) (Finding, bool) {
-		last := d.rallyAt(level, periods, withDesigned)
+		end := len(periods) - 1
+		last := d.rallyAt(level, periods, exchanges[end], withDesigned)
 		if last.count == 0 {
 			return Finding{}, false
 		}
 
-		end := len(periods) - 1
 		returner, sender := &periods[end-1], &periods[end]
 		if last.sentOut { // the last handover was not a return, so it is its receiver who has been returning the case
 			returner, sender = sender, returner
@@ -202,48 +207,89 @@ func (d pingPong) rallies(s *search, level history.Level) []evidence {
 		}
 		// The cache lacks the handovers at which this function returned early or was not called, so it is filled up first.
 		for i := len(*earlier); i < end; i++ {
-			*earlier = append(*earlier, d.rallyAt(level, periods[:i+1], withDesigned))
+			*earlier = append(*earlier, d.rallyAt(level, periods[:i+1], exchanges[i], withDesigned))
 		}
-		whole := periods.mergeRallies(last, *earlier)
+		whole := exchanges[end].mergeRallies(last, *earlier)
 		*earlier = append(*earlier, last)
 
 		return Finding{
 			Condition: backAndForth,
 			Count:     whole.count,
-			Cites:     periods.citesOfRally(whole),
+			Cites:     periods.citesOfRally(whole, exchanges[end]),
 			From:      periods[whole.first].At,
 			Parties:   []Party{party(level, Returned, returner), party(level, Sent, sender)},
 		}, true
 	})
 }
 
-// mergeRallies extends the rally that ends the chain by the earlier rallies of the same two holders that overlap it.
+// exchange is what has passed between the two holders of a handover, up to and including that handover.
+type exchange struct {
+	// handovers are the indexes of the periods that began with a handover between the two, in either direction.
+	handovers []int
+	// returns counts the returns among them. A return is a move marked sends_back that reverses the handover before it.
+	returns int
+	// first is the index of the period that began with the handover which the first return reversed.
+	first int
+	// endsWithReturn says whether the last of the handovers is a return.
+	endsWithReturn bool
+}
+
+// exchanges returns the exchange that ends with the handover to each period. That of period 0 is empty. One pass finds
+// them all, because looking back from every handover of a long loop would cost more than a whole work list.
+func (c chain) exchanges() []exchange {
+	all := make([]exchange, len(c))
+	latest := map[[2]string]exchange{}
+
+	for i := 1; i < len(c); i++ {
+		from, to := c[i-1].Holder, c[i].Holder
+		pair := [2]string{min(from, to), max(from, to)}
+		current := latest[pair]
+
+		previous := 0
+		if n := len(current.handovers); n > 0 {
+			previous = current.handovers[n-1]
+		}
+		goesOtherWay := previous > 0 && c[previous].Holder == from
+		current.endsWithReturn = goesOtherWay && c[i].Route.IsReturn()
+		if current.endsWithReturn {
+			current.returns++
+			current.first = cmp.Or(current.first, previous)
+		}
+
+		current.handovers = append(current.handovers, i)
+		latest[pair] = current
+		all[i] = current
+	}
+	return all
+}
+
+// mergeRallies extends the rally that ends an exchange by the earlier rallies of the same two holders that overlap it.
 // earlier[i] is the rally that ends with the handover to period i.
-func (c chain) mergeRallies(last rally, earlier []rally) rally {
+func (x exchange) mergeRallies(last rally, earlier []rally) rally {
 	whole := last
-	for i := len(c) - 2; i >= whole.first; i-- {
-		if earlier[i].count > 0 && c.isBetweenLastTwo(i) {
-			whole.first = min(whole.first, earlier[i].first)
-			whole.count = max(whole.count, earlier[i].count)
+	for n := len(x.handovers) - 2; n >= 0 && x.handovers[n] >= whole.first; n-- {
+		if other := earlier[x.handovers[n]]; other.count > 0 {
+			whole.first = min(whole.first, other.first)
+			whole.count = max(whole.count, other.count)
 		}
 	}
 	return whole
 }
 
-// citesOfRally returns the entries of the handovers between the last two holders, from the start of their rally.
-func (c chain) citesOfRally(r rally) []int64 {
-	var seqs []int64
-	end := len(c) - 1
-	for i := r.first; i < end; i++ {
-		if c.isBetweenLastTwo(i) {
-			seqs = append(seqs, c[i].HandoverSeq)
-		}
+// citesOfRally returns the entries of the handovers of an exchange, from the start of the rally that ends it.
+func (c chain) citesOfRally(r rally, x exchange) []int64 {
+	start, _ := slices.BinarySearch(x.handovers, r.first)
+	handovers := x.handovers[start:]
+
+	seqs := make([]int64, len(handovers))
+	for n, i := range handovers {
+		seqs[n] = c[i].HandoverSeq
 	}
-	return append(seqs, c[end].HandoverSeq)
+	return seqs
 }
 
-// rallyAt returns the rally that the last handover of a chain proves.
-func (d pingPong) rallyAt(level history.Level, periods chain, withDesigned bool) rally {
+// rallyAt returns the rally that the last handover of a chain proves. x is the exchange that ends with that handover.
+func (d pingPong) rallyAt(level history.Level, periods chain, x exchange, withDesigned bool) rally {
 	// A return takes at least three periods, A-B-A. The sum is 0 if the indicator gives neither condition.
 	if len(periods) < 3 || d.returns+d.worked == 0 {
 		return rally{}
@@ -256,15 +302,14 @@ func (d pingPong) rallyAt(level history.Level, periods chain, withDesigned bool)
 	}
 
 	// The condition "worked". Between units, it uses the count that the loop policy reads.
-	count, first := periods.countReturns()
+	count := x.returns
 	if level == history.Units {
 		count = periods[len(periods)-1].Return
 	}
-	// first is 0 if the last handover is not a return.
-	if first == 0 || d.worked == 0 || count < d.worked {
+	if !x.endsWithReturn || d.worked == 0 || count < d.worked {
 		return rally{}
 	}
-	return rally{count: count, first: first}
+	return rally{count: count, first: x.first}
 }
 
 // rallyLength counts the consecutive handovers between the last two holders, back from the end, with no progress since
@@ -293,49 +338,6 @@ func (c chain) rallyLength(endsWithReturn, withDesigned bool) int {
 		length--
 	}
 	return length
-}
-
-// countReturns returns the number of the return that ends the chain, or 0 if it does not
-// end with one. A return is a move marked sends_back between two holders whose previous
-// handover went the other way. first is the index of the holding period that began with the handover
-// which the first return reversed.
-func (c chain) countReturns() (count, first int) {
-	end := len(c) - 1
-	if !c[end].Route.IsReturn() {
-		return 0, 0
-	}
-
-	previous := 0 // the latest handover between the two
-	for i := 1; i <= end; i++ {
-		if !c.isBetweenLastTwo(i) {
-			continue
-		}
-
-		goesOtherWay := previous > 0 && c[previous].Holder == c[i-1].Holder
-		switch {
-		case goesOtherWay && c[i].Route.IsReturn():
-			if count == 0 {
-				first = previous
-			}
-			count++
-		case i == end: // the last handover is no return: it reverses no earlier one, or does not send the case back
-			return 0, 0
-		}
-		previous = i
-	}
-	return count, first
-}
-
-// isBetweenLastTwo reports whether the handover that began period i was between the
-// chain's last two holders, in either direction.
-func (c chain) isBetweenLastTwo(i int) bool {
-	if i == 0 {
-		return false
-	}
-
-	a, b := c[len(c)-2].Holder, c[len(c)-1].Holder
-	from, to := c[i-1].Holder, c[i].Holder
-	return (from == a && to == b) || (from == b && to == a)
 }
 
 // cycles finds a case that comes back to a unit that had passed it on, after others have

@@ -29,8 +29,9 @@ type search struct {
 	skip int64
 
 	delays []delayEpisode
-	loops  *search          // see allLoops
-	times  *account.Account // see account
+	// loops are the ordinary findings of the detector "ping-pong", as they were before later detectors joined theirs.
+	loops []Finding
+	times *account.Account // see account
 
 	// next is the earliest instant after Until at which a detector could report something else. It is
 	// collected only if wantsNext is set.
