@@ -94,8 +94,8 @@ func (m applicantMatcher) earlierCases(
 		}
 
 		// Following a case can move the new one's clocks and exclude officers, so a match by name is only recorded, for
-		// the finding refiled. A voided case is followed even on the name alone: its replacement counts from its
-		// receipt, or else voiding a case and entering it again would hide a delay.
+		// the finding refiled. A voided case that has got this far may be followed on the name alone: its replacement
+		// counts from its receipt, or else voiding a case and entering it again would hide a delay.
 		candidate := earlierCase{StoredCase: earlier, isNamesake: isOnlyByName && !earlier.Voided}
 		if candidate.isNamesake {
 			namesakes = append(namesakes, candidate)

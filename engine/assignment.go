@@ -32,8 +32,8 @@ func (x executor) decide(ctx context.Context, tx *txn.Txn, cmd *casefile.Command
 }
 
 // leastLoaded returns the first of the candidates who have the fewest open cases in the lineage of the transaction's
-// case. That case does not count, because it is leaving whoever has it. Until tx is closed, this process assigns no
-// other case of the lineage automatically.
+// case. That case does not count, because it is leaving whoever has it. Confidential cases do not count either. Until
+// tx is closed, this engine assigns no other case of the lineage automatically.
 func (x executor) leastLoaded(ctx context.Context, tx *txn.Txn, candidates []string, now time.Time) (string, error) {
 	file := tx.Loaded.Case
 	lineage, _, err := x.Districts.LineageOf(ctx, file.District)
@@ -45,6 +45,7 @@ func (x executor) leastLoaded(ctx context.Context, tx *txn.Txn, candidates []str
 		return "", err
 	}
 
+	// Without the lock, commands that arrive together would count the same cases, and all choose the same officer.
 	if err := tx.LockAssignment(ctx, lineage); err != nil {
 		return "", err
 	}

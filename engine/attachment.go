@@ -108,8 +108,8 @@ type AttachmentFile struct {
 // Upload stores an attachment, whose ID a command can then refer to. It reads r to its end, so the caller must
 // enforce any size limit; an error of r is returned unchanged, and nothing is stored. The file's name in the
 // store reveals nothing of its content. A retried command needs no new upload. An attachment that no command
-// uses within a day is removed. A client for another time ([Client.At]) stores nothing, and the ID that it
-// returns is valid only for [Client.Options]. An officer who exceeds Config.UploadQuota gets ErrQuota.
+// uses within a day is removed. A client for another time ([Client.At]) stores nothing, but returns an ID with which
+// to try a command in [Client.Options]. An officer who exceeds Config.UploadQuota gets ErrQuota.
 func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 	ctx, call, err := c.admitOutsiders().begin(ctx, core.Present)
 	if err != nil {
@@ -121,7 +121,7 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 
 	config := c.engine.core.Config
 	attachments := config.Attachments
-	if call.IsRewound() { // a client for another time sends no command, so nothing could use the file
+	if call.IsRewound() { // a client for another time is read-only
 		attachments = nil
 	}
 
@@ -242,7 +242,8 @@ func (h *fileHead) beginsWith(magic string) bool {
 }
 
 // parseAttachment returns the files in a value of Command.Documents: IDs separated by commas, or OnPaper, which has
-// none. The ID of a file holds its salt and digest and, after a dot, its name if it has one.
+// none. The ID of a file holds its salt and digest and, after a dot, its name if it has one. ok is false if an ID is
+// malformed.
 func parseAttachment(text string) (files []record.File, ok bool) {
 	if text == OnPaper {
 		return []record.File{}, true
@@ -393,8 +394,8 @@ func (c call) readableDocuments(described *presenter.Case) []casefile.Document {
 	return described.File.Documents
 }
 
-// documents lists the documents of a case. The names and types of their files are personal data. The sizes of the
-// files are not, nor is the fact that a document was erased.
+// documents lists the documents of a case; for an applicant, only those that they may read. The names and types of the
+// files are personal data. Their sizes are not, nor is the fact that a document was erased.
 func (c call) documents(ctx context.Context, described *presenter.Case) ([]view.CaseDocument, error) {
 	// A copy for an audit has no private values at all, which must not look like an erasure.
 	backup, err := c.BackupInfo(ctx)

@@ -44,15 +44,15 @@ type BatchResult struct {
 }
 
 // DoEach sends one ordinary command to each case of a batch, and returns their results in the same order. Each command
-// has its own transaction, check of rights and entry, so a refusal stops no other command and undoes nothing. A damaged
-// case is refused in the same way, with an ErrCorrupt.
+// is checked and committed separately, so a refusal stops no other command and undoes nothing. A damaged case is
+// refused in the same way, with an ErrCorrupt.
 //
 // DoEach first looks up all the cases, and sends nothing if the batch is faulty. An unknown case is ErrNotFound. A case
 // that is named twice, and input that belongs to a single case, are ErrInvalid.
 //
 // If the store fails or ctx ends, DoEach stops, and returns the error together with the results so far. The next case
 // may or may not have changed, and the rest have not got the command. If the command has an ID, it is safe to send the
-// whole batch again, also after a crash: a case that has accepted the command returns its first result.
+// whole batch again, also after a crash: a case whose journal has the command returns its first result.
 func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
 	cases, err := c.findBatch(ctx, &b)
 	if err != nil {
@@ -128,6 +128,7 @@ func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]batchTarget, er
 	for _, named := range batch.Cases {
 		// Seeing the case is enough here. Do checks the right to move it, and a denial there fails that case alone.
 		found, err := exec.Find.Case(ctx, named.Ref, auth.OpCaseShow)
+		// Damage is no fault of the batch. It becomes the result of that case, and the others still get the command.
 		if errs.IsDamagedCase(err) {
 			cases = append(cases, batchTarget{damage: err})
 			continue

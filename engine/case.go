@@ -202,9 +202,9 @@ func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (na
 	return name, contact, nil
 }
 
-// askingOffice returns the title of the unit that held the parent of a case when it requested the case or, if that is
-// in another district, of the district. It returns "" if there is no parent, or if the request is not found in a local
-// parent's journal.
+// askingOffice returns the title of the unit that held the parent of a case after the entry which requested the case.
+// If the parent is in another district, or its district does not answer, it returns the title of that district. It
+// returns "" if there is no parent, or if the request is not found in a local parent's journal.
 func (c call) askingOffice(ctx context.Context, described *presenter.Case) (string, error) {
 	parent := described.File.Parent
 	switch {
@@ -212,7 +212,7 @@ func (c call) askingOffice(ctx context.Context, described *presenter.Case) (stri
 		return "", nil
 	case !c.Answers(ctx, parent.District): // its database is unreachable, which must not make the child unreadable
 		return c.Districts.LastTitle(parent.District).In(described.Lang), nil
-	case parent.District != described.File.District: // described has the titles of its own district's units
+	case parent.District != described.File.District: // UnitTitle does not know the units of another lineage
 		return c.Districts.DistrictTitle(ctx, parent.District).In(described.Lang), nil
 	}
 
@@ -328,8 +328,9 @@ func (c call) completeChild(ctx context.Context, child *view.Child, parent *pres
 			return err
 		}
 	}
-	// The parent's journal has the child's number, unless a restore came between request and opening. The read is
-	// spared if the parent's district has no epochs, and so has had no restore. The child's district is not asked.
+	// The parent's journal gives the child's number, unless a restore came between request and opening. The read is
+	// spared if the parent's district has no epochs, and so has had no restore. The epochs of the child's district are
+	// not considered.
 	if wasRestored := len(parent.Register.Epochs()) > 0; wasRestored {
 		return c.addStoredNumber(ctx, child, key)
 	}
@@ -436,9 +437,9 @@ func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, key store.
 	return err
 }
 
-// Deadlines returns the due dates of a case, the earliest first, each with a day-by-day proof. clock selects one
-// limit by name or title ("visit" for the step). If clock is empty, Deadlines returns all active limits or, for an
-// ended case, the last run of each clock.
+// Deadlines returns the time limits of a case, the earliest first, with a day-by-day proof for those that the calendar
+// can count. clock selects one limit by name or title ("visit" for the step). If clock is empty, Deadlines returns
+// all active limits or, for an ended case, the last run of each clock.
 func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
 	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {
@@ -504,9 +505,10 @@ func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2
 	}
 }
 
-// rejectedSince returns since when a subscription or a webhook has a recent dead letter about a case, or nil. Of
-// several, the oldest counts.
+// rejectedSince returns since when a subscription or a webhook has a recent dead letter about a case, or nil. A dead
+// letter records an event that the receiver has rejected for good. Of several, the oldest counts.
 func (c call) rejectedSince(ctx context.Context, key store.Key) (*time.Time, error) {
+	// These are the subscriptions that have had a dead letter in the district, about any case.
 	rejecters, err := kv.Rejecter.Items(ctx, c.Store, key.District)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -559,7 +561,7 @@ func (c call) addPartsWithWords(ctx context.Context, described *presenter.Case) 
 		return nil
 	}
 	for _, part := range described.Parts {
-		// Personal values are read only where the applicant will be shown an officer's words: in a part that lacks
+		// Personal values are read only where the applicant may be shown an officer's words: in a part that lacks
 		// documents, or that has a refusal.
 		if !part.HasWordsForApplicant() {
 			continue

@@ -95,6 +95,7 @@ func (c call) loadForCompletion(ctx context.Context, query *Query, items []listi
 		if item.Own == nil { // an external case has no journal
 			continue
 		}
+		// The details need the journal and the relatives. The applicant of a child case may come from its parent.
 		needsParent := showsApplicants(query) && item.Own.File.Parent.Case != ""
 		if query.Details || needsParent {
 			keys = append(keys, record.CaseKey(item.Own.File.District, item.Own.File.ID))
@@ -208,7 +209,7 @@ func (c call) addListedDetails(ctx context.Context, doc *view.ListedCase, own *p
 	doc.Latest = own.Latest()
 	doc.Lacks = own.Progress().Lacks
 	doc.Ending = own.Ending()
-	if !own.History.Settled.IsZero() {
+	if !own.History.Settled.IsZero() { // it is zero while an office still owes work on the case
 		doc.Settled = &own.History.Settled
 	}
 	if doc.Overdue {
@@ -242,7 +243,7 @@ func (s DateFilters) Apply(q *Query, at calendar.Zone) (err error) {
 
 	// The user's upper bound is inclusive, but that of a view.TimeRange is not.
 	through := func(from, last time.Time) view.TimeRange {
-		if last.IsZero() {
+		if last.IsZero() { // there is no upper bound, and adding a tick would make one
 			return view.TimeRange{From: from, Until: last}
 		}
 		return view.TimeRange{From: from, Until: last.Add(calendar.Tick)}

@@ -219,6 +219,7 @@ func (c Config) validate(filesErr error) error {
 	}
 
 	check(c.Store == nil, "no store is configured; set Config.Store")
+	// Skew is not among these, because a negative one has a meaning.
 	check(c.UploadQuota < 0, "Config.%s cannot be negative", "UploadQuota")
 	check(c.HandlerTimeout < 0, "Config.%s cannot be negative", "HandlerTimeout")
 	check(c.Poll < 0, "Config.%s cannot be negative", "Poll")
@@ -234,13 +235,13 @@ func (c Config) validate(filesErr error) error {
 	}
 	for i, plugin := range c.Plugins {
 		isSameKind := func(other Plugin) bool { return reflect.TypeOf(other) == reflect.TypeOf(plugin) }
-		isRepeated := plugin != nil && slices.ContainsFunc(c.Plugins[:i], isSameKind)
+		isRepeated := plugin != nil && slices.ContainsFunc(c.Plugins[:i], isSameKind) // nil has its own message
 		check(plugin == nil, "Plugins[%d] is nil", i)
 		check(isRepeated, "Plugins[%d] is a second %T; keep one", i, plugin)
 	}
 
 	if lines == nil {
-		return filesErr
+		return filesErr // nil, or an ErrInvalid already
 	}
 	invalid := &Error{Kind: ErrInvalid, Message: i18n.Join(lines, "\n")}
 	if filesErr != nil {

@@ -18,7 +18,7 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 		return nil
 	}
 
-	// The caller may see several districts, but the original must be in the same one as its duplicate.
+	// The caller may see several districts, but the original is looked up from the district of its duplicate.
 	inDistrict := x.With(x.ConfinedTo(req.key.District))
 	originalKey, err := inDistrict.Find.OwnCase(ctx, ref, auth.OpCaseShow)
 	if err != nil {
@@ -60,6 +60,8 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 	isSameProcedure := original.Procedure == duplicate.Procedure &&
 		original.Machine.Confidential == duplicate.Machine.Confidential
 
+	// A voided case is no original, because voiding its duplicate too would leave the applicant with no case. Nor is
+	// one that was settled before this one was opened: the applicant has then applied again.
 	var why i18n.Text
 	switch number := original.Number; {
 	case originalKey == req.key || original.Opened.After(duplicate.Opened):
@@ -84,7 +86,7 @@ func (x executor) findOriginal(ctx context.Context, req *request) error {
 // loadCorrectionInputs adds to a request what other cases and versions mean for a correction of a case, or for a
 // head's answer to a pending one. The decision is pure (law 1), so it cannot read them itself.
 func (x executor) loadCorrectionInputs(ctx context.Context, req *request, current *casefile.Case) (err error) {
-	// An ended case cannot be reopened once another case follows it.
+	// An ended case cannot be reopened while a case that was not voided follows it.
 	if current.Ended() {
 		req.isFollowed, err = x.IsFollowed(ctx, req.key)
 		return err

@@ -71,8 +71,9 @@ var (
 	onlyDesksMoves     = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
 )
 
-// checkOtherDesk refuses a request from another district's desk, unless the officer is at the desk of the case and asks
-// for no more than a move of the procedure. Package casefile decides which moves are a desk's.
+// checkOtherDesk refuses a request from another district's desk, unless that desk took the case in or may open it, the
+// officer works there, and they ask for no more than a move of the procedure. Package casefile decides which moves are
+// a desk's.
 func (x executor) checkOtherDesk(ctx context.Context, req *request, m *procedure.Machine, file *casefile.Case) error {
 	if !req.isFromOtherDesk() {
 		return nil
@@ -93,7 +94,8 @@ func (x executor) checkOtherDesk(ctx context.Context, req *request, m *procedure
 	statesTime := req.opening != nil && req.opening.Received != ""
 	hasKey := req.opening != nil && req.opening.Key != ""
 
-	// isAtDesk is false in the first two cases too. They come first to give an opening a more helpful reason.
+	// The first two cases concern an opening, whose case has not started. isAtDesk is false in them too, and they come
+	// first to give a more helpful reason.
 	switch {
 	case m.Confidential && !file.Started():
 		return x.refuseOtherDesk(req, notConfidential)
@@ -174,7 +176,7 @@ func (x executor) otherDesksOptions(
 	return described.Options(offered), nil
 }
 
-// hideStaffing removes, for a receiving desk, what a case says of officers who have had no part in it.
+// hideStaffing withholds details of a district's staffing from a caller who sees the case only as a receiving desk.
 func (c call) hideStaffing(ctx context.Context, doc *view.CaseDetail, described *presenter.Case) error {
 	isOnlyDesk, err := c.Rights.IsOnlyDeskIn(ctx, doc.District)
 	if err != nil {
@@ -184,8 +186,8 @@ func (c call) hideStaffing(ctx context.Context, doc *view.CaseDetail, described 
 		return nil
 	}
 
-	// An account shows who was on leave, which posts were vacant, and who is a unit's only officer. A pending correction
-	// names the heads who may confirm it. IsDeferred only qualifies Vacant, so it is cleared with it.
+	// The account and the full timeline show who was on leave and which posts were vacant. A pending correction names
+	// the heads who may confirm it. IsDeferred only qualifies Vacant, so it is cleared with it.
 	doc.Account = nil
 	doc.Timeline = described.TimelineWithoutStaff(&doc.Case)
 	doc.Pending = nil

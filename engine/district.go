@@ -138,6 +138,7 @@ func (c call) districtResponse(ctx context.Context, name string) (view.District,
 		if c.IsOperator { // it has no role of its own, and names the officer in each command
 			return true
 		}
+		// Besides the right to open cases, a service needs a scope that covers the procedure, which CheckOpening tests.
 		hasRight := openingReach > auth.ReachNothing && c.Rights.CheckOpening(m) == nil
 		return hasRight && authz.HasOpeningRole(district.Organisation(), m, c.Who.Officer)
 	}

@@ -360,8 +360,9 @@ func (x executor) acceptedResult(ctx context.Context, req *request, cmd *casefil
 			"district", req.key.District, "case", req.key.Case.String(), "limits", beyondCalendar)
 	}
 
-	// Correcting the time of receipt can migrate the case to another version of its procedure. Client.Migrate changes
-	// the rules too, but its command has no Versions to take the machine from, and it does not use the result's.
+	// Correcting the time of receipt can migrate the case to another version of its procedure. The entry of
+	// Client.Migrate changes the rules too, but is no correction. Its command has no Versions to take the machine from,
+	// and Migrate does not use the result's machine.
 	machine := tx.Loaded.Machine
 	if committed.Entry.Correction != nil && committed.After.RulesHash != machine.RulesHash {
 		machine = cmd.Versions.For(committed.Entry.Kind)
@@ -416,7 +417,8 @@ func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.Load
 		}
 	}
 
-	// Without a base, a program's late answer could move a case that has changed since the program read it.
+	// The base identifies the last entry that the sender has seen. Without it, a program's late answer could move a
+	// case that has changed since the program read it. An opening has no earlier entry to name.
 	if req.cmd.Actor == Program && req.cmd.Base == "" && !isOpening {
 		refusal := &casefile.Refusal{Code: casefile.CodeNoBase, Event: req.cmd.Event, Reason: baseIsRequired}
 		return nil, x.Refused(req.key.District, req.key.Case.String(), refusal)

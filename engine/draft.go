@@ -35,8 +35,8 @@ type draft struct {
 // form deletes the draft. Nobody else can read a draft. It expires after a week, and is deleted when
 // anything in the case is erased.
 //
-// The error is ErrInvalid for an event that is not among the case's next ones or a form of more
-// than 64 KiB, and ErrQuota if the caller has 50 other drafts.
+// The error is ErrInvalid for an event that is not among the case's next ones or a draft of more
+// than 64 KiB as JSON, and ErrQuota if the caller has 50 other drafts in the district whose log has the case.
 func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[string][]string) error {
 	// A draft enters no journal, so it can be saved while the clock is untrusted. It then gets the last trusted time.
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
@@ -150,7 +150,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 		return nil, err
 	}
 
-	// Most forms have no draft. For an id, findCaseToChange avoids reading the case if the lineage has only one log.
+	// Most forms have no draft, so the lookup should be cheap. For an id, findCaseToChange can avoid reading the case.
 	key, err := call.commands().findCaseToChange(ctx, ref)
 	if err != nil {
 		return nil, err
@@ -160,8 +160,9 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 		return nil, err
 	}
 
-	// Drafts are stored by officer id, and in another district the caller's id is somebody else's. The operator belongs
-	// to no district, but its drafts have the empty id, which is no officer's.
+	// Drafts are stored by officer id, and in another lineage the caller's id may be somebody else's. This is a
+	// safeguard, because the lookup above needs the right to move cases, which officers have only in their own lineage.
+	// The operator belongs to no district, but its drafts have the empty id, which is no officer's.
 	belongs, err := call.Rights.BelongsTo(ctx, key.District)
 	if err != nil {
 		return nil, err

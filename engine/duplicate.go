@@ -22,7 +22,7 @@ import (
 // cases of the same procedure that have the same applicant, or that were opened with a document whose
 // first file is the same. Applicants are compared by the surest thing that both cases have: o.Applicant,
 // else the identity number, else the name, ignoring letter case and diacritics. Duplicates leaves
-// out those whose applicant the caller may not read, and the case that o.ID or o.Key has opened
+// out those whose applicant the caller may not read, and normally the case that o.ID or o.Key has opened
 // already. It writes nothing, and its result is only a hint. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	ctx, exec, err := c.admitDesks().beginCommand(ctx, core.Query)

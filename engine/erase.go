@@ -120,7 +120,7 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 	nameField := described.ApplicantField()
 	erasable := erasableValues(described.Machine, private, nameField)
 
-	// The command may give a title instead of a name. An unknown name selects nothing, which the decision refuses.
+	// The command may give a title instead of a name. If nothing is selected, the decision refuses the command.
 	field := req.cmd.Field
 	if name, err := erasable.Find("", field); err == nil {
 		field = name
@@ -129,6 +129,8 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 
 	req.erase = []casefile.Document{} // not nil, which would mean that the command is no erasure
 	for _, value := range private {
+		// The description of an extra document is a value of its own, and goes with the document. Applicant stands for
+		// several values: the applicant's id, name and telephone number.
 		isItsDescription := isExtraDocument && value.Name == record.ExtraDocumentWords(field)
 		isPartOfApplicant := field == Applicant && identifiesApplicant(value.Name, nameField)
 		isSelected := value.Name == field || isItsDescription || isPartOfApplicant

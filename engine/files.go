@@ -303,8 +303,7 @@ func setVersions(f *organisation.File, versions map[string]int) {
 	}
 }
 
-// followOwnVersions has a district run the newer versions that it should follow, and changes nothing else. It warns of
-// those that stay unused.
+// followOwnVersions has a district run the newer versions that it should follow. It warns of those that stay unused.
 func (e *Engine) followOwnVersions(ctx context.Context, own ownDistrict, log *slog.Logger) error {
 	current, position, err := e.core.Districts.CurrentFile(ctx, own.parsed.District)
 	if err != nil {
@@ -346,8 +345,8 @@ func (e *Engine) followOwnVersions(ctx context.Context, own ownDistrict, log *sl
 }
 
 // loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if it has the same
-// revision and the load of this very file and calendar was interrupted. alongside has the ids of all districts of
-// Config.Files, which may not be loaded yet.
+// revision and the load of this very file and calendar was interrupted. A file or a district without a revision is not
+// lower than revision 1. alongside has the ids of all districts of Config.Files, which may not be loaded yet.
 func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside []string, log *slog.Logger) error {
 	district := own.parsed.District
 	revision := max(own.parsed.Revision, 1)

@@ -89,7 +89,7 @@ func (e *Engine) undelivered(ctx context.Context) (failed, rejected []view.Parke
 		return nil, nil, err
 	}
 	subscriptions := e.core.Node.Subscriptions.All()
-	if len(subscriptions) == 0 { // no dead letter can be this engine's, so none is read
+	if len(subscriptions) == 0 { // no parked case or dead letter is this engine's, so the letters need not be read
 		return nil, nil, nil
 	}
 

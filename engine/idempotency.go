@@ -58,8 +58,8 @@ func (x executor) checkIsRetry(
 	ctx context.Context, req *request, caseID uuid.UUID, first *casefile.Entry, private []store.PrivateValue,
 ) error {
 	// Without a key, an applicant's command ids are their own. With one, the id derives from the key, so the first
-	// command may be anybody's. Two services may use the same Opening.Applicant for different people, so equal content
-	// proves nothing between them.
+	// command may be anybody's. The digest tells officers apart by the actor, but applicants only by Opening.Applicant,
+	// and two services may use the same one for different people.
 	hasKey := req.newCase != nil && req.newCase.Key != ""
 	if hasKey && x.Who.IsApplicant() && first.Service != req.service.Name {
 		return errKeyInUse(req.newCase.Key)
@@ -70,12 +70,13 @@ func (x executor) checkIsRetry(
 		return nil
 	}
 
-	// Once a value is erased with its salt, the two commands can no longer be compared. The request then passes as a
-	// retry, because only this caller or the operator can have used the id. An opening with a key gets no benefit of
-	// that doubt, because the first may have been another person's.
+	// The digests differ, so either the content does, or a value has been erased with its salt. An opening with a key
+	// is a conflict in both cases, because the first command may have been another person's.
 	if hasKey {
 		return errKeyInUse(req.newCase.Key)
 	}
+	// After an erasure the two commands cannot be compared. An id that a caller chooses is normally theirs alone (see
+	// journalledID), so the request passes as a retry.
 	if isPartlyErased := salted != len(record.Commitments(first)); isPartlyErased {
 		return nil
 	}

@@ -44,8 +44,8 @@ type Migration struct {
 }
 
 // Migrate pins the open cases of a version to another, in the client's district or, if it has none, in all that the
-// caller administers. Each case gets one entry in a transaction of its own, so after an error or a crash a repeat
-// migrates the rest.
+// caller administers. Each case migrates in a transaction of its own, so after an error or a crash a repeat migrates
+// the rest.
 //
 // Step, holder, values and counts are unchanged. A running limit is counted again from its start; one
 // that has run out does not change. A case that does not fit the new version keeps its version, and
@@ -135,7 +135,8 @@ func (x *migrator) prepare(ctx context.Context) error {
 	return nil
 }
 
-// authors returns the result of author for each district.
+// authors returns the administrator whom the entries name in each of the districts, in the same order. It fails if x.By
+// is ambiguous, or is not acceptable in one of them.
 func (x *migrator) authors(ctx context.Context, districts []string) ([]string, error) {
 	// Each district may have an officer of that name. Only the operator chooses an author; for any other caller, author
 	// accepts no name but their own.
@@ -172,6 +173,7 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 		return "", nil
 	}
 
+	// A name without "district:" is looked up in the district that is migrated. There is only one; authors checks that.
 	home, typed, isQualified := strings.Cut(x.By, ":")
 	if !isQualified {
 		home = district
@@ -289,8 +291,8 @@ func (x *migrator) newRequest(ctx context.Context, by string, key store.Key) (*r
 		return nil, err
 	}
 
-	// Each entry needs the time at which it is written. A dry run writes none, and reading a virtual clock would cost it
-	// a call of the store for each case.
+	// Each entry needs the time at which it is written. A dry run writes none, so it reads the clock only for its first
+	// case, while x.At is still zero. Each reading of a virtual clock is a call of the store.
 	if x.Apply || x.At.IsZero() {
 		x.At, err = x.commandTime(ctx, req.cmd.At)
 		if err != nil {
@@ -307,7 +309,7 @@ func (x *migrator) newRequest(ctx context.Context, by string, key store.Key) (*r
 }
 
 // try decides a request without storing anything. before is the case brought up to date, as the migration finds it. A
-// refusal is part of the result, and no error.
+// refusal is part of the result, and no error. req is a copy, because prepare changes it and the original may be sent.
 func (x *migrator) try(
 	ctx context.Context, stored txn.StoredCase, req request,
 ) (before *casefile.Case, result presenter.MigrationResult, err error) {
@@ -316,7 +318,7 @@ func (x *migrator) try(
 		return nil, result, errmap.Wrap(err)
 	}
 	if state.Calendar(stored.Calendar) == nil {
-		// The case was written by a node that has seen more of the register.
+		// The case uses a calendar that was recorded after this copy of the register was read.
 		state, err = x.Node.Registers.Refresh(ctx, stored.District)
 		if err != nil {
 			return nil, result, errmap.Wrap(err)

@@ -58,7 +58,7 @@ func (e *Engine) observeCommand(ctx context.Context, event string, run func() (R
 		Err:      err,
 	}
 
-	// A refused command has no result, but its error names the case.
+	// A refused command has no result, so the district and the case are taken from its error.
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		observation.District = refused.District
 		observation.Case = refused.Case

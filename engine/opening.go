@@ -48,6 +48,7 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 // openCase is [Client.OpenCase] without the report to Config.Observe. It settles the id, the key, the predecessor and
 // the version of the new case, and then executes the opening.
 func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) {
+	// A service that acts for an applicant may open a case too, and so may the desk of another district.
 	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
 		return Result{}, err
@@ -69,7 +70,8 @@ func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) 
 		return Result{}, err
 	}
 
-	// The id of the case depends on who opens it, and then on its key, if it has one.
+	// The id of the case depends on who opens it, and then on its key, if it has one. beginOpening has called open
+	// already, but with the id as it was before.
 	req.id = exec.openingID(req, req.id)
 	req.open(district, &opening)
 	if err := exec.link(ctx, req); err != nil {
@@ -126,12 +128,14 @@ func (x executor) beginOpening(ctx context.Context, req *request, opening *Openi
 		return "", err
 	}
 
+	// The request is another district's if the code above made it so, or if the operator names its actor "district:id".
 	req.open(district, opening)
 	if !req.isFromOtherDesk() {
 		return district, nil
 	}
 
-	// A desk may receive only within its province, and only what checkOtherDesk allows for the procedure.
+	// A desk may receive only within its province. checkOtherDesk tests that too, but only after Peek, whose error
+	// would tell a desk of any province whether the district runs the procedure.
 	home, _, _ := strings.Cut(req.cmd.Actor, ":")
 	receiver, err := x.Rights.ReceiverFor(ctx, home, district)
 	if err != nil {
@@ -141,6 +145,7 @@ func (x executor) beginOpening(ctx context.Context, req *request, opening *Openi
 		return "", x.refuseOtherDesk(req, onlyDeskOfProvince)
 	}
 
+	// The other limits of a desk depend on the procedure, which Peek returns with the empty case.
 	empty, err := x.Node.Cases.Peek(ctx, req.target())
 	if err != nil {
 		return "", x.requestError(ctx, req, err)
@@ -244,8 +249,8 @@ func errKeyInUse(key string) error {
 // openAsReplacement gives the opening of a request the key of a voided case, and an id that derives from both. So only
 // one replacement gets that key, and a late retry of the voided case's opening still gets its first answer.
 func (x executor) openAsReplacement(ctx context.Context, req *request, voided *casefile.Case) error {
-	// The command may have been accepted under its own id while the earlier case was still open. Its retry keeps
-	// that id, and so gets the first answer.
+	// A command with an id of its own may have been accepted under that id, before the earlier case was voided. Its
+	// retry keeps the id, and so gets the first answer.
 	if req.cmd.ID != "" {
 		_, err := x.Store.Command(ctx, req.key.District, req.id)
 		if err == nil {
@@ -274,7 +279,7 @@ func (x executor) openAsReplacement(ctx context.Context, req *request, voided *c
 }
 
 // hasOpenedReplacement reports whether an opening is the retry of one that replaced a voided case. found is the case
-// that Opening.Follows leads to. For a retry that gives a key, that is the replacement and not the voided case.
+// that Opening.Follows leads to. If Follows is a key, it leads a retry to the replacement, which has taken it over.
 func (x executor) hasOpenedReplacement(ctx context.Context, req *request, found *casefile.Case) (bool, error) {
 	// A voided case is itself the one to replace. And a ref that is not the key, such as a number, leads to the same
 	// case on every attempt.
@@ -282,11 +287,11 @@ func (x executor) hasOpenedReplacement(ctx context.Context, req *request, found 
 		return false, nil
 	}
 	isReplacement := record.ReplacementID(found.Key, found.Follows).String() == found.ID
-	if !isReplacement {
+	if !isReplacement { // the key still belongs to the first case that had it
 		return false, nil
 	}
 
-	// A case has the id of the command that opened it.
+	// The replacement has the id of the command that opened it.
 	key := record.CaseKey(found.District, found.ID)
 	first, err := x.Store.Command(ctx, key.District, key.Case)
 	if err != nil {

@@ -222,7 +222,7 @@ func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject 
 	req.cmd.Actor = casefile.Engine
 	req.cmd.For = ""
 
-	// Admit, which gives a confidential case another reader, is the only command that an auditor may send.
+	// An auditor may still be allowed to send Admit, which gives a confidential case another reader.
 	auditor, err := x.Rights.AuthorIn(ctx, req.key.District)
 	if err != nil {
 		return false, err
@@ -234,13 +234,12 @@ func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject 
 	return true, nil
 }
 
-// loadForms looks up what the events need besides the case, as Do would, and then returns the forms of a
-// request.
+// loadForms looks up what the events need besides the case, and then returns the forms of a request.
 func (x executor) loadForms(ctx context.Context, req *request, subject *presenter.Case) ([]casefile.Option, error) {
 	event := req.cmd.Event
 
-	// The errors of the lookups that mayLookUp guards would tell an outsider about the case. The empty case of an
-	// opening has nothing to look up.
+	// The errors of the lookups that mayLookUp guards would describe the case to an outsider, which is a service that
+	// acts for no officer. The empty case of an opening has nothing to look up.
 	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
 	if mayLookUp && event == Erase && req.cmd.Field != "" { // without a Field, nothing is chosen for erasure yet
 		if _, err := x.selectErased(ctx, req, subject); err != nil {
@@ -252,6 +251,7 @@ func (x executor) loadForms(ctx context.Context, req *request, subject *presente
 			return nil, err
 		}
 	}
+	// This runs for any event, because a request that names none lists the corrections too.
 	if err := x.loadCorrectionInputs(ctx, req, subject.File); err != nil {
 		return nil, err
 	}
@@ -301,6 +301,7 @@ func (r *request) forms(subject *presenter.Case) ([]casefile.Option, error) {
 		return nil, err
 	}
 
+	// Forms cannot say which head may rule instead of the actor, so that is taken from the check above.
 	for i := range options {
 		nameWhoMayRule(cmd, options[i].Refusal)
 	}
@@ -349,7 +350,7 @@ func (r *request) questionsIn(subject *presenter.Case, open []casefile.Question)
 		first = casereader.QuestionOf(&subject.Found()[i])
 	} else {
 		i := slices.IndexFunc(open, casereader.MayAnswer(subject, r.cmd.Actor, r.cmd.For, r.now))
-		if i < 0 {
+		if i < 0 { // the actor may answer none of them, and Decide refuses the command
 			return open
 		}
 		first = open[i]

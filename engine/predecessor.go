@@ -61,7 +61,7 @@ func (x executor) findFollowed(ctx context.Context, req *request) (txn.StoredCas
 // follow makes a new case follow the earlier one that its opening names.
 func (x executor) follow(ctx context.Context, req *request, earlier txn.StoredCase) (err error) {
 	key := record.CaseKey(earlier.District, earlier.ID)
-	req.opening.Follows = earlier.ID
+	req.opening.Follows = earlier.ID // for the digest, so that a retry may name the case by another ref
 	req.newCase.Follows = earlier.ID
 	req.newCase.Predecessor, err = x.Node.Cases.Predecessor(ctx, key, req.opening.Procedure, req.now)
 	if err != nil {
@@ -137,7 +137,7 @@ func (x executor) recognise(ctx context.Context, req *request) error {
 		}
 		req.private = append(req.private, store.PrivateValue{Name: store.HandleName, Value: handle})
 	}
-	if req.newCase.Follows != "" {
+	if req.newCase.Follows != "" { // the caller has named the case to follow
 		return nil
 	}
 
@@ -176,7 +176,7 @@ func (x executor) inferPredecessor(
 	if err != nil {
 		return false, err
 	}
-	if !isAllowed {
+	if !isAllowed { // the link would reveal a confidential case; the caller did not ask for it, so this is no error
 		return false, nil
 	}
 

@@ -139,8 +139,8 @@ func (c *Client) beginReassignment(
 	}, nil
 }
 
-// assignEach gives cases to an officer, unless they have changed since they were listed. It returns the refusal of
-// each case, or nil in its place.
+// assignEach gives cases to an officer. It returns the refusal of each case, or nil in its place. Each command has the
+// base with which its case was listed, so that it is refused if somebody has moved the case since.
 func (c *Client) assignEach(
 	ctx context.Context, cases []view.ListedCase, officer string,
 ) ([]*view.RefusalDetail, error) {
@@ -165,7 +165,8 @@ func (c *Client) assignEach(
 	return refusals, nil
 }
 
-// tryAssignEach returns what assignEach would, and changes nothing. It is one query, which loads a page at a time.
+// tryAssignEach is the dry run of assignEach. It returns the refusal that the option Assign has in each case, or nil in
+// its place. It is one query, which loads a page at a time.
 func (c *Client) tryAssignEach(
 	ctx context.Context, cases []view.ListedCase, officer string,
 ) (refusals []*view.RefusalDetail, err error) {

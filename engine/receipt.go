@@ -21,11 +21,11 @@ import (
 )
 
 // ReceiptCode returns the number and the code with which [Engine.Receipt] finds a case, for a program that
-// tells the applicant itself. It needs the right to read the case's personal values. For a child case they are those
-// on its receipt, which are usually those of the applicant's own case; see [Client.Slip].
+// tells the applicant itself. It needs the right to read the case's personal values. A child case gets the number and
+// the code on its receipt, which are usually those of the applicant's own case; see [Client.Slip].
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
-	// Of the services that act for no officer, only one that acts for an applicant is admitted. With the code, a worker
-	// could act as the applicant.
+	// Of the services that act for no officer, only one that acts for an applicant is admitted. With the code, a
+	// service that only works on tasks could act as the applicant.
 	if c.request().Who.IsApplicant() {
 		c = c.admitOutsiders()
 	}
@@ -39,6 +39,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if err != nil {
 		return doc, err
 	}
+	// The values themselves are not used. This checks that the caller may read those of this very case.
 	if err := call.Read.RequirePrivate(ctx, subject); err != nil {
 		return doc, err
 	}

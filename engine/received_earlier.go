@@ -103,13 +103,14 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 	}
 
 	opening := *req
-	opening.cmd.Event = casefile.EventOpen
+	opening.cmd.Event = casefile.EventOpen // a request of Options need not name the event
 	described.File, err = decide(opening, empty.Case)
 	if err != nil {
 		return tried, nil // the opening, or its form, says why
 	}
 
-	// If the receipt cannot be prepared, the call of forms below says why.
+	// The receipt must not be older than the date from which the version applies, which forms does not check. If the
+	// receipt cannot be prepared, the call of forms below says why.
 	receipt := *tried.request
 	if cmd, err := new(receipt).prepare(empty.Case, machine, empty.Calendar); err == nil {
 		if err := checkReceipt(cmd, machine, empty.Calendar); err != nil {
@@ -121,18 +122,20 @@ func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedRece
 		return triedReceipt{}, errmap.Wrap(err)
 	}
 
-	// forms tries a complete form as a command, but does not refuse an incomplete one. A draft, which has no id, may
-	// still lack the reason or the time. A command that does is decided here, to be refused before the case is opened.
+	// forms tries a complete form as a command, but does not refuse an incomplete one. A draft, which comes from
+	// Options and has no id, may still lack the reason or the time. A real command that lacks one is decided here, to
+	// be refused before the case is opened.
 	refusal := options[0].Refusal
 	isDraft := req.id == uuid.Nil
 	lacksReason := strings.TrimSpace(receipt.cmd.Values[Reason]) == ""
 	lacksTime := strings.TrimSpace(receipt.cmd.Values[Stated]) == ""
 	if refusal == nil && !isDraft && (lacksReason || lacksTime) {
 		_, err := decide(receipt, described.File)
-		refusal, _ = errors.AsType[*casefile.Refusal](err)
+		refusal, _ = errors.AsType[*casefile.Refusal](err) // any other error is left to the real command
 	}
 	if refusal != nil {
-		// The receipt may have been accepted before its event was switched off.
+		// A receipt that was accepted before must get its first answer again, even if it would be refused today, as
+		// when its event has been switched off since.
 		if err := x.unlessRetry(ctx, tried.request, x.refusalError(ctx, req, machine, refusal)); err != nil {
 			return triedReceipt{}, err
 		}

@@ -22,7 +22,7 @@ func (x executor) requestError(ctx context.Context, req *request, err error) err
 	if failure, ok := errors.AsType[*store.ProgramError](err); ok {
 		return programError(failure)
 	}
-	if errors.Is(err, concurrent.ErrOvertaken) {
+	if errors.Is(err, concurrent.ErrOvertaken) { // other writers were faster on every attempt to commit
 		return errs.New(ErrConflict, "too many people are changing the case at once").
 			WithHint("try again").WithCause(err)
 	}

@@ -82,7 +82,7 @@ func (x executor) newRequest(ctx context.Context, cmd Command) (*request, error)
 	if mayApplyPlans {
 		applied := x.Districts.ApplyPlansOf(ctx, cmp.Or(x.Within, x.Who.District), req.now)
 		if applied && usesClock {
-			// The command must come after the new records.
+			// The command must come after the new records. A time that the caller has named stays as it is.
 			req.now, err = x.commandTime(ctx, cmd.At)
 			if err != nil {
 				return nil, err
@@ -446,13 +446,14 @@ func (r *request) input(machine *procedure.Machine, cal *calendar.Calendar, name
 		// skips. The latter shows only in the text as it was sent, so this comes before the conversion.
 		input.Fault = faultOf(field, input.Text, cal.Zone())
 		switch {
-		case r.cmd.Typed:
+		case r.cmd.Typed: // a person wrote the value, in the notation of their language and district
 			if text, ok := r.readTyped(field.Type, input.Text, cal.Zone()); ok {
 				input.Text = text
 			} else {
 				input.IsUnreadable = true
 			}
 		case field.Type == procedure.Instant: // a time without an offset is the district's local time
+			// A time that cannot be parsed stays as it is, for the decision to judge.
 			if at, ok := calendar.ParseInstant(input.Text, cal.Zone()); ok {
 				input.Text = at.Format(time.RFC3339Nano)
 			}

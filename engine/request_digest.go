@@ -75,6 +75,7 @@ func (r *request) contentHash() [32]byte {
 		out.End(documentStart)
 	}
 
+	// The fields of an opening are written in two places, to keep the tags in ascending order.
 	if opening != nil {
 		out.Text(12, opening.Procedure)
 		out.Text(13, opening.Follows)

@@ -32,8 +32,8 @@ type Scope struct {
 
 // Resolve returns the id of the thing that someone typed: its id, title or name, with or without
 // diacritics, in upper or lower case. Things that exist now take precedence over former ones. A
-// case is typed as a ref, or as the end of its number. An unknown name gives an ErrNotFound that suggests the
-// nearest names; an ambiguous one gives an ErrInvalid that lists the matches.
+// case is typed as a ref, or as the end of its number. An unknown name gives an ErrNotFound, which may suggest the
+// nearest names; an ambiguous one gives an ErrInvalid that lists matches.
 //
 // If no district is typed, Resolve returns the one that is implied: that of in.Case, that of
 // in.Officer, or the one that a method of the client would take.

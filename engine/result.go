@@ -17,6 +17,7 @@ import (
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
 // The Warning of an opening names likely duplicates, unless the caller is an applicant.
 func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, error) {
+	// Services and the desks of other districts send commands too, so they are admitted.
 	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
 	if err != nil {
 		return view.Answer{}, err
@@ -42,7 +43,8 @@ func (c *Client) Describe(ctx context.Context, result Result) (view.Answer, erro
 	}
 
 	doc := view.Answer{Case: described.Summary(), Command: result.Command, Replayed: result.Replayed}
-	// An applicant must learn no officer's name and nothing of other cases, which the notices below may tell.
+	// An applicant does not get the notices below, which may name officers and other cases. WithoutOfficers comes last,
+	// because it also clears the doubt that addChangesSince sets, which may name heads.
 	if call.Who.IsApplicant() {
 		doc.Entry = described.ApplicantEntry(&result.Entry)
 		call.addChangesSince(ctx, described, &doc)

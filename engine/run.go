@@ -119,7 +119,7 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 		switch {
 		case timer.After(now) && timer.Before(stop): // timer is zero if there is none to stop at
 			stop = timer
-		case stop.Equal(end):
+		case stop.Equal(end): // no stop is left before end, and the caller makes the last jump
 			return nil
 		default:
 			// The stop is a retry. A handler that always fails must not make a long jump slow.

@@ -172,6 +172,7 @@ func (c call) sealedLots(ctx context.Context, query Query, bounds map[string]int
 				return nil, err
 			}
 		}
+		// sealed is a call of its own, so the check in draw does not see the districts that it has left out.
 		if err := sealed.UnlessMissing(); err != nil {
 			return nil, err
 		}

@@ -28,7 +28,7 @@ type SlipQuery struct {
 	Limit       int
 }
 
-// Slip fills in a slip, on the form that was in force when its case was received. In Viet Nam the
+// Slip fills in a slip, on the form that was in force when its case was opened. In Viet Nam the
 // forms are prescribed, so their text is Vietnamese. Elsewhere it is in the client's language.
 // If the case has no such slip, the error is ErrNotFound.
 //
@@ -46,6 +46,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 		return c.registerSlip(ctx, &sq)
 	}
 
+	// A desk that took the case in for another district may print its slips too.
 	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return view.Slip{}, err
@@ -150,8 +151,9 @@ func (c call) useLanguageOfForms(ctx context.Context, district string) error {
 	return nil
 }
 
-// registerSlip fills in one page of the slip that lists the cases which the client's district received in a period.
+// registerSlip fills in one page of the slip that lists the cases which the client's district opened in a period.
 func (c *Client) registerSlip(ctx context.Context, query *SlipQuery) (slip view.Slip, err error) {
+	// With desks admitted, the page can include the cases that the district took in for others.
 	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return slip, err
@@ -198,6 +200,6 @@ func (c *Client) registerSlip(ctx context.Context, query *SlipQuery) (slip view.
 		slip.Cases = append(slip.Cases, item.Own.RegisterRow())
 	}
 	slip.Next = next
-	slip.Damaged, _ = call.DamagedCases() // an audit gives the causes
+	slip.Damaged, _ = call.DamagedCases() // the error only holds the causes of the damage, which an audit reports
 	return slip, nil
 }

@@ -102,6 +102,7 @@ func checkSubscription(name string, lacksHandler bool) error {
 // [Engine.On], or the task of [Engine.Work]. Running engines retry within Config.Poll. If this engine is not
 // running, it runs its own subscriptions before it returns. It is not an error if there is nothing to retry.
 func (e *Engine) Retry(ctx context.Context, name string) error {
+	// Unlike ownParked, this fails if a district does not answer, because its cases could not be retried.
 	allParked, parkedErr := e.core.Districts.Parked(ctx, "")
 	letters, lettersErr := e.core.Districts.DeadLetters(ctx, "")
 	if err := cmp.Or(parkedErr, lettersErr); err != nil {

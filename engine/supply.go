@@ -155,7 +155,7 @@ func (e *Engine) findSupplied(
 
 	// No waiting case has the base. The files must not go to a descendant that the applicant did not mean.
 	switch {
-	case root.HasUnreadParts: // the base may belong to a descendant in a district that does not answer
+	case root.HasUnreadParts: // the files may be for a descendant that is damaged, or whose district does not answer
 		return nil, nil, errs.New(ErrUnavailable, "an office that works on this case cannot be reached now")
 	case len(root.Parts) > 0: // descendants wait, but not for the request that the applicant saw
 		return nil, nil, changedRequestError()

@@ -32,7 +32,7 @@ func (r *request) readTyped(fieldType procedure.Type, typed string, local calend
 	}
 
 	switch fieldType {
-	case procedure.Money:
+	case procedure.Money: // without its unit, an amount is a whole number like any other
 		plain = currency.ReplaceAllString(plain, "")
 		fallthrough
 	case procedure.Integer:

@@ -75,7 +75,7 @@ type upload struct {
 	charged int64 // bytes
 }
 
-// receiveWithinQuota is receive for a sender who may have quota bytes waiting.
+// receiveWithinQuota is receive for a sender whose uploads may take up quota bytes until a command hands them in.
 func (e *Engine) receiveWithinQuota(
 	ctx context.Context, sender string, quota int64, content io.Reader, uploader string,
 ) (Attachment, error) {
@@ -102,7 +102,7 @@ func (e *Engine) receiveWithinQuota(
 	}
 
 	// With a name, the upload can expire or be found to have been handed in.
-	files, _ := parseAttachment(stored.ID)
+	files, _ := parseAttachment(stored.ID) // receive has just made the ID, so it is well formed
 	own.mu.Lock()
 	defer own.mu.Unlock()
 	arriving.name = txn.AttachmentName(files[0].Commitment())

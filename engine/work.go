@@ -23,8 +23,8 @@ const (
 	maxTaskRuns = 3
 )
 
-// Work registers a worker for a service task. The handler is called for every case in a state with
-// that task, including cases that are already waiting. The handler gets the case with its personal
+// Work registers a worker for a service task. The handler is called for the cases that wait for
+// that task, including those that are already waiting. The handler gets the case with its personal
 // values, and returns one of the state's moves "by: program", with its values. The engine sets the
 // command's ID, Base and Actor, which is [Program].
 //
@@ -73,7 +73,7 @@ func (e *Engine) Work(
 	})
 }
 
-// checkTask returns ErrNotFound, with the nearest names, unless a published procedure has a task. A worker for a
+// checkTask returns ErrNotFound, with the nearest names, unless a published procedure has the task. A worker for a
 // misspelt task would otherwise wait unnoticed.
 func (e *Engine) checkTask(ctx context.Context, task string) error {
 	// Only the files that contain the word "task" are compiled, because compiling a whole catalogue takes seconds.

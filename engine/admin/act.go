@@ -51,8 +51,8 @@ func (x *act) findSubjects(ctx context.Context) (err error) {
 	if x.now, err = x.Districts.Now(ctx); err != nil {
 		return err
 	}
-	// A plan that is due changes what a district runs, and the act must be checked against that. A plan that fails is
-	// only logged, so that it does not block the act.
+	// A plan that is due changes what a district runs, and the act must be checked against that. A dry run must not
+	// write, so it does without. A plan that fails is only logged, so that it does not block the act.
 	if !x.req.DryRun {
 		x.Districts.TryApplyPlans(ctx, x.now)
 	}
@@ -158,7 +158,7 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 	}
 	for _, version := range compiled {
 		x.add(version)
-		if publishes {
+		if publishes { // whoever publishes a file gets its warnings, as from Publish
 			x.warnings = append(x.warnings, faultTexts(version.Warnings, x.Lang)...)
 		}
 	}
@@ -196,8 +196,8 @@ func (x *act) check(ctx context.Context) error {
 	for _, r := range x.rollouts {
 		if x.req.Calendar == nil { // a calendar has no versions in the catalogue
 			r.noteRelatedVersions(published)
-			// The subject may not be published yet, but a later procedure of the list must be refused if it has the
-			// same national code and level; see checkCode.
+			// The subject may not be published yet, but checkCode must see it, in case a later procedure of the list
+			// has the same national code and level.
 			published = append(slices.Clip(published), r.listing())
 		}
 		if err := r.findTargets(ctx); err != nil {
@@ -215,7 +215,8 @@ func (x *act) check(ctx context.Context) error {
 		}
 	}
 
-	// A version can be barred although no district runs it.
+	// Withdrawing a version from all districts also bars it from later use, which is worth recording even if no
+	// district runs it.
 	if len(x.concerned) == 0 && !slices.ContainsFunc(x.rollouts, (*rollout).addsBar) {
 		return x.errNoTarget()
 	}
@@ -225,8 +226,8 @@ func (x *act) check(ctx context.Context) error {
 // errNoTarget returns the error for a call that concerns no district.
 func (x *act) errNoTarget() error {
 	what := x.subjectText()
-	// A rollout of a list is amended if one of its districts has a later version already. If each one is, that is
-	// reported first, because the other messages would hide it.
+	// A list leaves a procedure alone in a district that has a later version already; isAmended records that. If it
+	// holds for every procedure, it is reported first, because the other messages would hide it.
 	areAllAmended := !slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return !r.isAmended })
 
 	err := &errs.Error{Kind: errs.ErrNotFound}
@@ -238,7 +239,9 @@ func (x *act) errNoTarget() error {
 		err.Hint = i18n.T("a version that is in force already must be withdrawn")
 	case x.req.Withdraw:
 		err.Message = i18n.T("%v is neither in force nor scheduled", what)
-	default: // the districts default to those that use the subject, so the caller can correct this by naming some
+	default:
+		// An adoption has found no district, as when it names none for a procedure of the province that nobody runs
+		// yet. The subject exists, so the error is not an ErrNotFound.
 		err.Message = i18n.T("no district uses %v", what)
 		err.Kind = errs.ErrInvalid
 		err.Hint = i18n.T("name the districts")
@@ -524,7 +527,8 @@ func (x *act) addOutcome(doc *RolloutDistrict, t *target) {
 	}
 }
 
-// addObstacles adds the obstacles and warnings of a target to the description of its district, each of them once.
+// addObstacles adds the obstacles and warnings of a target to the description of its district. It skips those that are
+// there already, because several procedures of a list may need the same role or give the same warning.
 func (x *act) addObstacles(doc *RolloutDistrict, t *target) {
 	for _, role := range slices.Concat(t.obstacles.Unbound, t.obstacles.Vacant) {
 		if slices.ContainsFunc(doc.Unfilled, func(u UnfilledRole) bool { return u.Role == role }) {

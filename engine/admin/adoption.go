@@ -64,9 +64,9 @@ type Adoption struct {
 // has dropped the procedure. A later call can cancel or replace the plan. The departure of its author does not affect
 // it, and a district file that would block it is rejected.
 //
-// The caller needs [auth.OpProcedureAdopt] in each district. Only a central administrator can cancel or undo what a
-// central administrator has adopted. Among the versions that are not withdrawn, other callers can move up only to the
-// one in widest use, or to the highest of them in a tie.
+// The caller needs [auth.OpProcedureAdopt] in their own district and in each that the call concerns. Only a central
+// administrator can cancel or undo what a central administrator has adopted. Among the versions that are not
+// withdrawn, other callers can move up only to the one in widest use, or to the highest of them in a tie.
 //
 // Adopt checks every district before it records the adoption in any. Its errors include
 //
@@ -79,7 +79,8 @@ type Adoption struct {
 //     finishes the rest.
 //
 // If districts are not ready or cannot be written, the error names them, and the response is returned too, with the
-// details.
+// details. Publishing the files, and barring a version or lifting its bar, come before the adoption is written. If
+// one of those steps fails, its own error is returned, and the response shows the districts as left.
 func (c Client) Adopt(ctx context.Context, req Adoption) (Rollout, error) {
 	// checkCtx has a cache of registers, which may miss another engine's new record. The later steps use ctx.
 	checkCtx, call, err := c.begin(ctx, core.Change)
@@ -112,7 +113,7 @@ func (c Client) Adopt(ctx context.Context, req Adoption) (Rollout, error) {
 	return doc, cmp.Or(err, readErr)
 }
 
-// check returns ErrInvalid if the fields contradict each other.
+// check returns ErrInvalid if the fields do not say what to adopt, or contradict each other.
 func (a *Adoption) check() error {
 	subjects := 0
 	for _, isSet := range []bool{a.Procedure != "", a.Decision != "", len(a.Files) > 0, a.Calendar != nil} {
@@ -120,12 +121,12 @@ func (a *Adoption) check() error {
 			subjects++
 		}
 	}
-	hasStrayVersion := a.Version > 0 && a.Procedure == ""
+	hasStrayVersion := a.Version > 0 && a.Procedure == "" // a decision, a file or a calendar takes no version number
 
 	switch {
 	case subjects != 1 || a.Version < 0 || hasStrayVersion:
 		return errs.New(errs.ErrInvalid, "name either a version of a procedure, a decision or a calendar")
-	case a.Cancel && (a.Withdraw || a.On != 0):
+	case a.Cancel && (a.Withdraw || a.On != 0): // a cancellation removes the plans at once, whatever their dates
 		return errs.New(errs.ErrInvalid, "cancelling takes neither a date nor a withdrawal")
 	case a.Withdraw && a.Calendar != nil: // a district cannot be left without a calendar
 		return errs.New(errs.ErrInvalid, "a calendar cannot be withdrawn").

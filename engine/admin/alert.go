@@ -30,8 +30,8 @@ const (
 // must act on those that are due. The alerts about writes, timers and background work describe what this engine has
 // seen, so ask every engine that runs.
 //
-// Alerts checks no right and writes nothing. It leaves out what it cannot read of single districts. If the store fails
-// as a whole, it returns the error together with the stalls that this engine has seen.
+// Alerts checks no right and writes nothing. It leaves out what it cannot read of single districts. An error comes with
+// the alerts that could be read: if the store fails as a whole, with at least the stalls that this engine has seen.
 func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error) {
 	host := core.Unwrap(e)
 	now, err := host.Districts.Now(ctx)
@@ -43,7 +43,9 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 	lags, lagErr := host.Node.Scheduler.Lags(ctx)
 
 	for district, due := range host.Node.Health.Status().Timers {
-		if meta := host.Node.Registers.LastMetadata(district); meta != nil && meta.HasLeft { // its timers fire elsewhere
+		// The timers of a district that has moved to another database fire there. meta is nil if this engine has not
+		// read the district's register, and the alert then stands.
+		if meta := host.Node.Registers.LastMetadata(district); meta != nil && meta.HasLeft {
 			continue
 		}
 		all = append(all, view.Alert{
@@ -124,7 +126,8 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 		return all, errmap.Wrap(err)
 	}
 
-	// From here on, a source that fails does not hide the alerts of the others.
+	// From here on, a source that fails does not hide the alerts of the others. logs has only districts that have just
+	// answered, so a failure to read their metadata is reported.
 	metadata, metadataErr := host.Node.Districts.ListMetadata(ctx, logs)
 	for _, meta := range metadata {
 		all = append(all, registerAlerts(meta, now)...)
@@ -132,7 +135,7 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 	all = append(all, damageAlerts(logs, metadata)...)
 	undelivered, deliveryErr := deliveryAlerts(ctx, host, now)
 	ofPlugins, pluginErr := host.Hooks.Alerts(ctx, now)
-	_, pluginErr = directory.Missing(pluginErr)
+	_, pluginErr = directory.Missing(pluginErr) // as above, districts that do not answer are no error
 
 	err = errors.Join(errmap.Wrap(metadataErr), deliveryErr, errmap.Wrap(pluginErr))
 	return slices.Concat(all, undelivered, ofPlugins), err
@@ -155,9 +158,9 @@ func damageAlerts(heads []store.District, metadata []*register.Metadata) (all []
 	return all
 }
 
-// registerAlerts returns the alerts that follow from one register. A district that has moved away or was merged into
-// another can only lack an approval. For a merged one, that is reported for its successor, because [Client.Approve]
-// approves it from there.
+// registerAlerts returns the alerts that follow from one register. A district that has moved away is closed here, and
+// one that was merged is administered through its successor, so these are only checked for a missing approval. For a
+// merged one, that is reported for its successor, because [Client.Approve] approves it from there.
 func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
 	// An approval and a loss are due from the start, so their Left is at most AtOnce, and falls as they age.
 	if !meta.UnapprovedSince.IsZero() {
@@ -183,7 +186,8 @@ func registerAlerts(meta *register.Metadata, now time.Time) (all []view.Alert) {
 		})
 	}
 
-	// Nothing tells the engine that the lost work has been repeated, so this alert ends by itself.
+	// Nothing tells the engine that the lost work has been repeated, so this alert ends by itself. If there was no
+	// loss, LastLoss is the zero time, whose age is far beyond the limit.
 	if age := now.Sub(meta.LastLoss); age < lossNotice {
 		all = append(all, view.Alert{
 			What: "loss", District: meta.District, Left: min(-age, view.AtOnce),

@@ -66,9 +66,10 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 //
 // It covers the same districts as [Client.Approval], and does nothing if none awaits approval. base is the Base of
 // that response, or "" to approve whatever waits now. The error is [engine.ErrConflict] if something else waits by
-// now. After any other error some districts may be approved; call Approve again for the rest. The error that names
+// now. After an error some districts may be approved; call Approve again for the rest. The error that names
 // districts which did not answer comes with the response for the others.
 func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
+	// checkCtx has a cache of registers, which may miss another engine's new record. The writes use ctx.
 	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return Approval{}, err

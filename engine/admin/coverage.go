@@ -59,7 +59,8 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 		return Coverage{}, err
 	}
 
-	// Districts that do not answer are tolerated here, because a bar is recorded in every register that is in use.
+	// Districts that do not answer are tolerated here, because a withdrawal from all districts is recorded in the
+	// registers of the others too.
 	withdrawals, err := call.Today.Districts.Withdrawals(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return Coverage{}, errmap.Wrap(err)
@@ -109,8 +110,9 @@ type coveredDistrict struct {
 
 // coveredDistricts returns the districts of [Client.Coverage], sorted by id.
 func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict, err error) {
-	// Scope and TitledDistricts both note the districts that do not answer. Scope must come first, because it drops
-	// from that list those in which a delegate has no post, and this report has to name them too.
+	// Scope and TitledDistricts both note the districts that do not answer. For a delegate, who may have posts in other
+	// districts than their own, Scope drops from that list those in which they have none. It must come first, because
+	// this report has to name those too.
 	scope, err := c.Scope(ctx)
 	if err != nil {
 		return nil, err
@@ -205,7 +207,9 @@ func (c *call) coverageOf(
 
 		row := district.coverage(run, &versions[at])
 		row.Allowances = untightened
-		if run.Tightened != nil { // only then, because compiling a province's catalogue takes seconds
+		// The version is compiled only for a district that has shortened its time limits, because compiling a
+		// province's catalogue takes seconds.
+		if run.Tightened != nil {
 			machine, err := c.Node.Machines.Get(ctx, row.RulesHash)
 			if err != nil {
 				return ProcedureCoverage{}, errmap.Wrap(err)
@@ -227,8 +231,8 @@ func (c *call) coverageOf(
 		runBy[run.Version]++
 	}
 
-	// A version counts as withdrawn if a district has gone back from it, or if it is barred everywhere, which it can be
-	// without ever having run. One that some district still runs is in use, and is not shown as withdrawn.
+	// A version counts as withdrawn if a district reports it so (see ReportedWithdrawn), or if it was withdrawn from
+	// all districts, which it can be without ever having run. One that some district still runs is shown as in use.
 	for _, v := range versions {
 		doc.Versions = append(doc.Versions, VersionCoverage{
 			Version:     v.Version,
@@ -260,7 +264,7 @@ func (c *call) addOpenCases(
 ) error {
 	name := versions[0].Name
 	total := d.open[name]
-	if total == 0 {
+	if total == 0 { // there are none, or the caller may not see them
 		return nil
 	}
 	if len(versions) == 1 {
@@ -296,7 +300,8 @@ func (c *call) scheduledAdoptions(
 	ctx context.Context, covered []coveredDistrict, published []catalogue.Listed,
 ) ([]ScheduledAdoption, error) {
 	list := []ScheduledAdoption{}
-	if isOtherTime := c.Districts.Present != nil; isOtherTime { // plans leave no history
+	// The store keeps only the plans that are waiting now, so a report as of another time has none to show.
+	if isOtherTime := c.Districts.Present != nil; isOtherTime {
 		return list, nil
 	}
 
@@ -413,7 +418,9 @@ func (c *call) describeScheduled(
 	at, isPublished := slices.BinarySearchFunc(published, cmp.Or(a.To, a.From), func(p catalogue.Listed, version int) int {
 		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, version))
 	})
-	doc.Title = a.Procedure // so that the plan still has a label if the catalogue lacks its version
+	// The catalogue may lack the version if the district has brought the plan from another database. The name of the
+	// procedure then serves as the title.
+	doc.Title = a.Procedure
 	if isPublished {
 		doc.Title = published[at].Title.In(c.Lang)
 	}

@@ -85,8 +85,8 @@ func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) 
 	return c.loadDistrict(ctx, f, districts.LoadOptions{On: o.On, DryRun: o.DryRun, By: o.By, Alongside: o.Alongside})
 }
 
-// DistrictFile returns the client's district as a file. Loading that file unchanged records nothing. To change a
-// district, edit the file and pass it to [Client.LoadDistrict]. The file names its base.
+// DistrictFile returns the client's district as a file. To change a district, edit the file and pass it to
+// [Client.LoadDistrict]. The file names its base, so loading it undoes nothing that was done since.
 //
 // The file contains logins and addresses, so the caller needs [auth.OpDistrictLoad].
 func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
@@ -109,7 +109,7 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 	}
 
 	doc := DistrictFile{District: district, Base: file.Base, File: string(source.FormatDistrict(file))}
-	// CurrentFile has just read the register, so it is cached.
+	// CurrentFile has just read the register into the cache.
 	for key := range call.Node.Registers.Cached(district).Timeline.Adoptions() {
 		// The adoption of a calendar is recorded under this key, beside those of the procedures.
 		if key != organisation.BaseCalendar {
@@ -150,7 +150,7 @@ func (c Client) DistrictHistory(ctx context.Context) (view.RegisterHistory, erro
 	if err != nil {
 		return view.RegisterHistory{}, err
 	}
-	if call.IsRewound() { // plans leave no history
+	if call.IsRewound() { // the store keeps only the plans that are waiting now
 		return doc, nil
 	}
 	doc.Plans, err = call.describePlans(ctx, district)
@@ -274,7 +274,9 @@ func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on ca
 	}
 	if on != 0 {
 		doc.On = &on
-		doc.Zone, _ = c.Zone(ctx, loaded.District) // a district that does not exist yet has none
+		// A district that does not exist yet has no zone. The zone only decides how the date is shown, so the
+		// error is dropped.
+		doc.Zone, _ = c.Zone(ctx, loaded.District)
 	}
 
 	for _, change := range loaded.Changes {
@@ -292,7 +294,8 @@ func (c *call) describeLoad(ctx context.Context, loaded *districts.Loaded, on ca
 		})
 	}
 
-	// A preview is not in the register, so the cases must be described with the district as the file would leave it.
+	// Previewed is set for a dry run and for a scheduled file. Neither has changed the organisation yet, so the cases
+	// must be described with the district as the file would leave it.
 	if loaded.Previewed != nil {
 		loaded.Previewed.Lang = lang
 		c.Assume(loaded.Previewed)

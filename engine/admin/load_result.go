@@ -95,7 +95,7 @@ func describeUnattended(d *presenter.District, adj *scheduler.Adjustment) Unatte
 	case adj.Blocked != nil: // the absent officer could make this move, and nobody who is present can
 		why = i18n.T("%s is away, and %s cannot do «%s» in this case: choose another substitute",
 			nameOf(leave.Officer), nameOf(leave.Substitute), adj.Blocked.Title)
-	default: // the case stays with the absent officer, so the dry run shows who will work on it meanwhile
+	default: // no move is blocked, but the dry run still shows who will work on the case meanwhile
 		why = i18n.T("%s stands in for %s", nameOf(leave.Substitute), nameOf(leave.Officer))
 	}
 

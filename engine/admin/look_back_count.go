@@ -22,7 +22,7 @@ type lookBackCounter struct {
 	seen    map[*procedure.Machine]bool
 }
 
-// newLookBackCounter returns the look back of a draft over no cases.
+// newLookBackCounter returns a counter with an empty row for each clock and step of a draft.
 func newLookBackCounter(draft *procedure.Machine, def *procedure.Definition, lang i18n.Lang) *lookBackCounter {
 	doc := LookBack{
 		Procedure: draft.Name,
@@ -57,7 +57,7 @@ func (l *lookBackCounter) add(found *presenter.Case) error {
 		return err
 	}
 	l.doc.Cases++
-	if !found.File.Ended() {
+	if !found.File.Ended() { // it may still become late, so the result says how many such cases there are
 		l.open++
 	}
 
@@ -91,7 +91,8 @@ func (l *lookBackCounter) add(found *presenter.Case) error {
 	return nil
 }
 
-// countRuns counts a case as late if one of the chosen runs is. It reports whether any was chosen.
+// countRuns counts a case as late, in fact or under the draft, if one of the chosen runs of its timers is. The case
+// counts once, however many of them are late. The result says whether any run was chosen.
 func countRuns(
 	count *LookBackCount, runs []casefile.RecountedRun, isChosen func(*casefile.RecountedRun) bool,
 ) (hasRun bool) {

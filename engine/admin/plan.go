@@ -16,8 +16,9 @@ import (
 // CancelPlan discards a district file that waits for its date in the client's district. id is the ID of a [view.Plan]
 // from [Client.DistrictHistory]. To cancel a scheduled adoption, use [Client.Adopt].
 //
-// The caller needs [auth.OpDistrictLoad] in the client's district, and in every other district in which the file's
-// author needed it. The error is [engine.ErrNotFound] if no planned file has that id.
+// The caller needs [auth.OpDistrictLoad] in the client's district. If an officer is the file's author, the caller also
+// needs it in each district that the file continues and that officer administered. The error is [engine.ErrNotFound]
+// if no planned file has that id.
 func (c Client) CancelPlan(ctx context.Context, id string) error {
 	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {

@@ -16,9 +16,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Publish adds procedures and their child procedures to the catalogue, either all or none, and returns their versions.
-// Children are looked up among the files, beside them, in the store, and with Config.Procedures, in that order.
-// Publishing puts no version in force in any district; see [Client.Adopt].
+// Publish adds procedures and their child procedures to the catalogue, either all or none, and returns the versions in
+// the files. Children are looked up among the files, beside them, in the store, and with Config.Procedures, in that
+// order. Publishing puts no version in force in any district; see [Client.Adopt].
 //
 // A published version must not change under its cases, so only its wording can be replaced.
 //
@@ -41,7 +41,7 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 		return view.Catalogue{}, err
 	}
 
-	// The response is the catalogue, reduced to what was just published. If this read fails, the procedures are
+	// The response is the catalogue, reduced to the versions in the files. If this read fails, the procedures are
 	// published all the same, so their warnings are returned with the error.
 	doc, err := call.Read.Catalogue(ctx)
 	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {

@@ -37,8 +37,8 @@ type rollout struct {
 	targets         []*target
 }
 
-// findSubject finds the version of the procedure. A cancellation or a withdrawal keeps a Version of 0, which for them
-// means every version.
+// findSubject finds the version of the procedure, and sets r.Version if the request names none. For a cancellation or a
+// withdrawal it leaves a Version of 0 as it is, because that means every version.
 func (r *rollout) findSubject(ctx context.Context) (err error) {
 	if parent, child := procedure.SplitOpinion(r.Procedure); child != "" {
 		return errs.New(errs.ErrInvalid, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
@@ -195,6 +195,8 @@ func (r *rollout) findTargets(ctx context.Context) error {
 		r.keepConcerned()
 	}
 
+	// If no district is named, the right is needed only in the targets that remain. Named ones were checked above, and
+	// checkRights skips them.
 	r.dropUnaffected()
 	return r.checkRights(ctx)
 }
@@ -276,7 +278,7 @@ func (r *rollout) districtsToRead(ctx context.Context) (names []string, err erro
 	}
 	scheduled := map[string]string{} // a fingerprint of the planned adoptions, by district
 	for _, plan := range plans {
-		if a := plan.Adoption; a != nil && a.Procedure == r.Procedure {
+		if a := plan.Adoption; a != nil && a.Procedure == r.Procedure { // a is nil for a scheduled district file
 			scheduled[plan.District] += fmt.Sprintln(a.To, r.replaces(a))
 		}
 	}
@@ -346,8 +348,8 @@ func (r *rollout) keepConcerned() {
 		isConcerned = func(t *target) bool { return !t.state.Timeline.Latest().OnlyOversees() && !r.skipsDepartment(t) }
 	}
 
-	// A district that is scheduled to start the procedure does not run it yet, but is kept too, or it would start with
-	// the old version. joinsStart comes first, because it also updates the target.
+	// A district that is scheduled to start the procedure in this or a lower version does not run it yet, but is kept
+	// too, or it could start with an old version. joinsStart comes first, because it also updates the target.
 	r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return !r.joinsStart(t) && !isConcerned(t) })
 }
 

@@ -61,7 +61,8 @@ func (c Client) SetStaff(ctx context.Context, staff Staff) (doc LoadResult, err 
 		return err
 	}
 
-	// Without a base, a conflict means that the district changed after load had read its file, and load can start again.
+	// Without a base, a conflict can come from a change that was made after load had read the district's file. Another
+	// attempt reads the file again, and so resolves it.
 	if staff.Base == "" {
 		err = districts.RetryConflicts(load)
 	} else { // a conflict with the caller's own base is for the caller to resolve

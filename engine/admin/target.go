@@ -124,8 +124,8 @@ func (r *rollout) replaces(a *districts.Adoption) bool {
 
 // checkTargets decides what will happen in each district, and finds the obstacles.
 //
-// A cancellation changes only plans, and so does the withdrawal of a version that the district does not run. If no plan
-// is affected either, the district is listed only because the version is being barred.
+// A cancellation leaves a district's version as it is, and so does the withdrawal of a version that the district does
+// not run. If no plan is affected either, the district is listed only because the version is being barred.
 func (r *rollout) checkTargets(ctx context.Context) (err error) {
 	for _, t := range r.targets {
 		l := t.lineage
@@ -186,7 +186,7 @@ func (r *rollout) rewriteForWithdrawal(ctx context.Context, t *target, plan dist
 
 	switch {
 	case r.bringsBack(plan):
-		// The plan must not return to the version that is being withdrawn.
+		// The plan withdraws a higher version, and must not return to the one that this call withdraws.
 		earlier, err := r.versionBefore(ctx, t)
 		if err != nil {
 			return districts.Plan{}, err
@@ -196,6 +196,7 @@ func (r *rollout) rewriteForWithdrawal(ctx context.Context, t *target, plan dist
 	case endsProcedure && isPlainAdoption:
 		// The plan would be skipped on its date, because the district would seem to have dropped the procedure. That
 		// is right for a planned withdrawal, which has nothing left to withdraw, but an upgrade must keep its date.
+		// With a From of 0, it counts as decided for a district that runs no version.
 		adoption.From = 0
 	}
 
@@ -318,9 +319,9 @@ func (r *rollout) completeAdoption(ctx context.Context, tgt *target) (err error)
 	tgt.IsCommon = r.isCentral
 	tgt.IsEverywhere = r.isEverywhere // so that a repeated call can finish an interrupted rollout; see goesEverywhere
 	if r.isList() {
-		// The scheduled adoptions of one list share this text. If one is held up on its date, the others then wait for
-		// it, so that the district does not get half of a decision. A list of files has no decision to be named by, so
-		// its first procedure stands for it.
+		// The adoptions of one list share this text. If a scheduled one is held up, the others of its date then wait
+		// for it, so that the district does not get half of a decision. A list of files has no decision to be named by,
+		// so its first procedure stands for it.
 		tgt.Act = cmp.Or(r.req.Decision, r.rollouts[0].Procedure)
 	}
 	if r.req.Calendar != nil {
@@ -455,6 +456,7 @@ func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	// them, 0 stands for a time in which it ran none.
 	candidates := append(published, t.state.Timeline.Versions(r.Procedure)...)
 	candidates = r.withdrawn.Without(r.Procedure, candidates)
+	// Besides the versions that are withdrawn from all districts, those that this one has gone back from are ruled out.
 	withdrawnHere := t.state.Timeline.Withdrawn(r.Procedure)
 	for _, version := range slices.Backward(candidates) {
 		// A decision or a list may withdraw several versions, from r.lowest on, and the district must return to none of
@@ -554,15 +556,17 @@ func (t *target) checkEdition(before, after calendar.Data) {
 	}
 }
 
-// writeLineage records what a district gets now, and then changes its plans, in separate transactions. Plans that a
-// withdrawal rewrites come first, because a repeated call would no longer find a reason to rewrite them. Replaced plans
-// are removed last, so that they still stand if the adoption that replaces them cannot be recorded.
+// writeLineage writes what the act does in one district, in up to three separate steps. Plans that a withdrawal
+// rewrites come first, because a repeated call would no longer find a reason to rewrite them. What the district gets
+// now comes next. Replaced plans are removed last, when the new ones are stored, so that they still stand if the
+// adoption that replaces them cannot be recorded.
 func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
 	var immediate []*districts.Adoption
 	var planned, replaced, rewritten []districts.Plan
 	for _, t := range lin.targets {
 		replaced = append(replaced, t.replaced...)
 		rewritten = append(rewritten, t.rewritten...)
+		// A cancelled or barred target has nothing to adopt, and an act with a refused one is not written at all.
 		switch t.status {
 		case RolloutScheduled:
 			planned = append(planned, districts.Plan{

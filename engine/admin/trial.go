@@ -22,21 +22,23 @@ import (
 
 // Trial returns an engine in which the client's district runs the draft of a procedure, so that the draft can be tried
 // with invented cases before it is published. The engine works in scratch, which must be empty and have a virtual
-// clock. That clock starts at the last change of the district, or of another whose units it binds, whichever is later.
-// Nothing is written to the client's store. The trial sends, logs and reports nothing, and calls no handler or worker.
-// The same commands at the same times give the same ids and numbers.
+// clock. That clock starts just after the last change to the register of the district, or of another whose units it
+// binds, whichever is later. Nothing is written to the client's store. The trial sends, logs and reports nothing, and
+// calls no handler or worker. The same commands at the same times give the same ids and numbers.
 //
 // The trial has the district's officers, posts and calendar, with these exceptions:
 //
 //   - A role that is vacant in the district goes to a new unit with two invented officers, so that one can check the
 //     other's work.
-//   - The district's tightened time limits are dropped, because they belong to the version that it runs.
+//   - The district's tightened time limits for this procedure are dropped, because they belong to the version that it
+//     runs.
 //   - Other districts that may receive child cases do not reveal their officers. Each of their units has two invented
 //     officers.
 //
 // The caller needs [auth.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
 // carries as a [*source.Error].
 func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.File) (*engine.Engine, error) {
+	// checkCtx caches registers, so it serves only the check. The trial changes registers, and must see each change.
 	checkCtx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return nil, err
@@ -134,7 +136,7 @@ func (c *call) copyTrialData(
 		}
 
 		if len(records) == 0 {
-			continue // this district is not loaded yet
+			continue // a district may bind the units of another that has not been loaded yet
 		}
 		if err := scratch.Append(ctx, name, 0, records); err != nil {
 			return nil, err
@@ -214,7 +216,8 @@ func (t trialHost) putInForce(ctx context.Context, district string, machine *pro
 		run.Roles = append(run.Roles, organisation.Binding{Role: role.Name, Units: []string{unit.ID}})
 	}
 
-	// The tightened limits belong to the version that the district runs, and would hide the draft's own.
+	// The tightened limits belong to the version that the district runs, and would hide the draft's own. Their keys
+	// have the form "procedure/name".
 	var removals []organisation.Fact
 	for _, fact := range state.Timeline.Facts() {
 		if fact.Kind == organisation.TighteningFact && strings.HasPrefix(fact.Key, machine.Name+"/") {

@@ -112,8 +112,9 @@ func Store(ctx context.Context, s store.Store, attachments store.Attachments) (v
 // fails until [view.Audit.Accept] is called for that restore.
 //
 // calendars returns the auditor's own copy of a base calendar, like the field Calendars of [engine.Config]. It is asked
-// for the one that a district first named. The audit lists each calendar of the district without which a case would be
-// late under that copy. If calendars is nil or has none, the district's first calendar takes its place.
+// for the one that a district first named and, failing that, for "vietnam" if the district is in that zone. The audit
+// lists each calendar of the district without which a case would be late under that copy. If there is no such copy, or
+// calendars is nil, the district's first calendar takes its place.
 //
 // It returns [engine.ErrInvalid] if the seals cannot be read. Its other errors are those of Store.
 func Sealed(
@@ -145,13 +146,14 @@ func Sealed(
 	if err != nil {
 		return view.Audit{}, errmap.Wrap(err)
 	}
-	// A second audit is only for a discrepancy that a concurrent write could explain. Damage, and sealed history that
-	// a restore has lost (IsLost), are final.
+	// A second audit cannot help if the positions of the logs or cursors were damaged, or if the only fault is sealed
+	// history that a restore has lost (IsLost).
 	if isDamaged || result.OK || result.IsLost() {
 		return result, nil
 	}
 
-	// A concurrent write may have caused the discrepancy. If there was one, audit again as a store that is in use.
+	// A concurrent write may have caused the discrepancy. If there was one, audit again as a store that is in use,
+	// which stops where the logs end now.
 	after, err := readProgress(ctx, db)
 	if err != nil {
 		return view.Audit{}, errmap.Wrap(err)

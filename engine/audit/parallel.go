@@ -13,8 +13,8 @@ import (
 // maxTasks is how many tasks may be unfinished at a time, however many cores there are. It bounds the memory.
 const maxTasks = 16
 
-// Run keeps two tasks under way for each core, up to maxTasks in all, so that a core has work while the other task
-// waits for the store. It returns only when no task is running.
+// Run keeps up to two tasks under way for each core, and at most maxTasks, so that a core has work while the other task
+// waits for the store. It returns the first error, in the order of the tasks, and only when no task is running.
 func (s *storeSource) Run(tasks iter.Seq[replay.Task]) error {
 	// Each task sends the function that finishes it. Those are called here, in the order of the tasks.
 	var pending []chan func() error

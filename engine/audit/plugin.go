@@ -70,7 +70,8 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 			failures = errors.Join(failures, err)
 			continue
 		}
-		// isDone is false if another engine holds the lease, and the next audit in the queue is then tried.
+		// isDone is false if another engine holds the lease, and the next audit in the queue is then tried. A call ends
+		// after one audit, so that a long queue does not look to the scheduler like a call that hangs.
 		if isDone {
 			return true, failures
 		}
@@ -138,6 +139,7 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 			return
 		}
 		savedAt = time.Now()
+		// The audit counts steps, and a job counts entries. storeSource.Progress never reports a total of 0.
 		job.Done = job.Total * done / of
 		_ = w.save(ctx, job, kv.AuditQueue.JSON(job.Scope.name(), job)) // the audit can go on without showing progress
 	}
@@ -152,6 +154,6 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 	for _, d := range source.live {
 		job.Total += d.Log
 	}
-	report(0, 1) // stores the new state
+	report(0, 1) // savedAt is still zero, so this saves the new state at once
 	return replay.Audit(source, nil)
 }

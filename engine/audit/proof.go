@@ -52,8 +52,8 @@ func (c Client) Prove(ctx context.Context, ref string, opts ProofOptions) (doc v
 	if err != nil {
 		return doc, err
 	}
-	// Read the row instead of folding the journal, so that a proof without values can show others a sealed entry that
-	// should never have been written.
+	// The number comes from the row, because loading the case fails if its entries do not follow one another. A proof
+	// without values can thus show others a sealed entry that should never have been written.
 	row, err := call.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
 		return doc, errmap.Wrap(err)
@@ -181,8 +181,8 @@ func (c *call) disclose(ctx context.Context, key store.Key, names []string) ([]v
 		for _, p := range private {
 			// The applicant is stored under a reserved name, which no field can have.
 			isNamed := p.Name == name || (name == engine.Applicant && p.Name == record.ApplicantName)
-			// A search value has no salt, so no commitment in an entry could prove it. A salt may also be stored
-			// without a value, and then there is nothing to disclose.
+			// A search value has no salt, so no commitment in an entry could prove it. A store also allows a salt
+			// without a value, which leaves nothing to disclose.
 			if isNamed && len(p.Salt) > 0 && len(p.Value) > 0 {
 				values = append(values, view.ProvedValue{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: string(p.Value)})
 			}
@@ -258,11 +258,11 @@ func addInclusions(doc *view.CaseProof, trees *logtree.Trees, entries []casefile
 	// Going backwards, the first record that an entry can refer to is the one that was in force for it.
 	for _, rec := range slices.Backward(trees.Records) {
 		decoded, err := register.Decode(rec.Bytes)
-		// The loop reads the whole sealed register, so a damaged record may not concern this case. An audit reports it.
 		if err != nil {
+			// This is the whole sealed register, so a damaged record may not concern this case. An audit reports it.
 			continue
 		}
-		// A record without a body removes a fact, and describes nothing.
+		// A record without a body, such as the removal of a unit, describes nothing that the proof could show.
 		if decoded.Body == "" {
 			continue
 		}

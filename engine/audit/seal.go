@@ -67,11 +67,11 @@ func (s *Sealer) Logs(ctx context.Context) (SealedLogs, error) {
 }
 
 // Seal returns the current seal of a district's log and register; see package seal. since has the sizes of an earlier
-// seal, or is zero. For each size from 1 to the current one, the response includes the proof that the new seal extends
-// the earlier one. For an audit copy, Seal returns the seal that the original store made for the copy.
+// seal, or is zero. If the log or the register was not empty then and has grown since, the response proves that it
+// extends what was sealed. For an audit copy, Seal returns the seal that the original store made for the copy.
 //
-// Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, its cost does not grow with
-// the log. It returns [engine.ErrNotFound] if the district is unknown.
+// Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, it need not read the whole
+// log. It returns [engine.ErrNotFound] if the district is unknown.
 func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (Seal, error) {
 	// Wait for the slot, which keeps anonymous callers from occupying every processor. Unlike a mutex, it lets a caller
 	// who has given up stop waiting.

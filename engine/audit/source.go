@@ -131,8 +131,8 @@ func (s *storeSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {
 	return takeUntil(journal, func(r store.Record) bool { return r.Position > end })
 }
 
-// Read reads the journals last, so that they show every move that may have changed the rest. rows are cases of one
-// district, and there is at least one.
+// Read returns what is stored of some cases of one district. rows must not be empty. The journals are read last, so
+// that they show every move that may have changed the rest.
 func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	district := rows[0].District
 	ids := make([]uuid.UUID, len(rows))

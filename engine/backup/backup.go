@@ -31,10 +31,10 @@ type Result struct {
 // registers and procedures and, unless opts.ForAudit is set, the personal values, accounts and secrets. It shows one
 // point in time, although other writers continue meanwhile and are not blocked.
 //
-// While the copy is only read, it answers as of that time. An engine that writes to the copy begins an epoch and
-// continues from there. The copy can therefore replace a lost store, or be passed to [Restore]. A copy of an audit copy
-// is an audit copy too. An interrupted copy is useless; sqlite.WriteAtomically writes a file that is either complete or
-// absent.
+// A copy in a [store.CopyMarker], such as SQLite, answers as of that time while it is only read. An engine that writes
+// to a full copy begins an epoch and continues from there. The copy can therefore replace a lost store, or be passed to
+// [Restore]. A copy of an audit copy is an audit copy too. An interrupted copy is useless; sqlite.WriteAtomically
+// writes a file that is either complete or absent.
 //
 // An altered entry is copied as it is, and its case is named in Result.Damaged. An entry that is lost or cannot be
 // decoded fails the copy with [engine.ErrCorrupt]. Either way, the engine's background work raises the alert "damage".
@@ -48,10 +48,10 @@ type Result struct {
 //
 //   - [engine.ErrNotFound] if opts.District is unknown;
 //   - [engine.ErrInvalid] if to has a district, or if opts.Leave is set without a district or for an audit copy;
-//   - [engine.ErrConflict] if opts.Leave is set while an open case of the district has a parent in another district, or
-//     waits for a child there;
+//   - [engine.ErrConflict] if opts.Leave is set while an open case of the district has a parent in a district that
+//     stays behind, or waits for a child there;
 //   - [engine.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
-//     lack the mark of admin.MarkAttachments.
+//     lack a mark that admin.MarkAttachments has recorded in the store.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
 	host := core.Unwrap(e)
 	source, err := storecopy.CopyInfo(ctx, host.Store)

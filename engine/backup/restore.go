@@ -28,13 +28,14 @@ type Epochs struct {
 // package's documentation. If the transaction fails, nothing has changed, except that some attachments may have been
 // added. If Restore returns epochs with the error, the data is restored and a step after the commit has failed.
 //
-// Restore overwrites nothing. Without opts.District, the store must be empty. With opts.District, other districts may
-// be in use in the store, but the named district must be absent, or exactly as it was when it was transferred out. So
-// open the engine without district files in Config.Files, which would create the districts. The store must have the
-// same kind of clock as the backup, real or virtual.
+// Restore overwrites no history. Without opts.District, the store must be empty, apart from districts of the backup
+// that were transferred out of it. With opts.District, other districts may be in use in the store, but the named
+// district must be absent, or exactly as it was when it was transferred out. So open the engine without district files
+// in Config.Files, which would create the districts. The store must have the same kind of clock as the backup, real or
+// virtual.
 //
-// Restore may be repeated as long as no entry has been written since. It then returns no epochs, copies only the
-// attachments that are still missing and not erased, and sets result.IsRepeat if there are none.
+// Restore may be repeated as long as the restored districts have not changed since. It then returns no epochs, copies
+// only the attachments that are still missing and not erased, and sets result.IsRepeat if there are none.
 //
 // The errors of Restore include
 //
@@ -84,6 +85,7 @@ func Restore(
 		return result, epochs, copyError(err)
 	}
 
+	// An altered entry is restored as it is, so its case is named in the result and noted for the alert "damage".
 	result.Damaged, err = storecopy.NoteDamaged(ctx, host.Node, backup, logs)
 	return result, epochs, errmap.Wrap(err)
 }
@@ -181,7 +183,7 @@ func explainOccupied(
 		return copyError(occupied)
 	}
 
-	// Both stores have the district. The backup is older than the store, or newer, or the two have diverged.
+	// Both stores have the district. If neither continues the other's history, the two have diverged.
 	isOlder, olderErr := continues(ctx, host.Store, backup, name)
 	isNewer, newerErr := continues(ctx, backup, host.Store, name)
 	state, stateErr := host.Node.Registers.Refresh(ctx, name)
@@ -250,7 +252,8 @@ func continues(ctx context.Context, later, earlier store.Store, district string)
 // recordsAt returns the bytes of the register record and of the log entry that a store has at the given ends of a
 // district, one after the other. It leaves out what the store lacks.
 func recordsAt(ctx context.Context, s store.Store, end store.District) ([]byte, error) {
-	// Both reads begin after the given position, so the first record that each yields is the one wanted.
+	// Both reads begin after the given position, so the first record that each yields is the one wanted. max is only a
+	// safeguard, because a district is created with its first register record.
 	var joined []byte
 	for rec, err := range s.Register(ctx, end.Name, max(end.Register-1, 0)) {
 		if err != nil {

@@ -53,8 +53,8 @@ type Calendar struct {
 	provisional [][2]int64  // first and last day of each provisional year, ascending
 }
 
-// New checks the data and builds a calendar from it. Invalid data gives an *InputError. The calendar shares some lists
-// with d, such as Source and the hours of its sessions, so the caller must not modify those.
+// New checks the data and builds a calendar from it. Data that fails a check gives an *InputError. The calendar shares
+// some lists with d, such as Source and the hours of its sessions, so the caller must not modify those.
 func New(d Data) (*Calendar, error) {
 	if err := checkData(&d); err != nil {
 		return nil, err
@@ -67,7 +67,7 @@ func New(d Data) (*Calendar, error) {
 		last:  int64(d.To),
 	}
 	canonical, err := json.Marshal(c.data)
-	if err != nil {
+	if err != nil { // checkData misses some values that have no JSON, such as an unknown DateOrder
 		return nil, err
 	}
 	c.named, c.rest = cutName(string(canonical))
@@ -343,9 +343,9 @@ func (c *Calendar) workedOn(d Date) (WorkedDay, bool) {
 }
 
 // ChangedDays returns the dates, in order, that are a closure or a worked day in only one of two calendars, or whose
-// closures have different hours. It tells which finished work a corrected calendar may excuse: a run that ended late is
-// recounted only if such a date lies within it. Titles, weekly hours and the day for which a date is worked make no
-// difference, so new office hours alone do not excuse such a run.
+// closures have different hours. It tells which finished work a corrected calendar may excuse: a run of a case's timer
+// that ended late is recounted only if such a date lies within it. Titles, weekly hours and the day for which a date is
+// worked make no difference, so new office hours alone do not excuse such a run.
 func ChangedDays(before, after *Calendar) []Date {
 	var dates []Date
 	for _, c := range [...]*Calendar{before, after} {
@@ -425,7 +425,7 @@ func (c *Calendar) addYearDay(year *Year, month *YearMonth, date Date) {
 		shown.Closed = true
 		year.Closures = append(year.Closures, closure)
 	}
-	// A swap gives no hours if closures cover them all, or if the day for which it is worked has none.
+	// A swap gives no hours if a closure covers them all, or if the weekday whose hours it takes has none.
 	if worked, ok := c.workedOn(date); ok && shown.Open {
 		shown.Worked = true
 		year.Worked = append(year.Worked, worked)

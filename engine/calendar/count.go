@@ -157,7 +157,7 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 
 	// A start at or after the cut-off, or on a closed date, is treated as received on the next open day.
 	next := c.rankOf(date + 1)
-	if next == len(c.open) {
+	if next == len(c.open) { // the calendar has no open day left
 		return 0, false, c.rangeError()
 	}
 	base = int64(c.open[next])
@@ -197,7 +197,7 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 		target += int64(max(firstResumed-firstPaused, 0))
 	}
 
-	if target >= int64(len(c.open)) {
+	if target >= int64(len(c.open)) { // the calendar ends before the limit is used up
 		return result{}, c.rangeError()
 	}
 	last := int64(c.open[target])
@@ -273,6 +273,8 @@ func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool)
 		if pauses[i].Open() {
 			return 0, true
 		}
+		// The candidate moves on to the first open day whose 24:00 is at or after the end of the pause. A pause that
+		// ended earlier leaves it where it is.
 		firstResumed := firstEnding(c.local(pauses[i].To))
 		candidate = max(candidate, c.rankOf(firstResumed))
 	}
@@ -304,7 +306,8 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 		return result{}, c.rangeError()
 	}
 
-	// An instant is measured here by the open time before it. The open time in a pause moves the target on.
+	// An instant is measured here by the open time before it. The open time in a pause moves the target on, except for
+	// the part of the pause that lies before the start.
 	begin := c.openTimeBefore(start)
 	target := begin + need
 	for i := range pauses {
@@ -324,7 +327,7 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 		target += max(resumed-paused, 0)
 	}
 
-	if target > c.totalOpenTime() {
+	if target > c.totalOpenTime() { // the calendar ends before the limit is used up
 		return result{}, c.rangeError()
 	}
 	end := c.earliestWithOpenTime(target)
@@ -395,8 +398,11 @@ func (c *Calendar) atPercentOfDuration(limit Limit, percent int, start time.Time
 
 // BeforeDue returns the time of a warning l before a due time. For working days that is the close
 // of the nth open day before the due date. For days and months it is 24:00 of the date that lies
-// that long before it. For minutes it is the latest time at which that much time remains. A limit
-// of same day is an *InputError.
+// that long before it. For minutes it is the latest time at which that much time remains. Unlike
+// [Calendar.DueDate], it takes a due time at midnight to be on the date that then begins.
+//
+// An invalid limit, or one of same day, is an *InputError. It is a *RangeError if working time would
+// be counted outside the calendar's validity, or if the result is before 2 January of the year 1, UTC.
 func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
@@ -511,7 +517,7 @@ func MergePauses(pauses []Pause) []Pause {
 			return merged
 		case pause.From.After(last.To):
 			merged = append(merged, pause)
-		case pause.Open() || pause.To.After(last.To):
+		case pause.Open() || pause.To.After(last.To): // it extends last; otherwise it lies within last, and is dropped
 			last.To = pause.To
 		}
 	}

@@ -317,7 +317,7 @@ func checkData(d *Data) error {
 		return inputError("a calendar needs an edition without @, # or spaces")
 	case !d.Offset.isUnderOneDay():
 		return inputError("the offset is more than a day")
-	case d.To < d.From || int64(d.To)-int64(d.From) >= maxDays:
+	case d.To < d.From || int64(d.To)-int64(d.From) >= maxDays: // the index counts all open minutes in an int32
 		return inputError("a calendar must cover from one day to 1000 years")
 	}
 

@@ -34,7 +34,8 @@ func ParseDate(s string) (Date, bool) {
 	}
 
 	days := daysOf(int64(year), int64(month), int64(day))
-	// A day past the month's end spills into the next month, which converting back reveals. Every month has 28 days.
+	// A day past the month's end spills into a later month, which converting back reveals. Days up to 28 need no such
+	// check, because every month has them.
 	if day > 28 {
 		_, _, actual := civil(days)
 		return Date(days), actual == day
@@ -238,5 +239,5 @@ func parseSeconds(s string) (micros int64, rest string, ok bool) {
 		unit /= 10
 		digits++
 	}
-	return micros, fraction[digits:], digits > 0
+	return micros, fraction[digits:], digits > 0 // a decimal point needs at least one digit
 }

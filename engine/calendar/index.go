@@ -38,7 +38,7 @@ func (c *Calendar) buildIndex() error {
 
 		weekday := date.Weekday()
 		if len(worked) > 0 && worked[0].Date == date {
-			weekday = worked[0].For.Weekday() // it has the hours of the day for which it was swapped
+			weekday = worked[0].For.Weekday() // it takes the hours of the closed day's weekday
 		}
 		sessions := hoursOn(c.data.Sessions, date, weekday)
 		if len(closures) > 0 && closures[0].Date == date {

@@ -119,6 +119,7 @@ func parseNumber(s string) (*big.Rat, bool) {
 	decimals := match[2]
 	divisor := cmp.Or(match[3], "1"+strings.Repeat("0", len(decimals)))
 
+	// numberForm has admitted only digits, so neither conversion can fail.
 	numerator, _ := new(big.Int).SetString(whole+decimals, 10)
 	denominator, _ := new(big.Int).SetString(divisor, 10)
 	if denominator.Sign() == 0 {

@@ -30,7 +30,7 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 		return nil, err
 	}
 
-	// A full pool forgets everything, which bounds its memory.
+	// The zero Pool has no map yet. A full pool forgets everything, which bounds its memory.
 	if p.byRest == nil || len(p.byRest) == maxPooled {
 		p.byRest = map[string]*Calendar{}
 	}
@@ -55,6 +55,7 @@ func (p *Pool) renamed(text string) *Calendar {
 	c := *pooled
 	c.data.Name = name
 	c.named = strings.Clone(named) // a substring would keep all of text in memory
+	// New has checked the rest, so only the name can fail.
 	if err := checkData(&c.data); err != nil {
 		return nil
 	}

@@ -365,7 +365,7 @@ func (c *Calendar) pauseProof(question Question, pause Pause, due time.Time) Pau
 	from := max(c.local(pause.From), start)
 	to := c.local(pause.To)
 	if !due.IsZero() { // zero if a later pause is still open
-		to = min(to, c.local(due)) // for a pause after the due time, to is then before from, and nothing is taken
+		to = min(to, c.local(due)) // for a pause after the due time, the interval is then empty, and nothing is taken
 	}
 
 	switch question.Limit.Unit {

@@ -139,8 +139,8 @@ func (w *walk) dateStep(date, need int64) Step {
 		return step
 	}
 
-	// Days and months count closed dates too. As in the count itself, such a date counts if the clock runs at its
-	// 24:00, and an open day if the clock runs at its close.
+	// A limit in days or months counts every date, open or closed, at whose 24:00 the clock runs. One in working days
+	// or "same day" counts an open day at whose close the clock runs.
 	if w.limit.Unit.Kind() != OpenDays {
 		if w.isPaused((date + 1) * day) {
 			step.Kind = StepPaused

@@ -147,5 +147,5 @@ func standardInstant(s string, z Zone) string {
 	if !ok {
 		return s
 	}
-	return fmt.Sprintf("%sT%02s:%s", date, hour, cmp.Or(minutes, "00"))
+	return fmt.Sprintf("%sT%02s:%s", date, hour, cmp.Or(minutes, "00")) // "14h" has no minutes
 }

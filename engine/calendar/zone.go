@@ -187,7 +187,8 @@ func checkChanges(d *Data) error {
 }
 
 // checkChangesAreOutsideHours returns an *InputError if the clocks skip or repeat a part of a
-// session, or its edge. Working time is counted by the clock on the wall.
+// session, or its edge. Working time is counted by the clock on the wall, which is right only if
+// each time of a session occurs exactly once.
 func (c *Calendar) checkChangesAreOutsideHours() error {
 	for _, recorded := range c.data.Changes {
 		// The clocks skip or repeat the local time between from and to.

@@ -83,7 +83,7 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 		}
 	}
 
-	// A suspended case makes no move. It can only resume, if the suspension has a limit.
+	// A suspended case makes no automatic move. It resumes by itself if the suspension has a due time.
 	if d.c.Suspended() {
 		if due := d.c.Suspension.Due; !due.IsZero() {
 			d.offer(&first, alarm{at: due.Add(calendar.Tick), rank: rankResume, name: EventResume})
@@ -92,7 +92,8 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	}
 
 	// The wait ends with the last requested document, and not when an officer notices it. That needs exactly one move
-	// with which the case then continues; with none or several, it is not known what follows the wait.
+	// with which the case then continues; with none or several, it is not known what follows the wait. Supplied is set
+	// once an entry has recorded the end of the wait, so that it is not recorded twice.
 	hasAllDocuments := d.c.fold.awaitsDocuments && len(d.c.Lacks) == 0
 	if hasAllDocuments && !d.c.Supplied && d.m.SupplementMove(state) != nil {
 		d.offer(&first, alarm{at: d.c.fold.notBefore, rank: rankSupplied})
@@ -116,8 +117,9 @@ func (d *decider) offer(first *alarm, a alarm) {
 // offerTimerAlarms offers the expiry, the missed target and the warnings of an active
 // timer.
 func (d *decider) offerTimerAlarms(first *alarm, t *Timer, warnings []procedure.Warning) error {
-	// Work at the due time itself is in time, so these alarms come one tick later. A timer may have no due time; see
-	// limitDue. It has no target unless the district has tightened its limit.
+	// Work at the due time itself is in time, so these alarms come one tick later. A timer has no due time if it has no
+	// limit, or if the time is not known yet, as during an open pause. It has no target unless the district has
+	// tightened its limit. Expired and TargetMissed mean that an entry has recorded the alarm already.
 	if !t.Due.IsZero() && !t.Expired {
 		d.offer(first, alarm{at: t.Due.Add(calendar.Tick), rank: rankExpiry, name: t.Name, timer: t})
 	}
@@ -204,7 +206,7 @@ func (d *decider) reminderAt(t *Timer, w *procedure.Warning) (time.Time, error) 
 
 // advanceWarningAt returns the instant of a warning before the due date, not yet moved into
 // office hours. It returns zero if that instant cannot be counted, for example because the
-// timer gives the warning nothing to count from.
+// timer gives the warning nothing to count from, or the count leaves the calendar's validity.
 func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (time.Time, error) {
 	// A warning cannot be subtracted from a date, or from a limit in another kind of unit, as with "3 days" before the
 	// end of "1 month". It then counts back from the due time, which is zero while it is not known. A percentage has no
@@ -266,7 +268,8 @@ func pausesAfter(t *Timer) []calendar.Pause {
 // parent's end calls for.
 func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 	asSoonAsPossible := d.c.fold.notBefore
-	// parentEnded chose this event among the moves of the current state, and entering another state clears it.
+	// The event is set if the parent has ended or no longer needs this case, and the state has a move for that.
+	// Entering another state clears it, so the current state has the move.
 	if event := d.c.fold.parentMove; event != "" {
 		move := state.Move(event)
 		d.offer(first, alarm{at: asSoonAsPossible, rank: rankMove, name: event, move: move, byParent: true})
@@ -350,20 +353,23 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 }
 
 // allChildrenEndedAt returns when the last child whose answer counts ended, but no time before fold.notBefore. It
-// returns zero if a current child is open, the move relies on an answer that is in doubt, or the move is used up. If
-// reopened children have ended again, use is tracked for the last of them, which is returned too.
+// returns zero if a current child is open, the move relies on a current child whose answer is in doubt, or the move is
+// used up. If reopened children have given new answers that count, use is tracked for the last of those children, which
+// is returned too.
 func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, endedAgain *Child) {
 	// If the children ended before this visit began, or there are none, the move is due as soon as possible.
 	last = d.c.fold.notBefore
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		// Nobody waits for a request that was dropped or replaced, and so is not current. A head has yet to decide
-		// whether a doubted answer stands, so a move that depends on it must wait.
+		// Nobody waits for a request that was dropped or replaced, and so is not current. An answer is in doubt if it
+		// was undone after this case had acted on it. A move that depends on it waits until a head has decided whether
+		// to roll this case back.
 		awaitsHead := child.IsInDoubt() && reliesOn(state, mv, child)
 		if d.c.IsCurrent(child) && (child.Open() || awaitsHead) {
 			return time.Time{}, nil
 		}
-		// A request that was dropped or replaced, or whose answer is set aside, does not affect the time of the move.
+		// A request that is not current does not affect the time of the move. Nor does one whose answer is in doubt, or
+		// for which the head has declined to roll this case back.
 		if !d.takesAnswerOf(child) {
 			continue
 		}

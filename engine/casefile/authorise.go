@@ -46,7 +46,7 @@ func (d *decider) authorise(by []string, now time.Time) (whom string, err error)
 
 // findPrincipal returns whom the actor acts for, such that this person passes the test: the
 // officer in Command.For, else the actor ("" is returned), else the first officer that the
-// actor substitutes for. In a confidential case both must be readers.
+// actor substitutes for. In a confidential case that has been opened, each officer involved must be a reader.
 func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
 	qualifies := func(person string) bool { return passes(person) && d.isOpenTo(person) }
 	actor := d.cmd.Actor
@@ -105,7 +105,7 @@ func (d *decider) allows(by []string, person string) bool {
 			if d.isHolder(person) {
 				return true
 			}
-		default:
+		default: // a role of the procedure
 			if d.hasRole(person, party) {
 				return true
 			}
@@ -140,7 +140,8 @@ func (d *decider) hasRole(officer, role string) bool {
 // nobody gives an opinion for which they asked. It also checks that a program stays within its tasks, and that the move
 // is not used up (at_most).
 func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
-	// A sender who can name any actor could evade not_by under a colleague's name.
+	// A sender who can name any actor could evade not_by under a colleague's name. The applicant and a program each
+	// have one fixed id, so this concerns only officers.
 	if d.cmd.IsUnwitnessed && len(move.NotBy) > 0 && isOfficer(d.cmd.Actor) {
 		return d.refuse(CodeSeparation, textUnwitnessed)
 	}

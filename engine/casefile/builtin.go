@@ -55,7 +55,8 @@ var builtins []builtin
 // builtinByEvent indexes builtins.
 var builtinByEvent = map[string]*builtin{}
 
-// The table is filled here because its functions read it, which Go does not allow in an initialiser.
+// init fills builtins and its index. The table cannot have an initialiser, because its functions read it, and Go would
+// report an initialisation cycle.
 func init() {
 	var (
 		reason         = []procedure.Need{{Name: procedure.NeedReason}}

@@ -26,8 +26,8 @@ type PassedCorrection struct {
 func PassOn(m *procedure.Machine, c *Case, e *Entry) []PassedCorrection {
 	var deliveries []PassedCorrection
 	for i := range c.Children {
-		// A child that was requested later started with the corrected values, and the child that passed the
-		// correction on has them too.
+		// A request that was dropped or replaced is not current, and its answer does not count. A child that was
+		// requested later started with the corrected values, and the child that passed the correction on has them too.
 		child := &c.Children[i]
 		if !c.IsCurrent(child) || child.requested >= e.Seq || child.ID == e.Child.ID {
 			continue
@@ -38,7 +38,7 @@ func PassOn(m *procedure.Machine, c *Case, e *Entry) []PassedCorrection {
 	}
 
 	// A correction from before the ending reaches the parent as part of the child's answer. c may be later than e, so
-	// compare e with the entry that began the last visit, which in an ended case is the ending. An answer has values
+	// compare e with the entry that began the last visit, which in an ended child is the ending. An answer has values
 	// but no documents, so a corrected document does not concern the parent.
 	followsEnding := c.Ended() && e.Seq > c.fold.visitSeq
 	if c.Parent.Case != "" && followsEnding && len(e.Data) > 0 {
@@ -66,8 +66,8 @@ func correctionForChild(m *procedure.Machine, c *Case, e *Entry, child *Child) P
 	return passed
 }
 
-// takePassed records what a relative's correction changes in the case. It records nothing if the correction has arrived
-// before, if the case has ended, or if the case takes none of it.
+// takePassed records what a relative's correction changes in the case. It records nothing if the case has recorded that
+// correction or a later one of that relative, if it has ended, or if it takes none of the correction.
 func (d *decider) takePassed(now time.Time) error {
 	passed := d.cmd.Passed
 	child := d.c.Child(passed.From)
@@ -82,11 +82,12 @@ func (d *decider) takePassed(now time.Time) error {
 	)
 	switch {
 	case child != nil:
-		// The case takes no values from a request that was dropped or replaced, or whose answer is set aside.
+		// The case takes no values from a request that was dropped or replaced. Nor does it if it has acted on an
+		// answer of the child that was then undone, and no head has let it return.
 		if !d.takesAnswerOf(child) {
 			return nil
 		}
-		actor = Engine
+		actor = Engine // there is no actor for a child
 		lastArrived = child.corrected
 		data = appendRenamed(nil, passed.Data, returnedFields(d.m, child))
 	case isFromParent:
@@ -104,8 +105,9 @@ func (d *decider) takePassed(now time.Time) error {
 		return nil
 	}
 
-	// Keep what replaces something that the case has. A relative may also add what it had omitted, if the
-	// procedure declares it, but a child only after its answer has arrived.
+	// Keep what replaces something that the case has. A relative may also add what it had omitted, if the procedure
+	// declares it. A child may do so only after its answer has arrived, because it is the answer that first brings
+	// the child's values.
 	mayAdd := child == nil || child.EndState != ""
 	data = slices.DeleteFunc(data, func(datum Datum) bool {
 		adds := mayAdd && d.m.Field(datum.Name) != nil

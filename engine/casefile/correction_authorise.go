@@ -25,7 +25,8 @@ func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
 	heads, isTop := d.confirmers(&pending.Correction, now)
 	declines := d.cmd.Event == EventDecline
 
-	// The engine's request has no author to withdraw it, and must not hold up others once it has expired.
+	// A request that names a child is the engine's, and has no author to withdraw it. Once it is too old to be carried
+	// out, it must not hold up other requests, so an officer who received or holds the case may decline it.
 	isExpired := pending.Child != "" && now.After(reopenUntil(d.cal, pending.At))
 	mayAnswer := func(person string) bool {
 		if slices.Contains(heads, person) {
@@ -110,7 +111,8 @@ func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, 
 
 	start := cmp.Or(d.c.Holder.Unit, d.c.fold.finalUnit)
 	// A pending request of the engine stays with its unit. Otherwise, once the case had gone on to the front desk, the
-	// desk's head would decide whether the chair's signature stands. Any other correction goes by where the case is.
+	// desk's head would decide whether the chair's signature stands. An officer's request has no such unit. It goes by
+	// where the case is, and so does a new correction, whose Request is 0.
 	if pending := d.c.Pending; pending != nil && pending.Request == asked.Request {
 		start = cmp.Or(pending.unit, start)
 	}
@@ -127,8 +129,8 @@ func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, 
 		}
 	}
 
-	// The list ends with the first head who is present or has a substitute. A substitute who is the requester does not
-	// count, because they may not confirm their own request.
+	// The list ends with the first head who is present or whose substitute is. It goes on past a head for whom the
+	// requester stands in, because they may not confirm their own request. If no head ends it, all of them stay listed.
 	for i, head := range heads {
 		if d.view.IsCovered(head, now) && !d.view.IsSubstitute(asked.By, head, now) {
 			return heads[:i+1], false

@@ -84,6 +84,8 @@ func (d *decider) limitDue(limit procedure.Limit, start time.Time, pauses []cale
 		}
 		return due, err
 	}
+	// The zero limit means that there is none, as when an allowance is stated only in words. N alone would not show
+	// that, because "same day" may have an N of 0.
 	if limit.N == 0 && limit.Unit == 0 {
 		return time.Time{}, nil
 	}

@@ -62,8 +62,8 @@ func DecodeHead(b []byte) (e Entry) {
 	return e
 }
 
-// entry codes a whole entry. Like the methods below it, it follows the order of the tags, which the format requires.
-// The tags that it skips are not in use.
+// entry codes a whole entry: it writes it or, if c.isReading, reads it. Like the methods below it, it follows the order
+// of the tags, which the format requires. The tags that it skips are not in use.
 func (c *codec) entry(prev *[32]byte, entry *Entry) {
 	c.head(prev, entry)
 	num(c, 11, &entry.Register)
@@ -401,7 +401,9 @@ func (c *codec) documents(tag uint64, list *[]Document) {
 			hash(c, 1, &files[j])
 			c.end()
 		}
-		if doc.Files == "" { // any files in the list were just read
+		// When reading, Files is still empty, and gets the list that was just read. When writing, an empty Files has
+		// given an empty list, so nothing is added.
+		if doc.Files == "" {
 			for _, file := range files {
 				doc.Files = doc.Files.With(file)
 			}

@@ -118,10 +118,11 @@ func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 	return isOwn
 }
 
-// SupplyMove returns the move with which the applicant can submit all missing documents without other input, or nil. It
-// prefers a move that keeps the state, so that an officer still checks the documents. Failing that, it takes the first
-// that leads on to an open state.
+// SupplyMove returns the move with which the applicant can submit all missing documents, or nil. The move's own needs
+// must require no other input. It prefers a move whose first branch keeps the state, so that the submission does not
+// itself move the case on. Failing that, it takes the first that leads on to an open state.
 func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
+	// A suspended case can make no move. The test of Ended is a safeguard, because an ending clears Lacks.
 	if len(c.Lacks) == 0 || c.Ended() || c.Suspended() {
 		return nil
 	}
@@ -137,6 +138,7 @@ func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
 		if mv.Branches[0].To == "" {
 			return mv
 		}
+		// A move that can only end the case, such as a withdrawal, is no way to submit documents.
 		if found == nil && m.NextOpenState(mv) != nil {
 			found = mv
 		}

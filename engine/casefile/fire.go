@@ -18,8 +18,9 @@ const maxFired = 100_000
 // next one.
 func (d *decider) fireTimers(now time.Time) error {
 	for range maxFired {
-		// A case has one request for a correction at a time, so the question about a reopened child may have to wait
-		// for an earlier request to be answered. That is why it is looked for in every round.
+		// If the case has acted on the answer of a child that was then reopened, a head is asked whether the case
+		// returns to its wait for that child. A case has one request for a correction at a time, so this question may
+		// have to wait for an earlier request to be answered.
 		if child := d.c.doubtedChild(); child != nil {
 			if err := d.askToReturn(child); err != nil {
 				return err
@@ -84,7 +85,8 @@ func (d *decider) recordDeadline(a *alarm) error {
 			e.Deadline.Class = Reminder
 		}
 	case a.timer.Name == procedure.VisitClock && d.c.Wait != "":
-		// The case was waiting for somebody else or for a date, so its holder is not late.
+		// The case was waiting for somebody else or for a date, so its holder is not late. This applies only to the
+		// limit of the visit: a clock that runs out during a wait is overdue.
 		e.Deadline.Class = WaitOver
 	default:
 		e.Deadline.Class = Overdue
@@ -93,11 +95,11 @@ func (d *decider) recordDeadline(a *alarm) error {
 	return d.emit(e)
 }
 
-// takeAutomatic takes a move that fell due. A move that cannot be taken is used up, or its alarm would fire
-// again at once.
+// takeAutomatic takes a move that fell due. If the move is refused or must not be taken, a NotTaken entry uses it up,
+// or its alarm would fire again at once.
 func (d *decider) takeAutomatic(trigger *alarm) error {
-	d.setView(calendar.Later(trigger.at, d.c.At))
-	// Only its log moves an imported case; see ForceState.
+	d.setView(calendar.Later(trigger.at, d.c.At)) // the time of the move's entry; see draftAlarm
+	// WaiveTimed serves the replay of an imported event log, where the log says which moves were made; see ForceState.
 	if d.waive&WaiveTimed != 0 {
 		return d.skipMove(trigger, Unobserved)
 	}

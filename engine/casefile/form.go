@@ -81,14 +81,16 @@ func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 // only that option is returned. An option that the actor may not choose has a Refusal. One that is not refused while
 // its form is built, and has all required fields filled in, is tried as a command and gets the Refusal of that trial,
 // if any. Declared values and documents that an option does not take are ignored here, and must be left out of the real
-// command. The officer of a move is checked only if cmd names that move. The actor Engine means anybody, and skips the
-// trial and the checks of who may act.
+// command. The officer of a move is checked only if cmd names that move. Unless cmd names it, a supervising command is
+// listed only for an officer who can give it. Apart from that, the actor Engine means anybody, and skips the trial and
+// the checks of who may act.
 //
 // The other arguments and the error are as for DecideIn.
 func Forms(
 	m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time,
 ) ([]Option, error) {
-	// The forms are for the case as a command would find it, after its due timers have fired.
+	// The forms are for the case as a command would find it, after its due timers have fired. A case that is not opened
+	// has no timers.
 	builder := formBuilder{m: m, calendars: calendars, org: org, c: c}
 	if c.Started() {
 		if err := DecideIn(m, calendars, org, c, nil, now, &builder.buf); err != nil {
@@ -135,17 +137,19 @@ func (f *formBuilder) options(cmd *Command) []Option {
 		return options
 	}
 
-	// The event is not on offer. It still gets an option, so that a refusal can say why.
+	// The event is not listed, but still gets an option, so that a refusal can say why it is impossible. An erasure is
+	// never listed, and gets its form in this way too.
 	impossible := builtinOption(cmd.Event)
-	impossible.By = nil // nobody can choose it now
+	impossible.By = nil
+	// builtinOption has no title for an event that the procedure declares, such as a move of another state.
 	if event := f.m.Event(cmd.Event); event != nil {
 		impossible.Title = event.Title
 	}
 	return []Option{impossible}
 }
 
-// fill sets the option's Fields and Refusal. If buildForm refuses nothing, and the form is complete and has a real
-// actor, DecideIn has the last word, so that the form agrees with the command.
+// fill sets the option's Fields and Refusal. If buildForm refuses nothing, the form is complete and the actor is not
+// Engine, DecideIn has the last word, so that the form agrees with the command.
 func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	d, err := f.deciderFor(option, cmd)
 	if err != nil {
@@ -161,6 +165,8 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 		return err
 	}
 
+	// A trial would be refused for the fields that have yet to be filled in. The actor Engine stands for anybody, so
+	// there is no person whose command could be tried.
 	isIncomplete := slices.ContainsFunc(option.Fields, func(field Field) bool { return field.isMissing() })
 	if cmd.Actor == Engine || isIncomplete {
 		return nil
@@ -168,7 +174,7 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 
 	trial := trimToForm(option, d.cmd)
 	if option.Event == EventErase {
-		trial.Documents = cmd.Documents // the values to erase, which are not form fields
+		trial.Documents = cmd.Documents // they name what to erase, and were dropped because they are not form fields
 	}
 	err = DecideIn(f.m, f.calendars, f.org, f.c, trial, f.now, &f.buf)
 	if errors.As(err, &option.Refusal) {
@@ -199,11 +205,12 @@ func (f *formBuilder) deciderFor(o *Option, cmd *Command) (*decider, error) {
 // meant for other options. Values and documents with unknown names are kept, so that they can be refused.
 func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	mv := option.Move
-	if mv == nil {
+	if mv == nil { // a built-in event has no move, so a stand-in lets the tests below read its needs
 		mv = &procedure.Move{Needs: option.Needs}
 	}
 
 	isOtherInput := func(in Input) bool {
+		// The reason is not a field, but it too may be meant for another option, and is no unknown name to refuse.
 		isDeclared := in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil
 		return isDeclared && !acceptsInput(mv, in.Name)
 	}
@@ -222,7 +229,7 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), isOtherDocument)
 	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), isOtherAmount)
 
-	// Unless the command names this move, its officer is meant for an assignment or a question.
+	// Unless the command names this move, its officer is meant for a built-in command, such as an assignment.
 	if option.Move != nil && cmd.Event == "" {
 		out.Officer = ""
 	}
@@ -233,8 +240,9 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	return &out
 }
 
-// trimToForm returns a copy of cmd without the values, documents, requests for documents and units that the option's
-// form does not ask for.
+// trimToForm returns a copy of cmd for the trial of an option. Of the values, documents, requests for documents and
+// units, it keeps only those that fill in a field of the option's form. The others, such as a value that only another
+// branch takes, could get the trial refused.
 func trimToForm(option *Option, cmd *Command) *Command {
 	isFilled := func(name string, kinds ...FieldKind) bool {
 		return slices.ContainsFunc(option.Fields, func(f Field) bool {
@@ -276,7 +284,7 @@ const (
 )
 
 // buildForm lists the option's fields. It returns the refusal, if any, that it finds without a trial of the command.
-// The form of a declared move has fields even then, although those of its branch may be missing.
+// The fields of a declared move are listed even then, although those of its branch may be missing.
 func (d *decider) buildForm(option *Option, now time.Time) error {
 	mv := option.Move
 	if mv == nil {
@@ -289,6 +297,7 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 	}
 
 	d.addNeedFields(option, now)
+	// An opening may also accept the applicant's contact details for the receipt, which are not among its needs.
 	for _, need := range mv.Contact {
 		option.Fields = append(option.Fields, d.needField(mv, need, now))
 	}
@@ -309,7 +318,7 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 		option.Fields = append(option.Fields, d.supplyField(now))
 	}
 
-	// Of several refusals, report the one that the command would meet first.
+	// The command would meet these refusals in this order.
 	return cmp.Or(refused, tooEarly, badInput)
 }
 
@@ -394,6 +403,7 @@ func (d *decider) addMoveFields(option *Option, draft *Entry) error {
 		return err
 	}
 
+	// A move that stays in its state or ends the case leads to no next holder, so there is no unit to choose.
 	hasNextStep := d.plan.to != nil && !d.plan.to.Final()
 	if !hasNextStep {
 		return nil
@@ -431,7 +441,7 @@ func (d *decider) addConditionalFields(o *Option, now time.Time) {
 }
 
 // addUnitFields adds the fields in which units are chosen. Unless the next holder's unit has yet to be chosen, it then
-// checks that unit, offers its officers and checks the loop policy.
+// checks that unit, may offer a choice of its officers, and checks the loop policy.
 func (d *decider) addUnitFields(option *Option, now time.Time) error {
 	to := d.plan.to
 	for i := range to.Opens {
@@ -440,6 +450,7 @@ func (d *decider) addUnitFields(option *Option, now time.Time) error {
 
 	named := ""
 	bound := d.view.BoundUnits(d.m.Name, to.Owner)
+	// A single bound unit needs no field. If there is none, assignHolder refuses below.
 	if len(bound) > 1 {
 		field := d.unitField(unitName, labelUnit, UnitField, bound, d.cmd.Unit)
 		// By default, the case returns to the unit that last held it in this role.
@@ -451,7 +462,7 @@ func (d *decider) addUnitFields(option *Option, now time.Time) error {
 		if field.isMissing() { // everything below depends on the unit
 			return nil
 		}
-		if field.Filled {
+		if field.Filled { // a unit that is not among the choices is ignored; see unitField
 			named = d.cmd.Unit
 		}
 	}

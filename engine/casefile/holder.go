@@ -75,14 +75,14 @@ func (d *decider) assignHolder(named string) error {
 		}
 		return nil
 	}
-	// An opinion that another district has asked for goes to the unit that it has named. The bindings below do not
-	// apply to it, because a role of the same name may mean something else here.
+	// An opinion that another district has asked for goes to the unit that it has named. This district's bindings of
+	// roles to units do not apply to it, because a role of the same name may mean something else here.
 	if d.isAskedFromElsewhere() {
 		return d.assignAskedUnit(named)
 	}
 
 	bound := d.view.BoundUnits(d.m.Name, to.Owner)
-	named = d.view.CurrentUnit(named)
+	named = d.view.CurrentUnit(named) // the successor, if the unit has been dissolved
 	if d.plan.isAutomatic && !slices.Contains(bound, named) {
 		named = "" // a parent or an imported log may name a unit that is not bound here
 	}
@@ -103,8 +103,8 @@ func (d *decider) assignHolder(named string) error {
 }
 
 // pickUnit chooses among the units bound to a role, and refuses a named unit that is not one of them. It picks the only
-// one, else the named unit, else the unit that last held the case in that role, else, if no person is there to choose,
-// the first.
+// one, else the named unit, else the unit that last held the case in that role if it is still bound, else, if no person
+// is there to choose, the first. A person is asked to name one instead.
 func (d *decider) pickUnit(bound []string, named, last, role string) (string, error) {
 	title := d.m.Role(role).Title
 	refuse := func(reason i18n.Text) error {

@@ -91,8 +91,8 @@ func nameOfDatum(d *Datum) string { return d.Name }
 func nameOfDocument(d *Document) string { return d.Name }
 
 // checkInput copies the command's input into the draft and checks it against the move. Values must be well typed, dates
-// must not be past where the move demands it, and extensions must be allowed. Unless needs are waived, what the move
-// itself requires must be present, and nothing that it does not accept.
+// must not be past where the move demands it, and extensions must be allowed. Unless needs are waived, the needs of the
+// move itself must pass checkRequired, and the command may carry nothing that the move does not accept.
 func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 	if err := d.copyInput(e); err != nil {
 		return err
@@ -109,7 +109,7 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 	}
 
 	// The date of an apology is the new one promised to the applicant, and that of a suspension may say when the case
-	// resumes, so both must lie ahead. Other moves may record dates that have passed.
+	// resumes, so neither may be in the past. Other moves may record dates that have passed.
 	if needsFutureDates(mv) {
 		if err := d.checkFutureDates(e); err != nil {
 			return err
@@ -162,7 +162,7 @@ func (d *decider) copyValue(draft *Entry, in *Input) error {
 	case findDatum(draft.Data, in.Name) != nil:
 		return d.refuse(CodeNeeds, textGivenTwice(field.Title), in.Name)
 	case d.waive&WaiveNeeds == 0 && d.isForParent(in.Name):
-		// Only a parent case may give this field. The check is waived for an imported log, and while a form is built.
+		// Only a parent case may give this field. WaiveNeeds, as used for an imported log or a form, skips the check.
 		return d.refuseNotNeeded(in.Name)
 	}
 
@@ -349,8 +349,8 @@ func (d *decider) checkAmounts(mv *procedure.Move) error {
 			continue // amountUntil checks a date
 		}
 
-		// An extension adds its N to that of the limit, so it must count in the same kind of unit. The limit keeps
-		// its own cut-off.
+		// The amount is compared with the declared one by its N, so it must count in the same kind of unit. It may have
+		// no cut-off, because the extended limit keeps its own.
 		allowed := extension.Limit
 		isWellFormed := amount.Limit.Check() == nil && amount.Limit.CutOff == 0
 		isAllowed := isWellFormed && amount.Limit.Unit.Kind() == allowed.Unit.Kind() && amount.Limit.N <= allowed.N
@@ -360,6 +360,7 @@ func (d *decider) checkAmounts(mv *procedure.Move) error {
 		}
 	}
 
+	// A clock that has not started, and so has no timer, or one that has stopped, has no running limit to extend.
 	for i := range mv.Extends {
 		clock := mv.Extends[i].Clock
 		if t := d.c.Timer(clock); t == nil || !t.Active {
@@ -404,6 +405,8 @@ func parseInput(f *procedure.Field, in *Input) (Datum, bool) {
 // parseValue parses text as a value of the field's type.
 func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 	value := procedure.Value{Type: field.Type}
+	// No type has an empty value; a field without a value is left out of the command. Text that is not valid UTF-8
+	// could not be read back from the journal.
 	if text == "" || len(text) > maxTextBytes || !utf8.ValidString(text) {
 		return procedure.Value{}, false
 	}

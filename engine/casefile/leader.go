@@ -226,14 +226,16 @@ func (d *decider) authoriseReview(now time.Time) (string, error) {
 	return whom, nil
 }
 
-// askable returns the officers whom the actor may ask for an explanation: those under them who may read the case and
-// who hold it, made one of its moves, or head a unit that held it. whom is as in Entry.For.
+// askable returns the officers whom the actor may ask for an explanation: those who hold the case, made one of its
+// moves, or head one of heldUnits or its successor. They must be able to read the case, and work under the actor or,
+// if the actor stands in for a leader, under that leader. whom is as in Entry.For.
 func (d *decider) askable(whom string) []string {
 	people := []string{d.c.Holder.Officer}
 	for _, made := range d.c.fold.actions {
 		people = append(people, made.person)
 	}
 	for _, id := range d.heldUnits() {
+		// The unit is nil if it no longer exists and has no successor.
 		if unit := d.view.Unit(d.view.CurrentUnit(id)); unit != nil {
 			people = append(people, unit.Head)
 		}
@@ -243,7 +245,8 @@ func (d *decider) askable(whom string) []string {
 
 	leader := cmp.Or(whom, d.cmd.Actor)
 	return slices.DeleteFunc(people, func(person string) bool {
-		// The makers of moves include the applicant and programs, who owe no explanation. Nobody asks themselves.
+		// The makers of moves include the applicant and programs, who owe no explanation, and the list has "" if no
+		// officer holds the case. Nobody asks themselves, or the leader for whom they stand in.
 		isOtherOfficer := isOfficer(person) && person != d.cmd.Actor && person != whom
 		mayBeAsked := isOtherOfficer && d.isOpenTo(person) && d.worksUnder(person, leader)
 		return !mayBeAsked
@@ -326,7 +329,7 @@ func (d *decider) review(e *Entry, verdict Kind) error {
 func supervisionOptions(
 	m *procedure.Machine, org *organisation.Timeline, c *Case, cmd *Command, now time.Time,
 ) (list []Option) {
-	if !c.Started() {
+	if !c.Started() { // before the opening there is nothing to supervise, and no state for builtin to look at
 		return nil
 	}
 
@@ -339,6 +342,7 @@ func supervisionOptions(
 			continue
 		}
 
+		// A refusal by the state of the case, or of the actor, only means that the command is not listed.
 		if err := d.checkBuiltin(command, now); err != nil {
 			continue
 		}

@@ -62,7 +62,7 @@ func (cmd *Command) Target(e *Entry) *procedure.Machine {
 	return cmd.Versions.IfDeclined
 }
 
-// migrate decides a migration. Afterwards the decider works under the new version.
+// migrate decides a migration. If it succeeds, the decider works under the new version from then on.
 func (d *decider) migrate(now time.Time) error {
 	d.setView(now)
 	req := d.cmd.Migration
@@ -209,7 +209,8 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 	}
 
 	// A timer that has stopped or run out keeps its limit, so that a migration cannot change whether it was late. So
-	// does one whose allowance is the same in both versions, without its guards being evaluated again.
+	// does one whose allowance is the same in both versions. Its guards are not evaluated again, because the case may
+	// have changed since the timer started, and they could choose another limit for that reason alone.
 	if !timer.Active || timer.Expired || allowance.Equal(*was.allowance(timer.Name)) {
 		return kept, nil
 	}
@@ -222,11 +223,12 @@ func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) 
 	change.LimitIndex = index
 	change.BaseLimit = newBase
 	oldBase := kept.BaseLimit
-	if newBase == oldBase { // the allowance differs only in what does not apply to this case, so the due date stays
+	if newBase == oldBase { // the allowance differs, but gives this case the same limit, so the due date stays
 		return change, nil
 	}
 
-	// Only an amount can be counted again from the start, and extensions carry over only in their own unit.
+	// The new limit must be an amount, and not a date or mere words, to be counted from the start. An old limit that
+	// lasts until a date has no amount from which to tell its extensions. These carry over only in their own unit.
 	isCountable := newBase.Unit != 0 && oldBase.Until == ""
 	isExtended := timer.Limit != oldBase
 	if !isCountable || (isExtended && newBase.Unit != oldBase.Unit) {
@@ -381,8 +383,8 @@ func (c *Case) applyMigration(e *Entry) {
 	})
 }
 
-// checkMigrationEntry returns why an entry does more than a migration may, or "". It needs no
-// procedure, so the proof of a case checks it too.
+// checkMigrationEntry returns why an entry does more than a migration may, or why an entry of another kind has parts of
+// a migration, or "". It needs no procedure, so the proof of a case checks it too.
 func checkMigrationEntry(c *Case, e *Entry) string {
 	isMigration := e.Kind == Migrated
 	if isMigration != (e.Migration != nil) {

@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// obstacle returns the code and the text of why the case must stay on its version, whatever its timers, or "".
+// obstacle returns the code and the text of why the case must stay on its version, or "". It does not count the due
+// dates that the new version would give.
 func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	// The roles that may open a confidential case decide who counts as its receiver, and so may exclude its readers;
 	// see mayExclude. Those roles must not change.
@@ -90,6 +91,8 @@ func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
 	wasMade := func(state *procedure.State, mv *procedure.Move) bool {
 		was := d.m.State(state.Name)
 		wasEntered := countOf(d.c.StateCounts, state.Name) > 0
+		// Having been in a step counts only if the new version asks for no other owner's work and no further request
+		// there. was can be nil even for a step that was entered, if an earlier migration has removed it.
 		if !wasEntered || was == nil || was.Owner != state.Owner || opensMore(state, was) {
 			return false
 		}
@@ -97,8 +100,8 @@ func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
 			return true
 		}
 
-		// A move may have a new name, unless it bars its maker from another move. The case knows that
-		// maker only under the old name.
+		// A move that the old step lacks is taken for a renamed one, unless it bars its maker from another move. The
+		// case knows that maker only under the old name.
 		hasNewName := was.Move(mv.Event) == nil
 		return hasNewName && !to.Separates(mv.Event)
 	}
@@ -198,7 +201,8 @@ func (d *decider) relocatedMoves(to *procedure.Machine, was *procedure.State) (m
 			}
 
 			old := was.Move(mv.Event)
-			if old == nil && oldState == nil { // both the step and the move may have new names
+			// In a step that is new, the move may have a new name too, and is then recognised by its destination.
+			if old == nil && oldState == nil {
 				old = moveLeadingTo(was, mv.Branches[0].To)
 			}
 			if old != nil && len(old.NotBy) > 0 {
@@ -250,7 +254,7 @@ func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *p
 
 	is := to.State(was.Name)
 	// A move that led to a waived step has to lead elsewhere, so neither its name nor its destination need match. This
-	// applies only within a step that both versions have.
+	// applies only within a step that both versions have. If the step is removed, mv comes from relocatedMoves.
 	for _, old := range was.Moves {
 		isGone := is != nil && is.Move(old.Event) == nil
 		if isGone && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
@@ -328,6 +332,7 @@ func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 // versions agree on its having started for this case. If it has stopped, and the case is not in a step that stops it,
 // it must also start in the same steps.
 func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) bool {
+	// A step that is added or removed has no counterpart to compare with.
 	isInOneVersion := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
 	shared := func(states []string) []string { return slices.DeleteFunc(slices.Clone(states), isInOneVersion) }
 	areSame := func(a, b []string) bool { return slices.Equal(shared(a), shared(b)) }
@@ -373,6 +378,8 @@ func (d *decider) dataObstacle(to *procedure.Machine) i18n.Text {
 		}
 	}
 
+	// The new version's rules count on these, because all its paths to the state provide them. The case came by the old
+	// version's path, which may not have asked for them.
 	for _, name := range to.Assumes(d.c.State) {
 		if findDatum(d.c.Data, name) == nil && findDocument(d.c.Documents, name) == nil {
 			newVersion := decider{m: to}

@@ -86,14 +86,16 @@ func optionsWhileSuspended(m *procedure.Machine, c *Case, now time.Time) (list [
 }
 
 // appendBuiltins appends the everyday built-in events that apply to an open case which is not suspended. Corrections
-// and supervising commands are listed by correctionOptions and supervisionOptions.
+// and supervising commands are listed by correctionOptions and supervisionOptions. It leaves out EventErase and
+// EventAnswer too.
 func appendBuiltins(list []Option, m *procedure.Machine, org *organisation.View, c *Case, now time.Time) []Option {
 	add := func(event string) { list = append(list, builtinOption(event)) }
 	if c.mayTakeBack(now) {
 		add(EventTakeBack)
 	}
 
-	// A case that has returned to an officer is not locked, so it can be both claimed and released.
+	// A case that has returned to an officer, or was assigned automatically, is not locked, so it can be both claimed
+	// and released.
 	if !c.Holder.IsLocked() {
 		add(EventClaim)
 	}
@@ -145,8 +147,8 @@ func isUsedUp(c *Case, mv *procedure.Move) bool {
 	return countOf(c.EventCounts, mv.Event)+inherited >= int64(mv.AtMost)
 }
 
-// exhaustedOptions lists what Options omits but a person may look for: moves made as
-// often as allowed, and taking back their own recent move if it was final at once.
+// exhaustedOptions lists, for an open case that is not suspended, what Options omits but a person may look for: moves
+// made as often as allowed, and taking back their own recent move if it was final at once.
 func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time) (list []Option) {
 	// Options offers the moves of a state only in an open case that is not suspended. In any other, a missing move
 	// needs no explanation of its own.
@@ -163,6 +165,7 @@ func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time
 	}
 
 	// Somebody who has just moved the case expects to be able to undo that, so the form must tell them why they cannot.
+	// last.seq is 0 if the case remembers no such move, as when somebody has acted on it since.
 	last := &c.fold.lastMove
 	isOwnRecentMove := last.seq > 0 && last.actor == actor && !now.After(last.at.Add(TakeBackWithin))
 	if isOwnRecentMove && last.isFinal {

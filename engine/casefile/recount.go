@@ -43,15 +43,16 @@ type RecountedRun struct {
 	IsUnknown bool
 }
 
-// Recount recomputes the timer runs of a journal, in the order in which they started, and then those
-// of p.Clocks. It keeps every recorded time: starts, pauses, extensions and ends. A run that has not
+// Recount recomputes the timer runs of a journal that were not undone, in the order in which they started, and then
+// those of p.Clocks. It takes the times of starts, pauses, extensions and ends from the journal. A run that has not
 // ended is counted until now.
 //
-// It fails if [Apply] rejects an entry, if the calendar of a run is missing, or if that calendar cannot count a limit.
+// It fails if [Apply] rejects an entry, if the calendar of a run is missing, or if that calendar rejects the input of a
+// count. A limit that ends beyond the calendar is no error, and has no due date.
 func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
 	counter := recounter{decider: decider{m: p.Machine, c: new(Case)}, Premises: p}
 	if counter.followsVersions() {
-		counter.m = p.Versions[0]
+		counter.m = p.Versions[0] // that of the opening; step goes on to the next at each migration
 	}
 	if err := counter.readJournal(entries); err != nil {
 		return nil, err
@@ -82,7 +83,7 @@ func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([
 			return nil, err
 		}
 
-		// A run that keeps its own due date is still late if it needed the time that it gained over the predecessor.
+		// A run that meets its own due date is still late if it needed the time that it gained over the predecessor.
 		if run == continued && !run.WouldBeLate {
 			run.WouldBeLate = counter.missesEarlierDue(run, due, end)
 		}
@@ -122,7 +123,9 @@ func (r *recounter) readJournal(entries []Entry) error {
 
 // stateEntered returns the name that the tried version has for the state which an entry enters.
 func (r *recounter) stateEntered(e *Entry) string {
-	if r.Machine == nil || len(r.migrations) == 0 { // only a migration records how two versions name a state
+	// Without Premises.Machine, the tried version, if any, is the one that the entry was written under. Without a
+	// migration, nothing records that two versions name a state differently.
+	if r.Machine == nil || len(r.migrations) == 0 {
 		return e.To
 	}
 	split := r.migrationsBeforeTried()
@@ -211,7 +214,7 @@ func (r *recounter) run(t *Timer) *recordedRun {
 // step notes what an entry does to the runs, and applies it to the case.
 func (r *recounter) step(e *Entry) error {
 	e = r.withoutIgnoredEffects(e)
-	// From a migration on, the limits are those of the next version. Versions[0] is the version of the opening.
+	// If the recount follows the case's versions, a migration brings in the next. Versions[0] is that of the opening.
 	if e.Migration != nil && r.followsVersions() {
 		nth := slices.IndexFunc(r.migrations, func(migration *Entry) bool { return migration.Seq == e.Seq })
 		r.m = r.Versions[nth+1]
@@ -220,8 +223,8 @@ func (r *recounter) step(e *Entry) error {
 		r.noteChange(e, &e.TimerChanges[i])
 	}
 
-	// Only an expiry that stands makes a run late. A lift cancels one expiry. A take-back or a reopening cancels the
-	// runs, expiries and extensions of every entry from TakesBack on.
+	// The journal shows a run as late by an expiry that stands, unless only a wait ran out. A lift cancels one expiry.
+	// A take-back or a reopening cancels the runs, expiries and extensions of every entry from TakesBack on.
 	switch {
 	case e.Kind == Expired && e.Deadline.Class == Overdue:
 		// The test for nil is a safeguard. A timer expires while it is active, and its run then has a record.
@@ -411,7 +414,7 @@ func (r *recounter) choose(run *recordedRun, e *Entry, recorded procedure.Limit)
 	r.setFacts(e, e.To, e.EffectiveAt())
 	_, tried, err := r.chooseLimit(allowance)
 	run.tried = tried
-	if err != nil {
+	if err != nil { // a guard cannot be evaluated, for example because it reads a value that the case lacks
 		run.IsUnknown = true
 		return
 	}
@@ -462,7 +465,8 @@ func (r *recounter) runOverVisits(index int) {
 			if !startsAtOpening && !slices.Contains(clock.Starts, visit.State) {
 				continue
 			}
-			// The journal may lack this clock, so the run gets the extensions of the clocks that it does have.
+			// The journal may lack this clock, so the run gets the extensions of the recorded runs of clocks that
+			// started with this visit or later.
 			run = &recordedRun{
 				RecountedRun: RecountedRun{Timer: clock.Name},
 				timer:        Timer{Started: visit.timer.Started},

@@ -41,6 +41,8 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	// The journal's verdict stands if the premises change nothing for this run. A recorded wait that gets here is work
 	// in the tried version, which is a change. The verdict also stands for a limit that lasts until a date and was
 	// paused, because the date alone does not give its due date; see untilDue.
+	// Even the same limit may be counted differently: under another calendar, or without a correction that has moved
+	// its start or its date.
 	changesCounting := r.Calendar != nil || len(r.Without) > 0
 	isUnchanged := limit == run.recorded && !run.isWait && !changesCounting
 	isPausedUntilDate := limit.Until != "" && len(timer.Pauses) > 0
@@ -65,6 +67,7 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
+	// There is no due date to miss if the run has no limit, an open pause defers it, or it lies beyond the calendar.
 	run.WouldBeLate = !due.IsZero() && end.After(due)
 	return due, nil
 }
@@ -89,7 +92,7 @@ func (r *recounter) dueWithExtensions(run *recordedRun, limit procedure.Limit) (
 			limit.N = max(limit.N, 1) + max(ext.added.N, 1) // "same day" may have an N of 0
 			due, err = r.limitDue(limit, timer.Started, timer.Pauses)
 		} else {
-			// Different units cannot be added up, so count the extension from the due date.
+			// The extension has another unit than the limit, so it is counted on from the due date.
 			laterPauses := pausesAfter(&Timer{Due: due, Pauses: timer.Pauses})
 			due, err = r.limitDue(procedure.Limit{Limit: ext.added}, due, laterPauses)
 		}
@@ -128,8 +131,9 @@ func (r *recounter) resolveShare(step *recordedRun) error {
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
 
 	// Find the last run of the total that had started by then, with only the pauses that were over when the step got
-	// its time. An unknown run is passed over, because its limit cannot be counted. If no run is found, total stays
-	// inactive and allowedOf gives the published time.
+	// its time. A run that runOverVisits has added has seq 0, and so counts whenever it started. An unknown run is
+	// passed over, because its limit cannot be counted. If no run is found, total stays inactive and allowedOf gives
+	// the published time.
 	var total Timer
 	for _, run := range r.runs {
 		if run.Timer == r.m.Clocks[0].Name && run.seq <= step.seq && !run.IsUnknown {
@@ -194,6 +198,7 @@ func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool 
 	}
 
 	// An inherited clock keeps its first due date, so that date does not show a longer limit that was chosen since.
+	// Such a limit is counted with the start and pauses of the earlier clock, if the premises have that clock.
 	gained := run.timer.FirstDue
 	if clock := r.EarlierClock; clock != nil && run.rechosen.N > 0 {
 		longer, err := r.limitDue(run.rechosen, clock.Started, clock.Pauses)

@@ -126,6 +126,7 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 	case CodeNoSuchMove:
 		refusal.Args = map[string]string{"state": d.c.State}
 	case CodeNotYours:
+		// This is the by list of a built-in command. refuseActor replaces it with that of a declared move.
 		refusal.Args = d.notYoursArgs(builtinOption(refusal.Event).By)
 	}
 
@@ -223,7 +224,8 @@ func (d *decider) listAllowed(r *Refusal, now time.Time) {
 	options = slices.DeleteFunc(options, d.cmd.disables)
 
 	// After most refusals, the same event may still succeed with other input. These two are caused by the returns that
-	// the case has had and by the end of its district, so suggesting the event again would mislead.
+	// the case has had and by the end of its district, so suggesting the event again would mislead. After CodeContinued
+	// nothing is left to suggest: it refuses an opening, which is the only option of a case that is not opened.
 	isRefusedToEverybody := r.Code == CodeLoopPolicy || r.Code == CodeContinued
 	for _, option := range options {
 		if option.Event == r.Event && isRefusedToEverybody {

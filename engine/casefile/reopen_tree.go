@@ -33,9 +33,9 @@ func (d *decider) childReopened(now time.Time) error {
 		return nil
 	}
 
-	// The head is asked only if a return could help. A case that is still in that visit simply waits again, and it no
-	// longer rests on a replaced request. A head who has declined has decided, and a return must not reopen a case for
-	// which that is too late.
+	// WasActedOn has the head asked, so it is set only if a return could help. A case that is still in that visit has
+	// nothing to return from, and no case waits for a request that was dropped or replaced. A head who has declined has
+	// decided, and a return must not reopen a case for which that is too late.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.fold.visitSeq
 	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))
@@ -45,9 +45,9 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Child = RelativeEvent{ID: child.ID, Seq: sender.Seq}
 	e.Child.WasActedOn = hasMovedOn && isCurrent && !child.isReturnDeclined && !isTooLate
 
-	// Replied means that the child was given notice and stayed open. If it had ended by itself when that notice was
-	// undone, it was not told, and has yet to learn that it is needed. An ended parent does not need it, and neither
-	// does one that has replaced the request.
+	// Replied means that the child was told that it is no longer needed, and stayed open. If it had ended by itself
+	// when that notice was undone, it has yet to learn that it is needed again. An ended parent does not need it, and
+	// neither does one that has replaced the request.
 	if child.Replied && !d.c.Ended() && isCurrent {
 		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
@@ -70,8 +70,8 @@ func (c *Case) applyChildReopening(e *Entry) {
 	c.undoEnding(child)
 }
 
-// undoEnding makes a child open again. It takes back the values that the child returned, unless the case
-// has moved since: a decision that stands keeps the values on which it rests.
+// undoEnding makes a child open again. It takes back the values that the child returned, unless the case has left the
+// visit in which it got them: a decision that stands keeps the values on which it rests.
 func (c *Case) undoEnding(ch *Child) {
 	if endedInThisVisit := ch.EndedSeq > c.fold.visitSeq; endedInThisVisit {
 		for _, was := range ch.replaced {
@@ -233,6 +233,7 @@ func (d *decider) returnToWait(e *Entry) error {
 	if err := d.restore(e, wait); err != nil {
 		return err
 	}
+	// The child may have ended again while the head was deciding, and the case may then act on that answer.
 	return d.fireTimersWithoutMove(now, true)
 }
 
@@ -316,7 +317,8 @@ func (c *Case) passChildrenTo(before *Case, e *Entry) {
 
 // passChildTo reconciles a snapshot with one child. was is that child as the snapshot knows it.
 func (c *Case) passChildTo(before *Case, was, child *Child) {
-	// There is nothing left to doubt once the case is back where it learned of the false ending.
+	// doubted is the entry that recorded a false ending of the child, or 0. There is nothing left to doubt once the
+	// case is back in the visit in which it learned of that ending, or in an earlier one.
 	if child.doubted > before.fold.visitSeq {
 		child.doubted = 0
 	}
@@ -329,14 +331,15 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 		child.isReturnDeclined = child.isReturnDeclined && was.isReturnDeclined
 	}
 
-	// If the child has ended or been reopened since, the snapshot swaps the answer that it has for the latest one.
+	// If the child has ended or been reopened since, the snapshot gives up its answer and takes the latest one, if any.
 	if was.EndedSeq != child.EndedSeq {
 		before.undoEnding(was)
 		child.replaced = before.valuesNamed(child.replaced)
 
 		answer := c.Data
 		// If the request has been repeated, c.Data may hold the later answer. returned has what this child had given,
-		// and is nil if it had given nothing by then.
+		// and is nil if it had given nothing by then. It is not cleared when the repetition is undone, so it is ignored
+		// for a child that is current again.
 		if child.returned != nil && !c.IsCurrent(child) {
 			answer = child.returned
 		}
@@ -388,8 +391,8 @@ func (d *decider) parentReopened(now time.Time) error {
 	draft.Actor = Parent
 	draft.Correction = &Correction{Event: EventReopen, By: Parent}
 	draft.Gap = d.gapSinceEnding(before, now)
-	// The mistake was the parent's, so the gap counts as a wait and not as the work of the child's office. A suspended
-	// child keeps WaitSuspended, because its suspension goes on through the gap.
+	// The mistake was the parent's, so the gap counts as a wait and not as the work of the child's office. The test for
+	// a suspension is a safeguard, because a suspended child takes the move for its parent's end only after it resumes.
 	if !before.Suspended() {
 		draft.Gap.Wait = WaitParent
 	}

@@ -58,7 +58,8 @@ func MayRuleOn(org *organisation.View, officer string, unit *organisation.Unit) 
 	return org.Oversees(officer, cmp.Or(unit.Parent, unit.ID))
 }
 
-// checkRulingEntry returns why an entry's Ruling is malformed, or "".
+// checkRulingEntry returns why an entry's Ruling is malformed, or "". Apply calls it for entries of every kind. Decide
+// refuses such input in checkRulingInput, so this is a safeguard against a damaged or forged journal.
 func checkRulingEntry(e *Entry) string {
 	ruling := e.Ruling
 	if (e.Kind == Ruled) != (ruling != nil) {

@@ -12,9 +12,10 @@ import (
 // share, and total is the procedure's clock as it is at start. A share is a row of the published table
 // that divides the total among the steps; see [procedure.Limit].
 //
-// If the total holds fewer office hours than the rows add up to, each row with a time shrinks in that proportion,
-// rounded down to a minute, so that the rows fit into the total. A row without a time gets what is left of the total
-// or, if not a minute is left, as much as the total was published with. A share gives at least one minute.
+// While the total runs towards a due date, the steps are fitted into it. If it holds fewer office hours than the rows
+// add up to, each row with a time shrinks in that proportion, rounded down to a minute. A row without a time gets what
+// is left of the total or, if not a minute is left, its published time, which is the whole limit of the total.
+// A share gives at least one minute.
 func (d *decider) allowedOf(limit procedure.Limit, total *Timer, start time.Time) procedure.Limit {
 	minutes := limit.PublishedMinutes(total.Limit)
 	switch {
@@ -29,6 +30,7 @@ func (d *decider) allowedOf(limit procedure.Limit, total *Timer, start time.Time
 			minutes = int64(left / time.Minute)
 		}
 	default:
+		// Of is the sum of the rows. If the total holds at least that much, the published time fits and stays.
 		if available := d.officeMinutesOfTotal(total); available < limit.Of {
 			hi, lo := bits.Mul64(uint64(limit.N), uint64(available))
 			scaled, _ := bits.Div64(hi, lo, uint64(limit.Of)) // cannot overflow, because available is less than Of
@@ -57,7 +59,8 @@ func (d *decider) officeMinutesOfTotal(total *Timer) int64 {
 // the total, or the row has no time of its own.
 func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isExcused bool) {
 	state := m.State(c.State)
-	if state == nil || len(state.Within.Limits) == 0 { // a case has no state before its opening
+	// A case has no state before its opening. A final state has no limit, and a wait may have none.
+	if state == nil || len(state.Within.Limits) == 0 {
 		return calendar.Limit{}, false
 	}
 	share := state.Within.Limits[0].Limit // a share is the only limit of its state
@@ -65,7 +68,8 @@ func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isE
 		return calendar.Limit{}, false
 	}
 
-	// The total is the only clock of a procedure with shares. Until it starts, the case has no limit for it.
+	// The total is the only clock of a procedure with shares. Until it starts, the case has no limit for it, and it
+	// counts as zero.
 	var total procedure.Limit
 	if clock := c.Clock(m.Clocks[0].Name); clock != nil {
 		total = clock.Limit

@@ -122,13 +122,13 @@ func (c *Case) IsOverdue(m *procedure.Machine) bool {
 }
 
 // ResultTimer returns the active timer that sets the applicant's due date, or nil. Of several clocks it is the one
-// that started first, and then the one that ends last, as on the receipt. The others limit a part of the work.
+// that started first, and then the one with the latest due date, as on the receipt. The others limit part of the work.
 func (c *Case) ResultTimer() *Timer {
 	if c.Ended() {
 		return nil
 	}
-	// In a request without a clock, the step's limit is the date for the answer. The limit of a wait is not: it is the
-	// time that somebody else has.
+	// In a child case without a clock, the step's limit is the date for the answer to its parent. The limit of a wait
+	// is not: it is the time that somebody else has.
 	if !c.IsStepTimer(procedure.VisitClock) && c.Wait == "" {
 		return &c.Visit
 	}

@@ -24,7 +24,7 @@ type lastMove struct {
 }
 
 // recordLastMove remembers a person's move in an entry that is not applied yet, and takes a snapshot of the case if the
-// entry may be undone. Warnings, expiries and missed targets keep the previous move revocable, and any other entry
+// entry may be undone. Warnings, expiries and missed targets leave the previous move in place, and any other entry
 // replaces it. An ended case keeps the snapshot from before its ending, to be reopened.
 func (c *Case) recordLastMove(e *Entry) {
 	isPassingOfTime := e.Kind == Warned || e.Kind == Expired || e.Kind == TargetMissed
@@ -37,7 +37,7 @@ func (c *Case) recordLastMove(e *Entry) {
 	c.fold.lastMove = lastMove{}
 	before = before.snapshot(nil)
 
-	// A move leaves the visit, to which the case may have to return if a child that ended in it is reopened.
+	// A Moved entry leaves the visit, to which the case may have to return if a child that ended in it is reopened.
 	if e.Kind == Moved {
 		c.rememberWait()
 	}
@@ -125,7 +125,8 @@ func (d *decider) checkTakeBack(now time.Time) error {
 }
 
 // checkRestorable refuses to take a move back if the case as it was before the move would have lost its holder by now,
-// or a time limit of it would have run out. Work that was handed over in time must never become late.
+// or anything but a warning would have fallen due in it, such as an expiry or an automatic move. Work that was handed
+// over in time must never become late.
 func (d *decider) checkRestorable(before *Case, now time.Time) error {
 	// nextAlarm and reorganisedHolder read d.c, so the snapshot stands in for the case until both have answered.
 	// Warnings are left out, because one that has fallen due makes nobody late.

@@ -215,8 +215,9 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 		timer := c.ensureTimer(change.Timer)
 
 		// The automatic moves that an expiry has used up are tied to its due date. If the timer stays expired they must
-		// follow the new date, or they would fire again. A recount concerns only a limit that has ended. A promise and a
-		// stop need no exception: the first keeps the due date, and no move fires for a timer that has stopped.
+		// follow the new date, or they would fire again. A new run or a due date in the future ends the expiry, and a
+		// recount concerns only a limit that has ended. A promise and a stop are not excepted: the first carries the
+		// clock's due date from before the entry, and no move fires for a timer that has stopped.
 		staysExpired := timer.Expired && change.Kind != TimerStart && change.Kind != TimerRecount && !change.DueAhead
 		if staysExpired {
 			c.fold.moveUsedDue(timer, change.Due)
@@ -226,7 +227,8 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 		}
 		c.changeTimer(timer, change, e)
 
-		// A stated receipt moves the start of a clock that reception started. It moves no visit and no later run.
+		// An officer may later state that the application came earlier. That moves the start of a clock which was
+		// started at the reception of the case. It moves no visit and no later run.
 		startsClockFirstTime := change.Kind == TimerStart && change.Run == 1 && timer != &c.Visit
 		if startsClockFirstTime {
 			timer.FromReception = isReception
@@ -318,7 +320,7 @@ func (t *Timer) keepLimit(change *TimerChange, e *Entry) {
 	// Stop a copy, because the timer itself may go on.
 	old := *t
 	old.Pauses = slices.Clone(t.Pauses)
-	if old.Active {
+	if old.Active { // a clock that starts another run has stopped already, and keeps that time
 		old.stop(e.EffectiveAt())
 	}
 
@@ -364,7 +366,7 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.Promised = change.Promised
 		return
 
-	// The remaining kinds also get the due dates of the change, below.
+	// The remaining kinds also get the due dates of the change, below. TimerMove gets nothing else, so it has no case.
 	case TimerPause:
 		t.pause(at)
 	case TimerResume:
@@ -379,6 +381,7 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		if change.LimitIndex != t.LimitIndex { // BaseLimit stood in for the limit at the old index
 			t.BaseLimit = procedure.Limit{}
 		}
+		// The change has a BaseLimit only if the replacement of a voided case chooses the limit of an inherited clock.
 		t.BaseLimit = cmp.Or(change.BaseLimit, t.BaseLimit)
 		t.Limit = change.Limit
 		t.LimitIndex = change.LimitIndex

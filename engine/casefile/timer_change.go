@@ -206,7 +206,8 @@ func (d *decider) moveUntilDate(e *Entry, t *Timer) error {
 }
 
 // promiseDate sets the promised date of every active clock if the move issues an apology for a delay and gives a date.
-// The apology is timely on a day before the due date. A clock without one, such as a paused clock, has none to miss.
+// The apology is timely on a day before the due date. A clock without one, such as a clock that was paused with time
+// left, has none to miss.
 func (d *decider) promiseDate(e *Entry) error {
 	if !d.plan.issues(procedure.Apology) {
 		return nil
@@ -250,7 +251,7 @@ func (d *decider) promisedDatum(e *Entry) *Datum {
 	return nil
 }
 
-// suspend turns the draft into a suspension, which pauses every timer.
+// suspend turns the draft into a suspension, which pauses every active timer.
 func (d *decider) suspend(e *Entry) error {
 	mv := d.plan.move
 	e.Kind = Suspended
@@ -259,6 +260,7 @@ func (d *decider) suspend(e *Entry) error {
 	e.Suspension.Since = e.At
 	e.Suspension.By = append(e.Suspension.By, mv.By...)
 
+	// The case resumes by itself after this due date. It is zero for a suspension without a limit.
 	due, err := d.limitDue(mv.Suspends.Limit, e.At, nil)
 	if err != nil {
 		return err

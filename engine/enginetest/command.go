@@ -37,14 +37,14 @@ func (r *runner) runLine(ctx context.Context, l line) error {
 	case l.verb == "asleep" || l.verb == "awake":
 		r.asleep = l.verb == "asleep"
 		return nil
-	case l.actor == "": // only a command has an actor; runQuery reports an unknown verb or a malformed load
+	case l.actor == "": // only a command has an actor; an unknown verb or a malformed load fails in runQuery
 		return r.runQuery(ctx, l)
 	}
 	return r.printOutcome(ctx, r.runCommand(ctx, l))
 }
 
 // printOutcome prints what a command has led to, given the error that it returned. After an accepted command it first
-// runs the background work, unless the scenario is asleep.
+// runs the background work, such as opening the requested children, unless the scenario is asleep.
 func (r *runner) printOutcome(ctx context.Context, commandErr error) error {
 	// A refused command can still have written entries, such as those of the timers that fired before it.
 	if refused, ok := errors.AsType[*engine.RefusedError](commandErr); ok {
@@ -324,6 +324,7 @@ func (r *runner) charge(ctx context.Context, c *namedCase) error {
 		return err
 	}
 
+	// An account drops spans of no length, so it has none if no time has passed since the case was received.
 	if len(shown.Account.Spans) == 0 {
 		fmt.Fprintln(&r.out, "  no office has owed any work")
 		return nil
@@ -351,7 +352,7 @@ func (r *runner) charge(ctx context.Context, c *namedCase) error {
 	for _, share := range shown.Account.Shares {
 		shares = append(shares, formatParty(&share.Party)+" "+formatMinutes(share.Seconds))
 	}
-	if len(shares) > 0 {
+	if len(shares) > 0 { // a punctual case has none
 		fmt.Fprintf(&r.out, "  late by %s: %s\n", formatMinutes(shown.Account.Late), strings.Join(shares, ", "))
 	}
 	return nil

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// printNewEntries prints the entries of all cases that were not printed yet, district by district, and within each in
-// commit order. It reads the store, so it shows only what is written.
+// printNewEntries prints the entries of all cases that were not printed yet, those of each district in commit order.
+// It reads the store, so it shows only what is written.
 func (r *runner) printNewEntries(ctx context.Context) error {
 	// A child's log may come before the log that requests it, so it can take several rounds to print everything.
 	for {
@@ -47,7 +47,7 @@ func (r *runner) printNewEntriesOf(ctx context.Context, cursor *logCursor) (isFi
 			return false, err
 		}
 		c := r.caseByID(rec.Case.String())
-		if c == nil {
+		if c == nil { // a child is unknown until the entry that requests it is printed, which may be in a later log
 			return false, nil
 		}
 		entry, err := record.DecodeEntry(rec)
@@ -94,8 +94,8 @@ func (r *runner) runQuery(ctx context.Context, l line) error {
 	return fmt.Errorf("unknown verb %q", l.verb)
 }
 
-// show prints the outcome of a case or, while it is open, who holds it, what they owe and by when. Its clocks and its
-// dependency cycles follow.
+// show prints the outcome of a case or, while it is open, who holds it, what they owe and by when. Its clocks follow,
+// and then its dependency cycles, which are requested documents that the applicant cannot obtain.
 func (r *runner) show(ctx context.Context, c *namedCase) error {
 	detail, err := r.client.Within(c.district).Case(ctx, c.id)
 	if err != nil {
@@ -105,6 +105,7 @@ func (r *runner) show(ctx context.Context, c *namedCase) error {
 	if detail.Outcome != nil {
 		fmt.Fprintf(&r.out, "  %s = %s\n", detail.State, *detail.Outcome)
 	} else {
+		// An officer who got the case because it returned to them, or by automatic assignment, does not lock it.
 		isUnlocked := detail.Holder.Returned || detail.Holder.AutoAssigned
 		holder := formatHolder(detail.Holder.Unit, deref(detail.Holder.Officer), isUnlocked)
 		due := r.formatDue(&detail.Case)
@@ -131,8 +132,8 @@ func formatHolder(unit, officer string, isUnlocked bool) string {
 	return unit
 }
 
-// formatDue formats the dates of an open case's step, what it waits for, whether its holder is vacant or away, and the
-// earliest date of all if a clock sets it.
+// formatDue formats the dates of an open case's step or why it has none, whether its holder is vacant or on leave, and
+// the earliest date of all if a clock sets it.
 func (r *runner) formatDue(c *view.Case) string {
 	var parts []string
 	if c.StepTarget != nil {
@@ -152,7 +153,8 @@ func (r *runner) formatDue(c *view.Case) string {
 		parts = append(parts, *c.Holder.Officer+" is back "+r.formatTime(*c.Holder.Back))
 	}
 
-	// Due is the earliest date of all running limits. If the step sets it, it has been printed above.
+	// Due is the earliest date of all running limits, and nil if there is none. If the step sets it, it has been
+	// printed above.
 	if c.Due != nil && *c.DueOf != procedure.VisitClock {
 		parts = append(parts, "first "+*c.DueOf+" "+r.formatTime(*c.Due))
 	}
@@ -237,7 +239,7 @@ func (r *runner) describe(entry *casefile.Entry) string {
 	for i := range entry.ChildRequests {
 		word("; orders %s", entry.ChildRequests[i].Name)
 	}
-	if len(entry.Notices) > 0 {
+	if len(entry.Notices) > 0 { // each tells a child that it is no longer needed, or that it is needed again
 		word("; tells %d", len(entry.Notices))
 	}
 	return text.String()
@@ -267,11 +269,12 @@ func (r *runner) describeEvent(word func(string, ...any), entry *casefile.Entry)
 		word("child %s", r.formatChildEvent(&entry.Child))
 	}
 
-	// A timer's entry can be written later than it took effect. Only then does the second time tell anything.
+	// An entry, such as that of an automatic move, can be written later than it took effect. Only then does the second
+	// time tell anything.
 	if !entry.Effective.IsZero() && !entry.Effective.Equal(entry.At) {
 		word("effective %s", r.formatTime(entry.Effective))
 	}
-	if entry.IsSilence {
+	if entry.IsSilence { // a timeout has ended a child case that gave no answer
 		word("(silence)")
 	}
 }
@@ -299,10 +302,10 @@ func (r *runner) describeDeadline(word func(string, ...any), entry *casefile.Ent
 	if deadline.Timer != "" {
 		word("%s", deadline.Timer)
 	}
-	if deadline.Class != "" {
+	if deadline.Class != "" { // what an expiry or a warning means, such as overdue
 		word("(%s)", deadline.Class)
 	}
-	if deadline.Reason != "" {
+	if deadline.Reason != "" { // why an automatic move was not taken
 		word("(%s)", deadline.Reason)
 	}
 
@@ -317,7 +320,7 @@ func (r *runner) describeDeadline(word func(string, ...any), entry *casefile.Ent
 	}
 
 	// A resumption and a recomputation carry the suspension too, but its limit is printed once, where it is set. Due is
-	// zero if the suspension has no limit, or ends beyond the calendar.
+	// zero if the suspension has no limit, or if its end is not known, as beyond the calendar.
 	if entry.Kind == casefile.Suspended && !entry.Suspension.Due.IsZero() {
 		word("until %s", r.formatTime(entry.Suspension.Due))
 	}
@@ -368,7 +371,7 @@ func (r *runner) formatTimerChange(change *casefile.TimerChange) string {
 	switch {
 	case change.Kind == casefile.TimerPromise: // its Due only repeats the clock's, which a promise does not move
 		words = append(words, r.formatTime(change.Promised), timely(change.Timely))
-	case !change.Due.IsZero():
+	case !change.Due.IsZero(): // a stop has no due date, and neither has a pause that defers it
 		words = append(words, "due "+r.formatTime(change.Due))
 	}
 

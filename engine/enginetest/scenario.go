@@ -207,6 +207,7 @@ func withShipped(
 	for len(pending) > 0 {
 		name := pending[0]
 		pending = pending[1:]
+		// The folder has its own file of this procedure, or an earlier round has added the shipped one.
 		if slices.ContainsFunc(defs, func(d *procedure.Definition) bool { return d.Name == name }) {
 			continue
 		}
@@ -223,7 +224,7 @@ func withShipped(
 
 		for _, state := range def.States {
 			for _, child := range state.Opens {
-				if child.Procedure != "" { // an opinion has no file
+				if child.Procedure != "" { // a request for an opinion names no procedure, because its own is generated
 					pending = append(pending, child.Procedure)
 				}
 			}
@@ -280,6 +281,7 @@ func parseLine(text string, zone calendar.Zone) (line, error) {
 
 	var parsed line
 	if len(words) >= 3 { // a date, a time and at least one more word, which hasActor reads
+		// If the first two words are no instant, the line is undated and begins with its verb.
 		if at, ok := parseInstant(words[0], words[1], zone); ok {
 			parsed.at = at
 			words = words[2:]
@@ -291,7 +293,7 @@ func parseLine(text string, zone calendar.Zone) (line, error) {
 		parsed.actor = words[0]
 		words = words[1:]
 	}
-	if len(words) == 0 {
+	if len(words) == 0 { // as when the line ends with its actor
 		return line{}, fmt.Errorf("no event")
 	}
 
@@ -403,7 +405,8 @@ func allRoles(defs []*procedure.Definition) []string {
 	return slices.Compact(names)
 }
 
-// hostUnits returns the units of each role that owns a child case requested at another role.
+// hostUnits returns, for each role that owns a state of a child case, the units of the other roles at which that child
+// is requested.
 func hostUnits(defs []*procedure.Definition) map[string][]string {
 	hosts := map[string][]string{}
 	for _, def := range defs {

@@ -24,6 +24,7 @@ func CloneCase(original *store.Change) (store.Change, error) {
 			return clone, err
 		}
 		entry.Command = id.String() // with the original's command id, the store would take the clone for a retry
+		// Only the first entry has an Opening. It must name the case under which the journal is stored.
 		if entry.Opening != nil {
 			entry.Opening.Case = id.String()
 		}

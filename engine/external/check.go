@@ -25,6 +25,8 @@ func (c *call) checkLists(
 		return nil, err
 	}
 
+	// The doubts about a list depend on the other lists of its system, so they are judged as if all incoming lists had
+	// been stored.
 	isReplaced := func(old districts.List) bool {
 		return slices.ContainsFunc(incoming, func(list districts.List) bool { return list.ID() == old.ID() })
 	}
@@ -129,8 +131,8 @@ func compareList(list *districts.List, stored []externallist.List) (effect ListE
 			continue
 		}
 		effect = ListReplaces
-		// Replacing today's list is routine. It is suspect only if most cases vanish, as when the parts of a list are
-		// exported under one name.
+		// Replacing a list of the latest day is routine. It is suspect only if most cases vanish, as when the parts of
+		// a list are exported under one name.
 		if isOfPastDay {
 			warn("It replaces the list of a past day, so the cases' history changes.")
 		} else if 2*lost > len(old.Cases) {
@@ -173,7 +175,8 @@ func withoutApplicant(row externallist.Case) externallist.Case {
 }
 
 // checkListDistrict warns of a list that seems to belong to another district, judging by its place or by the office in
-// its codes. A place or office that occurs in an earlier list is accepted as the district's own.
+// its codes. A place or office that occurs in an earlier list is accepted as the district's own, so that the warning
+// does not come every day.
 func checkListDistrict(list *districts.List, district i18n.Text, earlier []districts.List) []i18n.Text {
 	place, isCommune := communeIn(list.Place)
 	own, _ := communeIn(cmp.Or(district.VI, district.EN))
@@ -215,6 +218,7 @@ func checkListUnits(list *districts.List, units []organisation.Unit, earlier []d
 		}
 		seen[title] = true
 
+		// Either the district or the list may use the short form of a title.
 		similar := slices.IndexFunc(units, func(u organisation.Unit) bool {
 			return organisation.Abbreviates(u.Title.VI, title) || organisation.Abbreviates(title, u.Title.VI)
 		})
@@ -249,7 +253,9 @@ func unmatchedNames(all []presenter.ExternalCase) (names []UnmatchedName) {
 			}
 
 			name := UnmatchedName{Name: holder.Officer, Unit: holder.Unit, ListedAs: holder.Officer}
-			if len(candidates) > 1 { // the name alone is ambiguous
+			// The administrator enters ListedAs for the officer who is meant. If the name fits several, it includes the
+			// unit, so that namesakes in different units can each get their own cases.
+			if len(candidates) > 1 {
 				name.ListedAs = presenter.NameWithUnit(holder)
 				name.Officers = candidates
 			}

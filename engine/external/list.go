@@ -132,8 +132,8 @@ func (c *call) load(
 	if err := c.refuseFutureLists(ctx, district, lists); err != nil {
 		return doc, err
 	}
-	// The name is part of a list's key. Vietnamese letters can be composed or decomposed, and the two spellings of one
-	// name must not become two systems.
+	// The system's name is part of a list's key. Vietnamese letters can be composed or decomposed, and the two
+	// spellings of one name must not become two systems.
 	incoming, err := mergeLists(norm.NFC.String(system), lists)
 	if err != nil {
 		return doc, err
@@ -248,7 +248,7 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []dist
 		return err
 	}
 
-	// Pruning reads every stored list, and only a replacement leaves applicants to remove.
+	// Pruning reads every stored list, so it is skipped unless a list was replaced, whose applicants must go.
 	if !hasReplaced {
 		return nil
 	}

@@ -203,8 +203,8 @@ func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, as
 	return report, nil
 }
 
-// groupByCode groups the rows of sorted lists by case. Among several files of one
-// day, the last counts.
+// groupByCode groups the rows of sorted lists by case. If several files of one day have a case, only the row of the
+// last is kept.
 func groupByCode(lists []List) [][]Snapshot {
 	var all []Snapshot
 	for _, list := range lists {
@@ -271,7 +271,7 @@ func (m *DailyReport) Today() calendar.Date { return m.Calendar.DateOf(m.AsOf) }
 // stalledDays is the number of working days after which an unchanged case is stalled.
 const stalledDays = 3
 
-// classify sorts every case into the categories of the daily report.
+// classify fills in the categories, the signs and the index of the daily report.
 func (m *DailyReport) classify() {
 	// Empty lists must encode as JSON arrays, not as null. NextIsSecond and Index are not in the JSON, and only follow
 	// the same convention.
@@ -303,7 +303,8 @@ func (m *DailyReport) classify() {
 				m.Signs = append(m.Signs, m.findSigns(snapshots)...)
 			}
 		case m.isPreviousDay(last.Day) && last.Condition.IsOpen() && !isDoubted:
-			// The case is missing from today's list, which is trusted to be complete.
+			// The case is missing from today's list, which is trusted to be complete. One that had ended or left before
+			// is no change since the previous list, and counts only in the index.
 			m.Closed = append(m.Closed, last.Code)
 		}
 
@@ -343,11 +344,12 @@ func (m *DailyReport) classifyDue(row *Case, doubts []Doubt) bool {
 		return true
 	case dueDay == today:
 		m.DueToday = append(m.DueToday, owed)
-	case dueDay <= nextDay:
+	case dueDay <= nextDay: // this includes a due date on the closed days in between
 		m.DueTomorrow = append(m.DueTomorrow, owed)
 	}
 
-	// The day to finish differs from the due date if the case is due before the office opens, or on a closed day.
+	// The day to finish can precede the due date, if the case is due by the time the office opens, or on a closed day.
+	// It can therefore even be before today for a case that is not overdue yet.
 	switch lastDay := m.lastDayFor(row.Due); {
 	case lastDay <= today:
 		m.FinishToday = append(m.FinishToday, owed)
@@ -466,7 +468,7 @@ func (m *DailyReport) classifyChange(snapshots []Snapshot, isDoubted bool) {
 	if !isNew && m.isPreviousDay(before[len(before)-1].Day) {
 		m.classifyMove(now, before[len(before)-1], before[:len(before)-1])
 	}
-	if now.Condition == InProgress { // a case that waits is expected to stay where it is
+	if now.Condition == InProgress { // a case that waits or is suspended is expected to stay where it is
 		m.classifyStalled(now, before)
 	}
 

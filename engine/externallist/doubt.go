@@ -123,7 +123,8 @@ func (m *DailyReport) checkFiles(first, second *List) {
 	disputed := map[DoubtKind][]string{}
 	for i := range second.Cases {
 		row := &second.Cases[i]
-		// The row that counts is that of the last file which has the case.
+		// The row that counts is that of the last file which has the case. If that is a third file, its row is compared
+		// with these two in other calls.
 		if other := firstRows[row.Code]; other != nil && m.Latest(row.Code) == row && row.Condition.IsOpen() {
 			kind := row.Disagreement(other)
 			disputed[kind] = append(disputed[kind], row.Code)
@@ -182,7 +183,8 @@ func (l *List) checkDay() []Doubt {
 		lastActive = max(lastActive, row.earliestDue(), row.Ended.Date)
 	}
 
-	// lastActive is 0 if no row has a date. A list of one or two cases is too short to be judged by their age.
+	// lastActive is 0 if no row shows when its case was filed, received or ended. A list of one or two cases is too
+	// short to be judged by their age.
 	switch {
 	case lastFiled > l.Day:
 		message := i18n.T("The list is dated %s but has a case filed on %s. Correct the date in the file's name.",
@@ -274,6 +276,7 @@ func (m *DailyReport) checkRepeated() {
 		return
 	}
 	for _, day := range slices.Sorted(maps.Keys(sameAsToday)) {
+		// The equal rows must make up both lists. Otherwise a case has left, arrived or changed in between.
 		isIdentical := sameAsToday[day] == rows[day] && sameAsToday[day] == rows[today]
 		// Lists are made in the morning, so the earlier day counts as passed and today does not. That also keeps today's
 		// list from matching itself.
@@ -291,6 +294,7 @@ func (m *DailyReport) checkLost() {
 	previous := m.Days[len(m.Days)-2]
 	var open, lost int
 	for _, snapshots := range m.cases {
+		// Only today's snapshot can follow that of the previous list.
 		lastTwo := snapshots[max(0, len(snapshots)-2):]
 		wasOpen := slices.ContainsFunc(lastTwo, func(s Snapshot) bool { return s.Day == previous && s.Condition.IsOpen() })
 		if !wasOpen {
@@ -368,5 +372,6 @@ func (m *DailyReport) hasDueJumped(snapshots []Snapshot) bool {
 	if isSwapped || isMuchLater {
 		return true
 	}
+	// Any other change is suspect only if it makes the case overdue, which it was not by the former date.
 	return m.isPast(now.Due) && !m.isPast(before.Due)
 }

@@ -40,18 +40,19 @@ func ResultOf(seen []Snapshot) (result Result, hasEnded bool) {
 	}
 
 	beforeEnd := seen[:firstEnded]
-	result.Due = latestPlausibleDue(seen[:firstEnded+1]) // a due date that is changed after the end alters no result
+	result.Due = latestPlausibleDue(seen[:firstEnded+1]) // a due date that a later list changes alters no result
 	result.At = statedEnd(seen[firstEnded:])
 	result.IsLate = result.At.After(result.Due)
 
-	// Without a date for the end, the last list that shows the case open stands in for it. That list proves a delay only
-	// if the case was in progress, because the due date of a waiting or suspended case does not run.
+	// Without a date for the end, the last list that shows the case open stands in for it. There is none if the case
+	// had ended when it was first listed. That list proves a delay only if the case was in progress, because the due
+	// date of a waiting or suspended case does not run.
 	if result.At.IsZero() && len(beforeEnd) > 0 {
 		lastOpen := beforeEnd[len(beforeEnd)-1]
 		result.At = Moment{Date: lastOpen.Day}
 		result.IsLate = lastOpen.Condition == InProgress && lastOpen.isListedAfter(result.Due)
 	}
-	// Without both dates the case can be called neither late nor on time, so it is not counted.
+	// If either date is missing, the case can be called neither late nor on time, so it is not counted.
 	if result.At.IsZero() || result.Due.IsZero() {
 		return Result{At: result.At, Due: result.Due}, true
 	}

@@ -22,13 +22,14 @@ func (s *search) actor(e *history.Entry) Party {
 		at = s.requestOf(e).At // the officer may have changed units by the time that a head confirms it
 	}
 
-	// An officer who acts for a colleague does so in that colleague's unit. Nobody holds a case before its opening.
+	// An officer who acts for a colleague does so in that colleague's unit. A case has no holder before its opening or
+	// after its end, and the unit that gets it with the entry then stands in.
 	holdingUnit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
 	unit := cmp.Or(
 		s.UnitOfOfficer(onBehalfOf, at, holdingUnit),
 		s.UnitOfOfficer(officer, at, holdingUnit),
 	)
-	if unit == "" {
+	if unit == "" { // as for an act of the applicant, of the engine or of another district's officer
 		return Party{Part: Held, Unit: holdingUnit}
 	}
 	return Party{Part: Held, Unit: unit, Officer: officer}
@@ -52,7 +53,8 @@ func outsider(by string) i18n.Text {
 
 // mergeEpisode replaces the findings of the current indicator by one that cites all their entries. It states the
 // condition of the first, so a detector looks for the gravest condition first. If the findings name different parties,
-// none of their sentences is true of all. The result then states the condition shared, for the whole period.
+// that sentence would blame one for the acts of all. The result then covers the whole period, and its condition is the
+// argument shared.
 func (s *search) mergeEpisode(shared i18n.Text) {
 	parts := s.found[s.first:]
 	if len(parts) < 2 {

@@ -99,8 +99,10 @@ func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*c
 		if later.Kind != casefile.Recomputed {
 			continue
 		}
-		// A corrected calendar can also bring a running due date forward, as when a holiday becomes a working day. That is
-		// ignored, because the holder is not to be judged by a date earlier than the one that they were shown.
+		// OldDue tells whether the change is about this due date, and not about one that a restart or an extension has
+		// set since. A corrected calendar can also bring a running due date forward, as when a holiday becomes a
+		// working day. That is ignored, because the holder is not to be judged by a date earlier than the one that they
+		// were shown.
 		for i := range later.TimerChanges {
 			change := &later.TimerChanges[i]
 			if change.Timer == clock && change.OldDue.Equal(due) && change.Due.After(due) {
@@ -165,7 +167,7 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 	}
 
 	// A span without a visit is a gap. One with a Wait is time in which the holder would have owed no work, and so no
-	// apology. Here and below, IsOwn rules out time that is excused, or charged outside the district or through a request.
+	// apology. Here and below, IsOwn rules out time that is charged to no unit of this district, such as excused time.
 	if last.Visit == nil {
 		return partyOf(last.Party), a.IsOwn(last.Party) && last.Wait == ""
 	}
@@ -178,9 +180,10 @@ func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry)
 	return Party{Part: Held, Unit: last.Holder.Unit}, offersApology(last) && last.Reason != account.Ruled
 }
 
-// longestAbleToApologise returns the party that had the most time, on the day of a deadline, in steps that let it
-// apologise. That is an officer only if they had more than half of their unit's time.
+// longestAbleToApologise returns the party that had the most working time, on the day of a deadline, in steps that let
+// it apologise. Officers count together as their unit, and one is named only if they had more than half of its time.
 func (s *search) longestAbleToApologise(deadline time.Time) (longest account.Party, hadTime bool) {
+	// A deadline at midnight belongs to the day that it ends.
 	midnight := s.Calendar.Midnight(s.Calendar.DateOf(deadline.Add(-calendar.Tick)))
 
 	var able account.Charges
@@ -189,7 +192,7 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest account.Par
 			able.Add(span.Party, s.Calendar.Between(calendar.Later(span.From, midnight), calendar.Sooner(span.To, deadline)))
 		}
 	}
-	if len(able) == 0 {
+	if len(able) == 0 { // Add keeps no party without time, so the spans of other days leave nothing
 		return account.Party{}, false
 	}
 

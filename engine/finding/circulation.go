@@ -97,12 +97,15 @@ func (d passedOn) hastyRunLength(s *search, periods chain) int {
 func (d passedOn) refusals(s *search) []evidence {
 	ending := s.FinalEntry()
 	earlier := &s.Case.Predecessor
+	// d.refused is zero if the framework does not ask for this condition, and ending is nil while the case is open. The
+	// predecessor has no Outcome if there is none, or if it was still open.
 	if d.refused.N == 0 || ending == nil || !turnsAway(ending.Outcome) || !turnsAway(earlier.Outcome) {
 		return nil
 	}
 
 	// A predecessor that was matched by the applicant's name alone (Namesake) may be another person's case. Its Unit is
-	// empty if no unit held it outside a wait, and then there is no first office to name.
+	// empty if no unit held it outside a wait, and then there is no first office to name. A unit that refuses twice has
+	// passed the matter to nobody.
 	isOtherUnit := earlier.Unit != "" && earlier.Unit != ending.Before.Holder.Unit
 	if earlier.Namesake != "" || !isOtherUnit {
 		return nil
@@ -111,7 +114,8 @@ func (d passedOn) refusals(s *search) []evidence {
 	wasQuick := func(received, refused time.Time) bool {
 		return isWithin(ending.DayCalendar, d.refused, received, refused)
 	}
-	// The predecessor counts from the receipt of the first case of its chain, which is when the matter first came in.
+	// Only a quick refusal suggests that an office did not work on the matter. The predecessor counts from the receipt
+	// of the first case of its chain, which is when the matter first came in.
 	if !wasQuick(earlier.FirstOpened, earlier.Ended) || !wasQuick(s.Case.Opened, ending.EffectiveAt()) {
 		return nil
 	}
@@ -193,7 +197,8 @@ func (d repeatedConsultation) find(s *search) {
 }
 
 // repetition returns the finding about the units that an entry consults again although they have answered, more often
-// than its move allows, and with no new reason since their last answer. Its Count is 0 if there are none.
+// than its move allows, and with no new reason between their last answer and the entry. Its Count is 0 if there are
+// none.
 func (repeatedConsultation) repetition(s *search, e *history.Entry) Finding {
 	var f Finding
 	for i := range e.ChildRequests {

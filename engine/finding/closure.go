@@ -32,6 +32,7 @@ func (s *Survey) addLiftings(h *history.History) {
 // closureFinding returns the finding about the calendar correction that caused e, and starts one if needed. It returns
 // nil if the framework does not look for moved due dates.
 func (s *Survey) closureFinding(h *History, e *history.Entry) *OfficeFinding {
+	// A correction is identified by when it was recorded, so the cases that it reaches share one finding.
 	author, recorded := s.Register.CalendarAuthor(e.At)
 	for _, f := range s.closures {
 		if f.At.Equal(recorded) {
@@ -40,7 +41,7 @@ func (s *Survey) closureFinding(h *History, e *history.Entry) *OfficeFinding {
 	}
 
 	framework := s.Register.Framework(e.Register)
-	if framework == nil { // the register had no indicators by then, or is withoutIndicators
+	if framework == nil { // the register had no indicators by then, or this survey only counts cases
 		return nil
 	}
 	indicator := framework.dueMovedIndicator()

@@ -60,10 +60,10 @@ func unitChargedUntil(h *history.History, reopening *casefile.Entry) string {
 }
 
 // countCorrection counts an entry for a unit, if it carries out its correction in the period. A correction
-// that a parent or child passed on is counted in that case.
+// that a parent or child passed on or caused is left to that case, so that one mistake is not counted twice.
 func (s *Sum) countCorrection(e *casefile.Entry, unit unitKey) {
-	// A request for a correction, and its refusal, are annotations. Child.ID is set if a relative passed it on. The end of
-	// the period needs no test, because the history stops there.
+	// A request for a correction, and its refusal, are annotations. Child.ID is set if it comes from a relative. The
+	// end of the period needs no test, because the history stops there.
 	if e.Kind.IsAnnotation() || e.Child.ID != "" || e.At.Before(s.From) {
 		return
 	}
@@ -115,7 +115,9 @@ func (waivedStep) find(s *search) {
 		}
 
 		f := Finding{From: e.At, Count: len(e.Migration.Waived), OtherActor: outsider(e.Migration.By)}
-		if f.OtherActor.IsZero() { // otherwise nobody of this district can be asked
+		// The operator or an officer of another district cannot be asked to answer here, so OtherActor names them in
+		// the message, and the finding has no party.
+		if f.OtherActor.IsZero() {
 			f.Parties = []Party{{Part: Held, Officer: e.Migration.By}}
 		}
 

@@ -112,8 +112,8 @@ func unionOfCites(a, b []int64) []int64 {
 	return slices.Compact(union)
 }
 
-// absorb extends f by the entries and the period of another finding. Responsible units that f does not name are added
-// as Held, so that no responsible unit drops out of a finding as it grows.
+// absorb extends f by the entries and the period of another finding. The units that answer for the other but not yet
+// for f are added as Held, so that no responsible unit drops out of a finding as it grows.
 func (s *search) absorb(f, other Finding) Finding {
 	f.Cites = unionOfCites(f.Cites, other.Cites)
 	f.Seq = max(f.Seq, other.Seq)

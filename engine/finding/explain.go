@@ -63,15 +63,16 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return i18n.Verbatim(strconv.Itoa(f.Count))
 	case "lost":
 		return FormatWorkingTime(f.Lost)
-	case "shares":
+	case "shares": // a condition of overdue uses it, although an indicator's own message cannot
 		var hours []i18n.Text
 		for _, share := range f.Shares {
 			hours = append(hours, FormatWorkingTime(share))
 		}
 		return i18n.Join(hours, ", ")
 	case "from":
-		// A finding about an office cites no single journal, so it has no Seq. Its From is the start of a period, and
-		// not a due date, so midnight is written as 00:00 and not as 24:00 of the day before.
+		// A finding about a case may have a due date here, for which midnight is 24:00 of the day before. One about an
+		// office has no Seq, because it cites no single journal. Its From is written as the start of a period, with
+		// 00:00.
 		if f.Seq == 0 {
 			return i18n.Verbatim(names.Zone().Format(f.From, instantLayout))
 		}

@@ -167,7 +167,9 @@ func isCalendarCorrection(e *casefile.Entry) bool {
 // run runs all case detectors that are in force, and returns their findings. onlyLatest is as in [FindLatest].
 func (s *search) run(register Register, onlyLatest bool) []Finding {
 	s.framework = frameworkOfCase(register, s.History)
-	if s.framework == nil { // the history is empty, or the register had no indicators by then or is withoutIndicators
+	// There is no framework if the history is empty, if the register had no indicators by then, or in a survey that
+	// only counts cases.
+	if s.framework == nil {
 		return nil
 	}
 
@@ -181,9 +183,9 @@ func (s *search) run(register Register, onlyLatest bool) []Finding {
 		}
 	}
 
-	// The second sort is stable, so findings that arise together keep the order that they have before it. For a journal
-	// that is the Rank of their detectors. A log or list presents them by indicator id instead, which changes neither the
-	// findings nor their ids.
+	// The second sort is stable, so findings that arise together keep the order in which the detectors left them. For a
+	// case that is only observed in another system's log or lists, they are presented by indicator id instead, which
+	// changes neither the findings nor their ids.
 	if !s.showsProgress() {
 		slices.SortStableFunc(s.found, func(a, b Finding) int { return strings.Compare(a.Indicator, b.Indicator) })
 	}

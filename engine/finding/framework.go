@@ -41,6 +41,7 @@ func NewFramework(data FrameworkData) (*Framework, []Fault) {
 	check := checker{data: &data}
 	for i := range data.Indicators {
 		ind := &data.Indicators[i]
+		// A nil result matches no case. Its fault has been recorded, and the loop goes on to find the others.
 		switch built := check.buildIndicator(ind).(type) {
 		case caseDetector:
 			framework.cases = append(framework.cases, configured[caseDetector]{ind, built})

@@ -155,6 +155,7 @@ func (d *crowdedSeries) observe(scan *officeScan) {
 	if !scan.entry.Settles || !scan.entry.ByOfficer() || clock == nil {
 		return
 	}
+	// Work with a same-day limit, or one in hours or minutes, ends near that limit without anybody timing it.
 	switch clock.Limit.Unit {
 	case calendar.SameDay, calendar.WorkingMinute, calendar.Minute:
 		return
@@ -216,7 +217,7 @@ func (d *easyFirst) observe(s *officeScan) {
 	e := s.entry
 	from, to := e.Before.Holder.Unit, e.Holder.Unit
 	if e.Settles {
-		to = "" // a case that awaits collection still has a holder, but is in nobody's queue
+		to = "" // the case may keep a holder while it awaits collection, but it leaves the queue
 	}
 
 	queue := d.queues[from]
@@ -263,12 +264,13 @@ func advances(e *history.Entry) bool {
 // among them, each only once, if there are enough.
 func (d *easyFirst) overtake(scan *officeScan, earlier []*queuedCase) {
 	finishedDifficulty := scan.difficulty(scan.entry.Before)
-	if finishedDifficulty == 0 { // the case waited or had no limit, so it cannot be compared
+	if finishedDifficulty == 0 { // it cannot be compared, as when it waited, was suspended or had no limit
 		return
 	}
 
 	var neglected []*queuedCase
 	for _, queued := range earlier {
+		// This also skips a queued case that waits or has no limit, because its difficulty is 0.
 		if scan.difficulty(queued.history.Case) <= finishedDifficulty {
 			continue
 		}

@@ -86,7 +86,7 @@ func (d dueMoved) findPostponement(
 		found.Condition = postponedRepeatedly
 	case lacksGround(entry):
 		found.Condition = postponedWithoutGround
-	default:
+	default: // the postponement is timely, within the number allowed, and lacks no ground
 		return
 	}
 
@@ -94,7 +94,7 @@ func (d dueMoved) findPostponement(
 	if len(earlier) > 0 {
 		found.Cites = []int64{earlier[len(earlier)-1]}
 	}
-	// A paused clock that has not run out has no due date, so the time of the act stands in for both.
+	// A due date can be zero, as while the clock is paused. The time of the act then stands in for both.
 	if found.From.IsZero() || found.To.IsZero() {
 		found.From = entry.EffectiveAt()
 		found.To = entry.EffectiveAt()
@@ -136,10 +136,10 @@ func lacksGround(e *history.Entry) bool {
 }
 
 // findLateEntry finds an application that was entered later than a limit allows after its receipt on paper.
-// The clocks count the time in between, and the unit that received the application is answerable for
-// it. One working day is lawful: documents that come as the desk closes or on a closed day are entered
-// on the next open day. It cannot know why an application was entered late: a system may have been down
-// for days. The backlog that a district enters when it begins to use a procedure is not reported.
+// The clocks count the time in between, and whoever entered the application is answerable for it. Some
+// delay is lawful: documents that come as the desk closes or on a closed day are entered on the next open
+// day. It cannot know why an application was entered late: a system may have been down for days. The
+// backlog that a district enters when it begins to use a procedure is not reported.
 func (d dueMoved) findLateEntry(s *search) {
 	// The two differ only if a correction has recorded an earlier receipt.
 	received, entered := s.Case.Arrived, s.Case.Opened
@@ -147,7 +147,7 @@ func (d dueMoved) findLateEntry(s *search) {
 		return
 	}
 
-	// The limit is counted in whole days, from the end of the day of receipt.
+	// The limit counts from the end of the day of receipt, and its last day counts in full.
 	due, _, err := s.Calendar.Due(d.apart, s.endOf(s.Calendar.DateOf(received)), nil)
 	if err != nil { // the calendar does not cover those days, so it cannot prove a delay
 		return
@@ -258,9 +258,11 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 		f.Steps = ending.Title
 	}
 
+	// A mistake that was undone quickly looks harmless, so the message says why it is reported.
 	if e.At.Sub(ended) < time.Hour {
 		f.Condition = i18n.T("%v. Hardly any time was lost; every reopening is listed, because the applicant may have been told that the case had ended", f.Condition)
 	}
+	// If the applicant or a timeout ended the case, for example, no officer can be said to have ended it by mistake.
 	if !s.Entries[e.TakesBack-1].ByOfficer() {
 		f.Condition = reopenedOnRequest
 		f.Parties = []Party{s.actor(e)}
@@ -269,11 +271,11 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 }
 
 // findRestart finds a case that was withdrawn or refused and then filed again, which restarts the clock. That is
-// reported if the earlier case ended when its time was nearly out. However much was left, it is also reported if an
-// officer ended it, it came back at once, and the new case got a later due date and runs past the earlier one. The
-// finding covers the time since the first receipt.
+// reported if the earlier case ended with little or none of its time left. However much was left, it is also reported
+// if an officer ended it, it came back at once, and the new case got a later due date and runs past the earlier one.
+// The finding covers the time since the first receipt.
 func (d refiled) findRestart(s *search, earlier *casefile.Predecessor) {
-	if earlier.Due.IsZero() { // no clock was running
+	if earlier.Due.IsZero() { // no clock was running, so there was no due date that the new filing could put off
 		return
 	}
 

@@ -68,7 +68,7 @@ func (d pingPong) find(s *search) {
 var backAndForth = i18n.T("{returner} and {sender} passed the case back and forth: {count} returns since {from}, taking {lost} of working time")
 
 // comebacks finds a party to which the case is deflected repeatedly, by anybody. A unit that only gets back what it
-// pushed up is left to passedOn, which does not name the higher unit.
+// pushed up is left to passedOn, so that the higher unit is not blamed for sending it back.
 func (d pingPong) comebacks(s *search, level history.Level) []evidence {
 	// Returns count only since the last progress, which the log or the lists of another system do not show.
 	if d.returns == 0 || !s.showsProgress() {
@@ -116,7 +116,7 @@ func (c chain) changesUnits(indexes []int) bool {
 }
 
 // cameBack builds the finding of the returns to the last holder. That holder is not responsible if it only acted as a
-// hub: it sent the case out again as the procedure prescribes, and never got it back from one holder twice in a row.
+// hub: [chain.isHub] holds at each return but the last, and no two returns in a row came from the same holder.
 func (c chain) cameBack(level history.Level, returns []int) Finding {
 	end := len(c) - 1
 	first := returns[0] - 1
@@ -129,6 +129,7 @@ func (c chain) cameBack(level history.Level, returns []int) Finding {
 			f.Parties = append(f.Parties, returner)
 		}
 
+		// A holder who tries again with the one who has just returned the case takes part in the loop.
 		triedSameAgain := n > 0 && c[returns[n-1]-1].Holder == c[i-1].Holder
 		// The case has not left again after the last return, so only the earlier ones show where the holder sent it.
 		leftDesignedPath := i < end && !c.isHub(i, false)
@@ -197,7 +198,7 @@ func (d pingPong) rallies(s *search, level history.Level) []evidence {
 		if last.sentOut { // the last handover was not a return, so it is its receiver who has been returning the case
 			returner, sender = sender, returner
 		}
-		if level == history.Officers && returner.Unit != sender.Unit { // that is reported for their units
+		if level == history.Officers && returner.Unit != sender.Unit { // that is left to the level of units
 			return Finding{}, false
 		}
 
@@ -226,7 +227,7 @@ func (d pingPong) rallies(s *search, level history.Level) []evidence {
 type exchange struct {
 	// handovers are the indexes of the periods that began with a handover between the two, in either direction.
 	handovers []int
-	// returns counts the returns among them. A return is a move marked sends_back that reverses the handover before it.
+	// returns counts those of them that send the case back ([history.Route.IsReturn]) and reverse the one before.
 	returns int
 	// first is the index of the period that began with the handover which the first return reversed.
 	first int
@@ -451,14 +452,15 @@ func (c chain) findCycle(passers []int, withDesigned bool) (size, closings int) 
 	for size = 1; size < len(passers) && unit(size) != unit(0); size++ {
 		for i := 1; i < size; i++ {
 			if unit(i) == unit(size) {
-				return 0, 0 // it contains a smaller cycle
+				return 0, 0 // another unit recurs first, so the way back to the last holder is no single cycle
 			}
 		}
 	}
 	if size >= len(passers) { // the last holder does not recur
 		return 0, 0
 	}
-	if handovers := end - passers[size]; handovers < 3 { // A-B-A is a rally
+	// A-B-A is a rally. The handovers to and from a hub count, so two units that alternate through one do form a cycle.
+	if handovers := end - passers[size]; handovers < 3 {
 		return 0, 0
 	}
 

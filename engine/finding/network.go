@@ -59,7 +59,7 @@ func (n *Network) Reciprocated() (both, all int) {
 // components are sorted by their first unit.
 func (n *Network) Components(minCount int) [][]UnitIndex {
 	t := tarjan{next: map[UnitIndex][]UnitIndex{}, nodes: map[UnitIndex]*tarjanNode{}}
-	var starts []UnitIndex // the keys of t.next, because a pure package may not walk a map
+	var starts []UnitIndex // the keys of t.next in a fixed order, because that of a map is random
 	for _, edge := range n.Edges() {
 		if edge.Count < minCount {
 			continue
@@ -199,7 +199,7 @@ func (t *tarjan) discover(u UnitIndex) *tarjanNode {
 	return n
 }
 
-// search finds all components reachable from a unit.
+// search finds the components that are reachable from a unit, except those that an earlier search has found.
 func (t *tarjan) search(start UnitIndex) {
 	path := []*tarjanNode{t.discover(start)}
 	for len(path) > 0 {
@@ -388,7 +388,7 @@ func (b *brandes) countPaths(start int) {
 				b.distance[v] = b.distance[u] + 1
 				b.order = append(b.order, v)
 			}
-			if b.distance[v] == b.distance[u]+1 {
+			if b.distance[v] == b.distance[u]+1 { // the edge is on a shortest path to v
 				// The number of paths can double with each step, so it may exceed a uint64 in a long network.
 				b.paths[v] = saturatingAdd(b.paths[v], b.paths[u])
 			}

@@ -39,16 +39,19 @@ const (
 type overdue struct{}
 
 func (d overdue) find(s *search) {
-	// The first test spares most cases their account.
+	// The first test spares most cases their account. A replacement without the journal of its voided case is not
+	// judged, because the account cannot tell whose time it was before the void.
 	if !s.Case.HasMissedLimit() || s.lacksVoidedCase() {
 		return
 	}
 	a := s.account()
+	// The account is the more exact test. In a request without a clock, for example, it ignores the limit of a wait.
 	if !a.IsLate() {
 		return
 	}
 
 	for _, unit := range namedByUnit(a) {
+		// Such a unit has nothing to explain yet, but that can change as soon as a leave ends.
 		if unit.hasOnlyUnavoidableVacancies() {
 			s.awaitEndOfLeave()
 			continue
@@ -119,6 +122,8 @@ func namedShares(a *account.Account) (named account.Charges) {
 	for _, share := range a.Shares {
 		// A request that cannot be read may have any share, so the fractions of the others are not known.
 		isLarge := !a.IsIncomplete && share.Time*namedFraction >= total
+		// IsOwn keeps this district's units and officers, except in the shares that come through a request, which are
+		// left to that request. Nobody here can be asked about the other shares, such as an outside body's.
 		if a.IsOwn(share.Party) && (isLarge || share.Time >= namedTime) {
 			named = append(named, share.Charge)
 		}
@@ -254,7 +259,8 @@ func (d overdue) report(s *search, unit *lateUnit) {
 	}
 
 	s.add(calendar.Later(found.Since, renewed), found)
-	s.found[index].Lost = unit.shares.Total() // add would replace a share of no time
+	// Lost is set afterwards, because add would replace a total of 0 by the working time from From to To.
+	s.found[index].Lost = unit.shares.Total()
 }
 
 // partyOf returns a unit or an officer of an account as the holder in a finding.
@@ -292,7 +298,8 @@ func (u *lateUnit) evidence() (cites []int64) {
 	return cites
 }
 
-// condition chooses the sentence for the shares of a unit. It names a cause only if all of the time had that cause.
+// condition chooses the sentence for the shares of a unit. It names a mistake or a vacancy as the cause only if all of
+// the unit's charged spans have that cause.
 func (overdue) condition(s *search, unit *lateUnit) (condition i18n.Text) {
 	charged := unit.chargedSpans()
 	first := charged[0]
@@ -302,8 +309,10 @@ func (overdue) condition(s *search, unit *lateUnit) (condition i18n.Text) {
 
 	switch {
 	case s.isGapAfterSilence(first):
+		// The request timed out unanswered and was reopened. The sentence for such a gap would wrongly say that the
+		// unit ended it by mistake.
 		condition = overdueRequest
-	case hasOneCause && first.Reason == account.Unrecorded:
+	case hasOneCause && first.Reason == account.Unrecorded: // a gap, whose sentence names the mistake that caused it
 		return gapCondition(first.Correction)
 	case hasOneCause && first.Reason == account.Vacant:
 		condition = overdueVacant
@@ -357,16 +366,16 @@ func gapCondition(gap casefile.Kind) i18n.Text {
 
 // timeToNextNaming returns a working time within which no share of an open case can become named or cease to be.
 //
-// In each working second a share changes by at most a second, and their total by at most a second for each missed
-// limit. So a share takes at least as long to cross a threshold as it is away from it.
+// In each working second the share of a unit or an officer changes by at most a second, and the total of all shares by
+// at most a second for each missed limit. So a share takes at least as long to cross a threshold as it is away from it.
 func timeToNextNaming(a *account.Account, holdingUnit string) time.Duration {
 	total := totalOfShares(a)
 	marginOf := func(share time.Duration) time.Duration {
 		toTime := (share - namedTime).Abs()
 		toFraction := (share*namedFraction - total).Abs() / time.Duration(namedFraction+len(a.Missed))
 
-		// A share is named if it is long or large. To stop being named it must cross every threshold that it has reached,
-		// whereas crossing either one is enough to become named.
+		// In a complete account, a share is named if it is long or large. To stop being named it must cross every
+		// threshold that it has reached, whereas crossing either one is enough to become named.
 		isLong := share >= namedTime
 		isLarge := share*namedFraction >= total
 		switch {
@@ -380,8 +389,9 @@ func timeToNextNaming(a *account.Account, holdingUnit string) time.Duration {
 		return min(toTime, toFraction)
 	}
 
-	// The only share that can shrink is the remainder of the holding unit. Once its officer exceeds the allowance, their
-	// part grows by every second, but the unit's part grows by less if other units have time in the step.
+	// A share that has reached namedTime stays named unless it shrinks, as the remainder of the holding unit can. Once
+	// its officer exceeds the allowance, their part grows by every second, but the unit's part grows by less if other
+	// units have time in the step.
 	isStepShared := false
 	if visit := a.Spans[len(a.Spans)-1].Visit; visit != nil && visit.Row != nil { // not in a gap, nor merely waiting
 		_, usable := visit.Row.Weights()

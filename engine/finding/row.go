@@ -74,12 +74,12 @@ func FlowOf(received, ended time.Time, result Settlement, from, to time.Time) Fl
 	return flow
 }
 
-// RowOf counts a case in the period between from and to, both inclusive. The history reaches up to the present, even if
-// the period is past. A case that is voided, reopened or given an earlier receipt is therefore corrected in every
+// RowOf counts a case in the period between from and to, both inclusive. The history must reach up to the present, even
+// if the period is past. A case that is voided, reopened or given an earlier receipt is therefore corrected in every
 // period, and what remains of one period is what the next carries over.
 //
-// A voided case is left out, with the zero row, unless it was already late. A late one is left out too if it duplicates
-// another case, or if its replacement counts in its place.
+// A voided case is left out, with the zero row, unless it was already late, because voiding it must not hide that. A
+// late one is left out too if it duplicates another case, or if its replacement counts in its place.
 func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 	final := judge(hist, dueInForce, hist.Until)
 	isLate := final == endedLate

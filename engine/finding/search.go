@@ -80,8 +80,8 @@ func (s *search) findLatest(d caseDetector) {
 	s.skip = last - 1
 	d.find(s)
 
-	// The first pass cannot see earlier findings, although one that shares an entry with a new finding may decide its
-	// id. If a finding of the last entry cites earlier entries, search again from the first of those.
+	// The first pass may leave out earlier findings, although one that shares an entry with a new finding may decide
+	// its id. If a finding of the last entry cites earlier entries, search again from the first of those.
 	for _, f := range s.found[s.first:] {
 		if f.Seq == last {
 			s.skip = min(s.skip, f.Cites[0]-1)
@@ -132,8 +132,8 @@ func (s *search) supersede(f *Finding) {
 
 	kept := s.found[:s.first]
 	for _, earlier := range s.found[s.first:] {
-		// A designed round must not replace an ordinary finding, because [Find] gives the same ordinary findings with and
-		// without designed rounds.
+		// [Find] gives the same ordinary findings with and without designed rounds. So a designed round must neither
+		// replace an ordinary finding nor pass its Since on to one.
 		isContinued := earlier.Designed == f.Designed && !slices.ContainsFunc(earlier.Cites, isUncited)
 		if !isContinued {
 			kept = append(kept, earlier)
@@ -146,8 +146,8 @@ func (s *search) supersede(f *Finding) {
 	s.found = kept
 }
 
-// add adds a finding that became true at an instant and fills in its indicator. Lost
-// defaults to the working time from From to To.
+// add adds a finding that became true at an instant and fills in its indicator. Since defaults to that instant, but an
+// ongoing finding brings its own. Lost defaults to the working time from From to To.
 func (s *search) add(at time.Time, f Finding) {
 	f.Indicator = s.indicator.ID
 	f.Family = FamilyOf(s.indicator.Detector)

@@ -53,7 +53,7 @@ func (s *search) longSpan(
 ) (Finding, bool) {
 	from := period.from.EffectiveAt()
 	allowedUntil = calendar.Later(allowedUntil, period.from.At) // a finding cannot precede its proof
-	// Such time can only postpone the expiry, so a span that is too short with it needs no account.
+	// Vacant and ruled time can only postpone the expiry, so a span that is too short even with it needs no account.
 	if !s.hasCome(allowedUntil, &period) || s.expiry(limit, from, &period, pauses).IsZero() {
 		return Finding{}, false
 	}

@@ -43,8 +43,8 @@ func (d clockStopped) find(s *search) {
 			suspensions = append(suspensions, e.Seq)
 			d.findPause(s, e, suspensions)
 		case e.Wait != "" && e.Wait != procedure.WaitsForApplicant && e.Wait != procedure.WaitsForProgram:
-			// A wait for the applicant is left to improperSupplement, and one for a program to findUnanswered. Other waits
-			// are steps of the procedure, so they are judged by their timing, and do not add up as suspensions do.
+			// A wait for the applicant is left to improperSupplement, and one for a program to findUnanswered. Other
+			// waits are steps of the procedure, so each is judged alone, and they do not add up as suspensions do.
 			d.findPause(s, e, []int64{e.Seq})
 		}
 	}

@@ -36,7 +36,7 @@ type AgencyWait struct {
 func (s *Sum) addAccountOf(c countedCase) {
 	a := account.Of(c.History)
 	day := a.CountsOn()
-	isBeforePeriod := !s.From.IsZero() && day < c.Calendar.DateOf(s.From)
+	isBeforePeriod := !s.From.IsZero() && day < c.Calendar.DateOf(s.From) // a zero From sets no lower bound
 	// The day is 0 for a case that is neither late nor settled, and so counts in no period yet.
 	if day == 0 || isBeforePeriod || day > c.Calendar.DateOf(s.To) {
 		return
@@ -51,6 +51,8 @@ func (s *Sum) addAccountOf(c countedCase) {
 			work.Excess += figure.Excess
 		}
 	}
+	// A survey of one unit also gets the cases that the unit had not held by the end of the period, because it may be
+	// charged in them all the same. Their waits and steps are not counted.
 	if !c.isSelected {
 		return
 	}

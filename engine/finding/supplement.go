@@ -138,9 +138,10 @@ func (d improperSupplement) findRepeated(s *search, requests []*history.Entry) {
 	}
 }
 
-// findLate finds a first request that came too late. Entering a case late does not stop the time, nor does voiding it
-// and entering it again: if most of the time passed before the opening, whoever had the application then is answerable.
-// It ignores a request that is made with the opening, and cannot know of a special law with another limit.
+// findLate finds a first request that came too late. Except in a backlog, entering a case late does not stop the time,
+// nor does voiding it and entering it again: if most of the time passed before the opening, whoever had the application
+// then is answerable. It ignores a request that is made with the opening, and cannot know of a special law with another
+// limit.
 func (d improperSupplement) findLate(search *search, request *history.Entry) {
 	if request.Opening != nil { // no request can be recorded sooner than with the opening
 		return

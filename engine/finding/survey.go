@@ -108,7 +108,8 @@ func (s *Survey) Add(id string, entry *casefile.Entry) error {
 	}
 
 	if entry.At.After(s.To) {
-		// A case that is not in s.open was filtered out, finished or opened after To.
+		// A case that is not in s.open was filtered out, opened after To, or finished. A finished one has had its later
+		// entries from ReadAhead.
 		if s.open[id] != nil && history.AppliesInHindsight(entry) {
 			s.later[id] = append(s.later[id], entry)
 		}
@@ -242,7 +243,8 @@ func (s *Survey) finishEnded(at time.Time) error {
 	}
 	s.ended = s.ended[surveyPage:]
 
-	// A case that may still change stays in s.open, until a later ending or Finish takes it.
+	// A case that may still change stays in s.open, until a later ending or Finish takes it. The test for nil is a
+	// precaution: a case that has ended more than once is taken only at its last ending.
 	var ids []string
 	for _, ended := range oldest {
 		if h := s.open[ended.id]; h != nil && s.hasEndedForGood(h, ended.seq) {
@@ -277,6 +279,7 @@ func (s *Survey) addEntriesAhead(page []*History) error {
 	for i, h := range page {
 		var later []*casefile.Entry
 		for _, entry := range ahead[i] {
+			// As in Add, an entry after To is not appended. If it applies in hindsight, it is kept for finishCase.
 			switch {
 			case !entry.At.After(s.To):
 				if err := h.Append(entry); err != nil {
@@ -286,7 +289,7 @@ func (s *Survey) addEntriesAhead(page []*History) error {
 				later = append(later, entry)
 			}
 		}
-		if len(later) > 0 {
+		if len(later) > 0 { // the map lasts until Finish, so it gets no key for a case that needs none
 			s.later[h.Case.ID] = later
 		}
 	}
@@ -421,7 +424,8 @@ func (s *Survey) finishPage(page []*History) error {
 
 // finishCase collects the findings and counts of a case that has ended or is open at To.
 func (s *Survey) finishCase(hist *history.History) {
-	// The calendar corrections up to To are findings of the period. Later ones only take lateness away.
+	// addLiftings reports calendar corrections up to To, so it gets the history as it stood then. All that follows
+	// takes the later corrections and rulings into account.
 	s.addLiftings(hist)
 	hist.CorrectInHindsight(s.later[hist.Case.ID])
 	s.addFindings(hist)

@@ -58,6 +58,7 @@ type Outcomes struct {
 // Received returns the number of cases that there were to settle.
 func (t *Tally) Received() int { return t.Carried + t.New }
 
+// add counts a row that is in the balance of the period, and so is either carried over or new.
 func (t *Tally) add(row *Row) {
 	if row.IsCarriedOver {
 		t.Carried++
@@ -141,8 +142,9 @@ const (
 	endedLate
 )
 
-// judge returns endedLate if any clock of the case had run out by a given time. Otherwise it ignores the clocks without
-// a limit, and returns the worst verdict among those of the rest that ran until last, or unlimited if there are none.
+// judge returns endedLate if any clock of the case had missed the selected due date by a given time. Otherwise it
+// ignores the clocks without a limit, and returns the worst verdict among those of the rest that ran until last, or
+// unlimited if there are none.
 //
 // One missed limit makes the case late. Whether it was early is decided at its end, so a clock that stopped sooner has
 // no say in that.
@@ -151,7 +153,7 @@ func judge(h *History, by dueKind, now time.Time) verdict {
 	var lastEnd time.Time // of the clocks that have a limit
 	for i := range h.Case.Clocks {
 		clock := &h.Case.Clocks[i]
-		// The history may reach beyond now, as for a past period. A clock that stopped later was still running then.
+		// The history may reach beyond now, as for a past period. A clock that stopped only later is judged as of now.
 		end := now
 		if !clock.Active && clock.Stopped.Before(now) {
 			end = clock.Stopped

@@ -37,7 +37,7 @@ type Account struct {
 
 // addAccount adds the owner's account of a case, if they had it or were party to its time in the period.
 func (s *Survey) addAccount(h *History) {
-	if s.Owner == (Owner{}) {
+	if s.Owner == (Owner{}) { // the caller has asked for no accounts
 		return
 	}
 
@@ -58,7 +58,7 @@ func (s *Survey) addAccount(h *History) {
 			continue
 		}
 
-		// The history ends with the period, and so do the spans.
+		// The history ends with the period, so only the start of a span can lie outside it.
 		inPeriod := h.Calendar.Between(calendar.Later(span.From, s.From), span.To)
 		// The holder on record does not show all of the owner's time: a unit's only officer in a role needs no claim, and a
 		// vacancy is the time of the unit above. The unruled party shows that time even if a ruling has excused it.

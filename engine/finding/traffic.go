@@ -145,7 +145,7 @@ func (s *Handovers) countHandover(visit Visit, to UnitIndex, deflected bool) {
 	}
 	s.Network.Add(visit.From, to)
 
-	// An A-B-A that the procedure prescribes is not counted as ping-pong.
+	// Only a deflection counts as ping-pong, because the procedure itself may prescribe an A-B-A.
 	if !deflected {
 		return
 	}

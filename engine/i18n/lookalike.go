@@ -29,16 +29,17 @@ func pairs(list string) map[rune]rune {
 	return m
 }
 
-// Plain returns the text that a reader sees in s, so that texts that look the same compare
-// equal. It keeps case and accents, composes them (NFC), drops invisible characters other than control codes, and
-// replaces look-alikes, such as the Icelandic Ð or a Cyrillic о. Cyrillic and Greek letters stay
-// if some of them look like no Latin letter, because the text is then really in that script.
+// Plain returns the text that a reader sees in s, for comparing texts by their look. It keeps case and accents,
+// composes them (NFC), drops invisible characters other than control codes, and replaces known look-alikes, such as the
+// Icelandic Ð or a Cyrillic о. Cyrillic and Greek letters stay if some of them look like no Latin letter, because the
+// text is then taken to be written in that script.
 func Plain(s string) string {
 	isASCII := !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
-	if isASCII {
+	if isASCII { // a shortcut: nothing below changes ASCII
 		return s
 	}
 
+	// Compose first, or a decomposed ё would be taken for the look-alike е with an accent.
 	s = norm.NFC.String(s)
 	isForeign := strings.ContainsFunc(s, func(r rune) bool {
 		return unicode.In(r, unicode.Cyrillic, unicode.Greek) && foreignLetters[unicode.ToLower(r)] == 0

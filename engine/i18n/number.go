@@ -26,6 +26,7 @@ func ParseNumber(s string, l Lang) (string, bool) {
 
 	s = strings.TrimSpace(Plain(s))
 	parts := own.FindStringSubmatch(s)
+	// With a single mark, the other language's form is not tried: a dot or a comma means the opposite there.
 	if parts == nil && strings.Count(s, ".")+strings.Count(s, ",") > 1 {
 		parts = other.FindStringSubmatch(s)
 	}

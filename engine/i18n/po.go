@@ -118,6 +118,7 @@ func (r *poReader) readComment(line string) {
 
 // readKeyword selects the field that the following strings fill. The keywords of an entry have a fixed order.
 func (r *poReader) readKeyword(keyword string) error {
+	// Either keyword may begin the next entry. A msgid after a msgctxt does not, because that entry has no msgstr yet.
 	if keyword == "msgctxt" || keyword == "msgid" {
 		r.finishEntry()
 	}

@@ -45,7 +45,7 @@ func verbsOf(format string) []verb {
 			switch option {
 			case '[':
 				index, _, _ := strings.Cut(options[i+1:], "]")
-				arg, _ = strconv.Atoi(index)
+				arg, _ = strconv.Atoi(index) // an index that is no number gives 0, which marks it as invalid
 			case '*':
 				verbs = append(verbs, verb{arg: arg, letter: '*'})
 				arg++

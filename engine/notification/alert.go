@@ -105,8 +105,9 @@ func (nf *notifier) alertsOfNames(
 
 		next, _ := kv.Decode[organisation.Person](item) // an erasure has no value
 		old, err := nf.storedPerson(ctx, state.District, officer)
+		// Other errors are dropped, because a damaged name is about to be replaced and must not prevent that.
 		if errors.Is(err, errs.ErrUnavailable) {
-			return nil, err // other errors mean a damaged name, which is about to be replaced
+			return nil, err
 		}
 
 		// An officer without a login signs in with their id.
@@ -142,7 +143,9 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		return nil
 	}
 
-	if nf.Node.Epochs.IsTrial() { // a trial is always paused, and changes only a scratch store
+	// A trial runs a draft in a scratch store, so nobody needs a warning. Its outbound messages are always paused,
+	// which would count as a failure below.
+	if nf.Node.Epochs.IsTrial() {
 		return nil
 	}
 
@@ -238,8 +241,8 @@ func isWithinKnownLeave(leave organisation.Leave, known []organisation.Leave) bo
 }
 
 // gainedUnder returns the units in which an officer has gained a role or a head's powers, grouped by the heads who must
-// be alerted. For each unit that is the nearest other head that it had before the change or, if it had none, every
-// other head.
+// be alerted. For each unit, that is the nearest head at or above it before the change, other than the officer. If the
+// search finds none, all the other heads are alerted.
 func gainedUnder(was, is *organisation.View, officer string) map[string][]string {
 	unitsByHead := map[string][]string{}
 	for _, unit := range is.Units() {

@@ -57,7 +57,8 @@ func (nf *notifier) applicantOf(ctx context.Context, d *presenter.Case) (*applic
 	}
 	a.told = told
 
-	// Only the personal values show whether a former contact has the same addresses as the current one.
+	// Only the personal values show whether a former contact has the same addresses as the current one. A recorded
+	// contact is "" if no message was accepted, or none rejected.
 	isFormer := func(contact string) bool { return contact != "" && contact != contactOf(d.File) }
 	if isFormer(told.Contact) || isFormer(told.RejectedContact) {
 		if err := nf.addPrivate(ctx, a.Case); err != nil {
@@ -198,7 +199,7 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Deliv
 	if err != nil {
 		return err
 	}
-	// A root in doubt is queued too, because inform postpones it until all its parts can be read.
+	// A root in doubt may be owed a message, so it is queued too. inform postpones it for as long as the doubt lasts.
 	if !a.isOwedNotification(now) && !a.isInDoubt() {
 		return nil
 	}
@@ -259,9 +260,9 @@ func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) 
 		return &subscription.PostponedError{Until: now.Add(unreadPartPause)}
 	}
 
-	// A rejected message is not sent again. Its dead letter stays for as long as that message is owed. Otherwise the
-	// letter is outdated, as after a correction of the address, and is dropped even if another message is owed now.
-	// If that one is rejected too, tellApplicant stores a new letter.
+	// An owed message is not sent if it or its address was rejected, and the dead letter is left in place. Otherwise
+	// any dead letter is outdated, as after a correction of the address, and is dropped even if another message is owed
+	// now. If that one is rejected too, tellApplicant stores a new letter.
 	isOwed := addressee.isOwedNotification(now)
 	if isOwed && !addressee.told.RejectedAt.IsZero() {
 		return nil
@@ -442,10 +443,10 @@ func (nf *notifier) willBeTold(ctx context.Context, key store.Key) (bool, error)
 	}
 
 	d, err := nf.readWithParts(ctx, key, nf.Config.Language)
-	if errors.Is(err, errs.ErrUnavailable) {
+	if errors.Is(err, errs.ErrUnavailable) { // an outage says nothing about the case, so no count can be given
 		return false, err
 	}
-	if err != nil { // nor must a case whose history cannot be read
+	if err != nil { // a case whose history cannot be read is treated like a damaged one
 		return false, nil
 	}
 	a, err := nf.applicantOf(ctx, d)

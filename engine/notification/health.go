@@ -35,7 +35,8 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) ([]view.Alert, e
 	for _, item := range pauses {
 		pause := item.Value
 		cause, isSender := causes[item.Name]
-		// The table also has the pauses of webhooks, and keeps a pause that nothing has tried to end for a long time.
+		// The table also has the pauses of webhooks. And an old pause stays stored if no message was tried since, but
+		// says nothing about the present.
 		if !isSender || !pause.IsCurrent(now) {
 			continue
 		}

@@ -79,7 +79,7 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 			return err
 		}
 		for _, officer := range staff {
-			if alerts[officer] == nil {
+			if alerts[officer] == nil { // an officer with alerts is in the list already
 				officers = append(officers, officer)
 			}
 		}
@@ -145,7 +145,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	if soFar.Items == nil {
+	if soFar.Items == nil { // nothing is stored yet, or the map was empty and so omitted
 		soFar.Items = map[string]calendar.Date{}
 	}
 
@@ -284,7 +284,8 @@ func (r *round) itemsOf(
 		}
 		items = append(items, prompts...)
 
-		// The remaining items of a work list are only for cases on which the officer can work now.
+		// The remaining items of a work list are only for cases on which the officer can work now. A case that has
+		// ended can be on the list too, as when the officer must answer a finding about it.
 		if listed.Outcome != nil || *listed.Why == view.WhyWaiting || isOthers(listed) {
 			continue
 		}
@@ -461,8 +462,8 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	return items, nil
 }
 
-// pendingIn returns the pending notifications of a case that an officer holds, without those that a later entry has
-// made obsolete.
+// pendingIn returns the pending notifications of a case on which an officer can work, without those that a later entry
+// has made obsolete.
 func (r *round) pendingIn(ctx context.Context, listed *view.ListedCase, officer officerClient) ([]keyedItem, error) {
 	var items []keyedItem
 	for _, pending := range r.pending {
@@ -492,7 +493,7 @@ func (r *round) pendingIn(ctx context.Context, listed *view.ListedCase, officer 
 			}
 		} else {
 			// The topic is TopicDue. The warning is obsolete if a later entry has lifted it, if the case is late by now,
-			// or if the due date has moved.
+			// or if the due date has moved. After a restore, an entry of another kind may have taken its place.
 			isValidWarning := entry.Kind == casefile.Warned && !entry.Refuted
 			isTrue = isValidWarning && !listed.IsLateAt(d.Now) && isDueInForce(d.File, entry.Deadline.Due)
 		}

@@ -108,7 +108,8 @@ func (nf *notifier) recordPending(ctx context.Context, delivery subscription.Del
 }
 
 // readPending reads the pending notifications of the district and its predecessors, sorted by case and entry. One that
-// is dated later than now has to wait: its entry comes from an engine whose clock is ahead, and no query sees it yet.
+// is dated later than now has to wait: its entry may come from an engine whose clock is ahead, and then no query sees
+// it yet.
 func (r *round) readPending(ctx context.Context, now time.Time) error {
 	logs, err := r.Districts.Logs(ctx, r.districtID)
 	if err != nil {

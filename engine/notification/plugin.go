@@ -28,11 +28,13 @@ func New(config Config) *Plugin { return &Plugin{config} }
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf := &notifier{Engine: core.Unwrap(e), public: e, plugin: p.config}
 	senders := plugin.Senders{HasMail: p.config.Mail != nil, HasGateway: p.config.Gateway != nil}
+	// These hooks only answer queries, so an engine without a sender has them too.
 	nf.AddHooks(plugin.Hooks{Told: nf.applicantNotification, Resends: nf.resends, Senders: senders})
 	if !p.config.hasSender() {
 		return nil
 	}
 
+	// A subscription that is new to the store skips the entries that the logs already hold.
 	for _, name := range []string{applicantSubscription, officerSubscription} {
 		if err := nf.Node.Subscriptions.Begin(ctx, name); err != nil {
 			return errmap.Wrap(err)
@@ -63,6 +65,7 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 		IgnoresTimers: true,
 		Handle:        nf.handleOfficers,
 	}
+	// Subscribe fails if the name is taken, as by a second such plugin in the same engine.
 	return cmp.Or(nf.Subscribe(applicants), nf.Subscribe(officers))
 }
 

@@ -79,6 +79,7 @@ func (r *round) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// After a merger, the successor's rounds tell the officers of this district's cases.
 	tellsOfWork := isOpen && r.district.Organisation().ContinuedBy() == ""
 
 	// Take no lease if there is nothing to send. Otherwise err is dropped: tellOfficers reads the alerts again.
@@ -158,21 +159,24 @@ func (r *round) send(ctx context.Context, n view.Notification) bool {
 }
 
 // attempt sends a notification to an officer at any hour, and reports whether it was accepted or has become a dead
-// letter. Otherwise a later round finds that it is still owed.
+// letter. Otherwise a later round tries again if it is still owed.
 func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time) bool {
 	officer := n.To.Officer
 	err := r.deliver(ctx, n)
+	// failedAt serves the alert about an officer whose notifications keep failing. A success ends that alert.
 	if err == nil {
 		r.failedAt.Delete(officerKey{r.districtID, officer})
 		return true
 	}
+	// The sender was paused already, or this failure has paused it. The next round should come when the pause ends.
 	if postponed, ok := errors.AsType[*subscription.PostponedError](err); ok {
 		r.comeBack(postponed.Until)
 	}
 
 	switch {
 	case errors.Is(err, subscription.ErrRejected):
-		// A rejection is final. It is listed as a dead letter, and not as a failure that goes on.
+		// A rejection is final. It is listed as a dead letter, and not as a failure that goes on. If the letter cannot
+		// be stored, the notification stays owed, so that it is not lost without a record.
 		r.failedAt.Delete(officerKey{r.districtID, officer})
 		err = r.recordRejection(ctx, n.To, err, now)
 		if err == nil {
@@ -244,7 +248,8 @@ func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
 	}
 
 	for _, letter := range letters {
-		// The table also has the letters of other subscriptions, such as webhooks, which are theirs to delete.
+		// The table also has the letters of other subscriptions, such as webhooks, which this plugin leaves alone.
+		// An officer's letter has no Address if only one message was rejected, and not the address itself.
 		isForOfficer := letter.Officer != ""
 		canExpire := letter.Subscription == applicantSubscription || (isForOfficer && letter.Address == "")
 		hasExpired := canExpire && now.Sub(letter.Since) > subscription.DeadLetterAge

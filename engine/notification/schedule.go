@@ -55,6 +55,7 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 	var rounds sync.WaitGroup
 	failures := make([]error, len(due))
 	for i, district := range due {
+		// The time is noted so that a round later in the day does not take itself for the morning's; see wasQuiet.
 		if quiet[district] {
 			nf.quietAt.Store(district, now)
 			continue
@@ -81,7 +82,7 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 	return false, errors.Join(failures...)
 }
 
-// quietAmong returns the districts that cannot have anything to tell, so that their registers need not be read. Those
+// quietAmong finds districts that cannot have anything to tell, so that their registers need not be read. Those
 // are the districts without alerts that have merged into another, have moved to another database, or have no entry,
 // official list or predecessor. In doubt, a district is not quiet, which costs only a needless round.
 func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[string]bool {
@@ -100,6 +101,7 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 
 	quiet := map[string]bool{}
 	for _, meta := range metadata {
+		// An empty log is not enough: official lists bring external cases, and a predecessor's cases stay in its log.
 		hasNoCases := hasEmptyLog[meta.District] && !meta.HasLists && len(meta.Continues) == 0
 		if meta.ContinuedBy != "" || meta.HasLeft || hasNoCases {
 			quiet[meta.District] = true
@@ -110,7 +112,7 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 	}
 
 	alerts, err := nf.Districts.Items(ctx, kv.Alert, "")
-	if err != nil {
+	if err != nil { // any of the districts may have an alert to send
 		return nil
 	}
 	for _, item := range alerts {

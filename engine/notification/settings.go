@@ -57,6 +57,7 @@ func (c Client) Settings(ctx context.Context, officer string) (NotificationSetti
 // [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
 func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {
+	// The settings are stored without a time, so they can be changed while the system clock is not trusted.
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return NotificationSettings{}, err

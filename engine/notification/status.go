@@ -31,10 +31,10 @@ type status struct {
 const voided = "(voided)"
 
 // statusOf returns what an applicant must know of a case. That is the first of these that applies: it is voided, it has
-// ended, its result is ready, it or a part waits for requested documents, or it is in progress.
+// ended, its result is ready, the wait that the applicant is shown is for requested documents, or it is in progress.
 func statusOf(d *presenter.Case, progress *view.Progress) status {
 	switch {
-	case progress.IsVoided:
+	case progress.IsVoided: // such a case has ended too, but has no result
 		return status{Topic: view.TopicStatus, Ending: voided}
 	case d.File.Ended():
 		return status{Topic: view.TopicResult, Seq: lastDecision(d), Ending: d.File.State}
@@ -42,6 +42,8 @@ func statusOf(d *presenter.Case, progress *view.Progress) status {
 		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
 	}
 
+	// The wait may be that of a part, which is a descendant of the case. Only a request for documents has a topic of
+	// its own, so during any other wait the case counts as in progress.
 	waiting := d.FirstWaiting()
 	request := requestForDocuments(waiting)
 	if request == 0 {
@@ -190,14 +192,16 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		told = onReceipt
 	}
 
-	// If a part asks for documents, Seq is an entry of that part's journal, and may equal told.Seq by chance.
+	// The result is the same if they were told that it was ready, with no ending yet, and no later entry has decided
+	// the case anew. If a part asks for documents, Seq is an entry of that part's journal, and may equal told.Seq by
+	// chance.
 	isSameResult := told.Ending == "" && told.Seq == current.Seq && current.Part == ""
 	switch {
 	case current.follows(told, presented, progress):
 		return difference{}
 	case told.Topic == view.TopicResult && isSameResult:
 		// What they were told was true, so it is not replaced. The result was just not collected.
-	case told.Topic == view.TopicResult:
+	case told.Topic == view.TopicResult: // the result or the ending of which they were told no longer holds
 		owed.replaces = view.TopicResult
 	case told.Ending != "": // they were told that the case was voided
 		owed.replaces = view.TopicStatus

@@ -34,8 +34,8 @@ type workItem struct {
 	Finding *view.Finding // what a head is told of the case, or nil
 }
 
-// notification returns the topics, the subject and the text. To keep the text short, a case is listed only under the
-// first of its topics in [view.OfficerTopics]. An item with a finding is listed in any case, because a finding is told
+// notification returns the topics, the subject and the text. To keep the text short, only the first item of a case is
+// listed, in the order of [view.OfficerTopics]. An item with a finding is listed in any case, because a finding is told
 // only once and would otherwise be lost.
 func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 	doc := view.Notification{Language: lang}
@@ -117,7 +117,7 @@ func workHeading(p *view.Printer, topic view.Topic, isRest bool) string {
 
 // summary sums up the items of one topic, for the subject.
 func (n *workNotification) summary(p *view.Printer, items []workItem) string {
-	cases := map[string]bool{}
+	cases := map[string]bool{} // a case may have several items of one topic, such as two findings
 	counts := map[view.Urgency]int{}
 	for _, item := range items {
 		cases[item.Case.ID] = true
@@ -176,8 +176,9 @@ func (n *workNotification) sentencesAbout(p *view.Printer, item workItem) []stri
 	return sentences
 }
 
-// dueSentences names the deadline of a case, and the applicant's due date if that is another. It does not measure a
-// delay, because in the morning working time would make a night's delay look like none.
+// dueSentences names the deadline of a case, and the applicant's due date if that is another. For an overdue case or a
+// late step it does not measure the delay, because in the morning working time would make a night's delay look like
+// none.
 func (n *workNotification) dueSentences(p *view.Printer, c *view.Case) []string {
 	deadline := c.Deadline(n.now)
 	if deadline.IsZero() { // no running limit has a due date, as in a case that has ended
@@ -195,6 +196,7 @@ func (n *workNotification) dueSentences(p *view.Printer, c *view.Case) []string 
 		sentence = p.Say("due by %s, %s", date, view.TimeLeft(n.calendar, deadline, n.now).In(p.Lang))
 	}
 
+	// A step may have a deadline while the applicant has no due date, as when the case's clock is paused.
 	if c.ResultDue == nil || c.ResultDue.Equal(deadline) {
 		return []string{sentence}
 	}

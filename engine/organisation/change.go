@@ -37,7 +37,7 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 		counts[change.Kind]++
 	}
 	next.units.unshare(counts[UnitFact])
-	next.successors.unshare(counts[UnitFact])
+	next.successors.unshare(counts[UnitFact]) // a unit's fact also names the units that it succeeds
 	next.leave.unshare(counts[LeaveFact])
 	next.bindings.unshare(counts[BindingFact])
 	next.procedures.unshare(counts[ProcedureFact])
@@ -62,7 +62,8 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 func (v *View) apply(change Fact) (err error) {
 	key, body := change.Key, change.Body
 
-	// The key of a binding or a tightening may begin with a procedure.
+	// The key of a tightening, or of a procedure's own binding, begins with that procedure. A binding for the whole
+	// district has only the role as its key.
 	owner, name, hasOwner := strings.Cut(key, "/")
 	if !hasOwner {
 		owner = ""
@@ -84,7 +85,9 @@ func (v *View) apply(change Fact) (err error) {
 		err = v.bindings.apply(owner, name, body)
 	case ProcedureFact:
 		err = v.procedures.apply("", key, body)
-	case AdoptionFact: // a view has no table for it; it is checked here, because the timeline later parses it unchecked
+	case AdoptionFact:
+		// A view has no table for it. It is checked here, because the timeline later parses it unchecked. An empty body
+		// fails too, so an adoption cannot be removed.
 		_, err = ParseBody[Adoption](body)
 	case TighteningFact:
 		err = v.tightenings.apply(owner, name, body)
@@ -92,7 +95,7 @@ func (v *View) apply(change Fact) (err error) {
 		err = v.continues.apply("", key, body)
 	case ContinuedByFact:
 		err = v.continuedBy.apply("", key, body)
-	default:
+	default: // as from a newer program; this one must not decide without a fact that it cannot read
 		err = errors.New("unknown kind of fact")
 	}
 	return err

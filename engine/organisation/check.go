@@ -20,7 +20,7 @@ type Fault struct {
 	Text    i18n.Text
 }
 
-// Check returns the errors and warnings that are detectable in the file alone, such as undeclared or duplicate names,
+// Check returns errors and warnings that are detectable in the file alone, such as undeclared or duplicate names,
 // cycles in the tree, and leave that ends before it begins. It does not check what depends on the procedures, such as
 // unbound roles or tightened limits. If it returns only warnings, and Continues has no repeats, the file's Facts have
 // unique keys.
@@ -128,7 +128,8 @@ func (c *checker) checkUnit(unit *Unit) {
 	}
 
 	for _, old := range unit.Succeeds {
-		// "district:unit" names the unit of one continued district.
+		// A unit that still exists keeps its cases, so a successor would get none. That also holds for "district:unit",
+		// the unit of one continued district, because the file's units are recorded in that district too.
 		if _, id, hasDistrict := strings.Cut(old, ":"); hasDistrict {
 			old = id
 		}
@@ -147,7 +148,7 @@ func (c *checker) checkUnit(unit *Unit) {
 		if !isOfficerID(id) {
 			c.fault(officerPath, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", id)
 		}
-		if isReserved(id) {
+		if isReserved(id) { // it names an actor who is no officer, such as the applicant
 			c.fault(officerPath, "«%s» is reserved and cannot be an officer's id; choose another", id)
 		}
 		if slices.ContainsFunc(unit.Officers[:i], func(earlier Officer) bool { return earlier.ID == id }) {
@@ -224,7 +225,7 @@ func (c *checker) checkLeave(path string, l Leave) {
 }
 
 // checkSubstitute warns if the substitute of leave i has a leave that overlaps it. If the two officers substitute for
-// each other, it warns once for the pair.
+// each other in those leaves, only the one that comes first in the file gets the warning.
 func (c *checker) checkSubstitute(path string, f *File, i int) {
 	leave := &f.Leave[i]
 	if leave.Substitute == leave.Officer { // checkLeave reports that

@@ -54,8 +54,8 @@ type part struct {
 // wholePart is the field that holds all of a thing. It conflicts only with the removal of that thing.
 const wholePart = "*"
 
-// parts returns the values in a file that can conflict. The units of a role are a set, which can be merged, so they are
-// no part of their own. A procedure without a version has its version in base, which may be nil.
+// parts returns the values in a file that can conflict. Sets, such as Answers or the units of a role, can be merged, so
+// they are no part of their own. A procedure without a version has its version in base, which may be nil.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
 		{i18n.T("the district's title"), ""}:    f.Title,
@@ -101,6 +101,7 @@ func (f *File) addUnitParts(all map[part]any) {
 			all[part{unit, field}] = fields[field]
 		}
 
+		// The whole has the roles, so that one file's change to a post conflicts with the other's removal of the unit.
 		roles := map[string][]string{} // by officer
 		for _, o := range u.Officers {
 			roles[o.ID] = o.Roles

@@ -29,8 +29,9 @@ func (f *File) SetPerson(officer string, p Person) {
 }
 
 // SetPost lists an officer in a unit with exactly these roles. It calls [File.Bind] for each role that the officer
-// gains. For a role that the officer loses, the district's binding drops the units in which nobody has it, if somebody
-// has it in another bound unit. It leaves the bindings of built-in roles alone, and does nothing for an unknown unit.
+// gains. For a role that the officer loses, the district's binding drops the file's units in which nobody has it, if
+// somebody has it in another bound unit. It leaves the bindings of built-in roles alone, and does nothing for an
+// unknown unit.
 func (f *File) SetPost(unit, officer string, roles []string) {
 	u := f.Unit(unit)
 	if u == nil {
@@ -38,7 +39,7 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 	}
 
 	i := slices.IndexFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
-	if i < 0 {
+	if i < 0 { // the officer is new to this unit, but another may already have their personal details
 		i = len(u.Officers)
 		u.Officers = append(u.Officers, Officer{ID: officer, Person: f.People()[officer]})
 	}
@@ -123,6 +124,8 @@ func (f *File) Dissolve(unit, successor string) {
 	// A merge without a base keeps the officers of both units, and all their roles.
 	heir.Officers = mergeList(false, nil, old.Officers, heir.Officers, officerID, mergeOfficer)
 
+	// The successor takes the unit's place in the list, because the first unit of a binding is its default. It may have
+	// been bound already.
 	rebind := func(bindings []Binding) {
 		for i := range bindings {
 			if at := slices.Index(bindings[i].Units, unit); at >= 0 {
@@ -169,7 +172,7 @@ func NewID(name string, isTaken func(id string) bool) string {
 	var last, initials string
 	for word := range strings.FieldsSeq(name) {
 		word = strings.Map(keepASCII, i18n.Fold(word))
-		if word == "" {
+		if word == "" { // such as a dash, or a word in another script
 			continue
 		}
 		if last != "" {

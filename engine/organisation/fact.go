@@ -34,7 +34,7 @@ type Fact struct {
 	Body string
 }
 
-// Facts splits the file into facts, sorted by kind and key. The calendar is not among
+// Facts splits the file into facts, sorted by kind and key. The file's calendar is not among
 // them, because package register stores it whole. The file must have passed Check.
 func (f *File) Facts() []Fact {
 	var list []Fact
@@ -85,6 +85,7 @@ func (f *File) Facts() []Fact {
 			add(TighteningFact, proc.Name+"/"+tightening.Name, tightening.Items)
 		}
 	}
+	// No file states adoptions. The loader sets Inherited, so that a new district keeps those of its predecessors.
 	// The keys are sorted only because a pure package may not walk a map in its random order.
 	for _, key := range slices.Sorted(maps.Keys(f.Inherited)) {
 		add(AdoptionFact, key, f.Inherited[key])

@@ -33,7 +33,7 @@ func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 		if unit == nil { // an unknown unit is a matter for the highest head
 			return root
 		}
-		if !contains(root, unit) {
+		if !contains(root, unit) { // HeadsOver deals with it in the call for its own root
 			continue
 		}
 
@@ -49,7 +49,8 @@ func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 
 // firstImpartial goes from a unit upwards to the first head who is not named and for whom somebody who is not named is
 // present, and returns that head or those substitutes. If there is none, it falls back on the highest head or, if that
-// head is away, on any substitutes who are present and not named.
+// head is away, on any substitutes who are present and not named. It returns nil if from is nil, or if no unit on the
+// way has a head.
 func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []string {
 	isNamed := func(officer string) bool { return slices.Contains(named, officer) }
 

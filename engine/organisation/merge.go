@@ -37,8 +37,8 @@ func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
 		editedPerson, inEdited := editedPeople[id]
 		currentPerson, inCurrent := currentPeople[id]
 
-		// Two editors may have chosen the same new id. Only the names show whether they meant the same person, and
-		// merging two people would give each the posts of the other.
+		// Two editors may have chosen the same new id. Different names are taken to mean different people, and merging
+		// those would give each the posts of the other.
 		isAddedByBoth := !inBase && inEdited && inCurrent
 		if isAddedByBoth && i18n.Fold(editedPerson.Name) != i18n.Fold(currentPerson.Name) {
 			return nil, i18n.NewError("the id «%s» has been given to somebody else; choose another", id)

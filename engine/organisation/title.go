@@ -8,11 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// UnitsTitled returns the ids of the units that have a title, in either language and in any case. If there are none,
-// it returns the only unit whose Vietnamese title is the same word for word, in full or by initials, with or without a
-// leading "Phòng". Failing that, one of the titles may end where the other goes on with a comma or a dash, like "Phòng
-// Kinh tế, Hạ tầng và Đô thị". Nobody confirms this match, so unlike [Abbreviates] it lets no other word but "và" (and)
-// be left out: "Văn phòng" is not "Văn phòng đăng ký đất đai".
+// UnitsTitled returns the ids of the units that have the given title, in either language and in any case. If there are
+// none, it looks for Vietnamese titles that are the same word for word, in full or by initials, with or without a
+// leading "Phòng". If there are none of those either, one of the titles may end where the other goes on with a comma or
+// a dash, like "Phòng Kinh tế, Hạ tầng và Đô thị". Such an inexact match needs at least two words or initials, and the
+// result is nil if several units match in the same way.
+//
+// Nobody confirms an inexact match, so unlike [Abbreviates] it lets no other word but "và" (and) be left out: "Văn
+// phòng" is not "Văn phòng đăng ký đất đai".
 func UnitsTitled(units []Unit, title string) []string {
 	var exact []string
 	for _, unit := range units {

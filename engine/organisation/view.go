@@ -394,7 +394,8 @@ func (v *View) isPresent(officer string, at time.Time) bool {
 	return v.AwayUntil(officer, at).IsZero()
 }
 
-// periodsWithout returns the intervals in which none of the given people was available.
+// periodsWithout returns the intervals within [from, to) in which none of the people was available. people names them
+// for each view, and a view for which it names nobody counts for all its time.
 func (t *Timeline) periodsWithout(
 	from, to time.Time, isAvailable func(*View, string, time.Time) bool, people func(*View) []string,
 ) []calendar.Pause {
@@ -431,6 +432,8 @@ func (v *View) IsCovered(officer string, at time.Time) bool {
 // leaveBoundaries returns, sorted, from, to and the instants between them at which a
 // leave of the people or of their substitutes begins or ends.
 func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time {
+	// Substitutes count because their own leave can end an officer's cover. A leave without a substitute adds "",
+	// which matches nobody.
 	withSubstitutes := slices.Clone(people)
 	for i := range v.leave {
 		if leave := &v.leave[i].value; slices.Contains(people, leave.Officer) {
@@ -453,6 +456,7 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 		}
 		add(leave.From, 0)
 		add(leave.To+1, 0)
+		// A leave with Hours begins and ends anew on each of its days.
 		for _, hours := range leave.Hours {
 			for day := leave.From; day <= leave.To; day++ {
 				add(day, hours.From)
@@ -478,6 +482,7 @@ func (v *View) File(district string, people map[string]Person) *File {
 		Leave:     v.Leave(),
 	}
 
+	// The units are taken as recorded, so that the file does not spell out the divisions that they only inherit.
 	// The lists are cloned, because the caller may change the file and the view is immutable.
 	for _, r := range v.units {
 		unit := r.value

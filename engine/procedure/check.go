@@ -42,7 +42,7 @@ func (c *compiler) checkHeader() {
 
 	switch def.Language {
 	case 1: // the only version of the file format
-	case 0:
+	case 0: // the key is missing
 		c.fault("C04", "language", "language", "1")
 	default:
 		c.fault("C01 language", "language", strconv.Itoa(def.Language))
@@ -50,7 +50,7 @@ func (c *compiler) checkHeader() {
 
 	switch {
 	case c.isDerived: // an opinion, whose name was generated from names that were checked in the parent
-	case strings.Contains(def.Name, opinionSeparator):
+	case strings.Contains(def.Name, opinionSeparator): // such names are reserved for opinions
 		c.fault("C10 derived", "procedure")
 	default:
 		c.checkSlug("procedure", def.Name, "-")
@@ -200,8 +200,9 @@ func isSlug(name, sep string) bool {
 }
 
 // checkNames checks that every name is well formed (C04), and is neither reserved nor repeated in its namespace (C10).
-// States share a namespace with clocks, and documents with fields. Roles and children each have their own.
-// An event must be unique only in its state, or among the moves of everywhere.
+// States share a namespace with clocks, because a state may share the limit of either by its name. Documents share one
+// with fields, because needs names both. Roles and children each have their own. An event must be unique only in its
+// state, or among the moves of everywhere.
 func (c *compiler) checkNames() {
 	def := c.def
 
@@ -315,7 +316,8 @@ func (c *compiler) checkEventTitles() {
 		}
 	}
 
-	// The opening is not among the moves, and has no namesake whose title it could share.
+	// The opening is not among the moves, and has no namesake whose title it could share. checkHeader reports a
+	// missing opening.
 	if c.def.Open != nil {
 		c.checkTitle("open.title", c.def.Open.Title)
 	}

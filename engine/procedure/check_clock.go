@@ -89,6 +89,7 @@ func (g *graph) spanOf(clock *Clock) clockSpan {
 		}
 
 		seen[s] = true
+		// This reads span.on and not isOn, so that a second visit with the clock off does not clear the mark.
 		span.running[s] = span.on[s] && !slices.Contains(clock.PausedIn, g.states[s].Name)
 		for _, e := range g.out[s] {
 			enter(e.to, isOn)
@@ -333,7 +334,7 @@ func (ps *pathSearch) bestText() string {
 }
 
 // lengthText formats the length of the longest path in the clock's unit, rounded up. It says "about" if a limit on the
-// path does not convert exactly to that unit, as working days do not to plain days.
+// path fails [convertsExactly], as one in working days does under a clock of plain days.
 func (ps *pathSearch) lengthText() string {
 	unit := ps.limit.Unit
 	if unit == calendar.SameDay { // "same day" has no count in which to state a length
@@ -375,10 +376,10 @@ func convertsExactly(from, to calendar.Unit) bool {
 }
 
 // checkAllowance checks each limit of a clock or state (C04), and that the last one, and only that, has no
-// guard (C15).
+// guard (C15). The first limit that fits a case applies, so the last is the default.
 func (c *compiler) checkAllowance(path string, allowance AllowanceDef) {
 	if allowance.As != "" {
-		return // the shared limits are checked where they are written
+		return // it shares the limits of the clock or state that As names, which are checked there
 	}
 
 	// A Reason marks a stated wait, which has no limit, so an allowance cannot have both.
@@ -489,7 +490,7 @@ func (c *compiler) checkClocks() {
 		if len(clock.Basis) == 0 {
 			c.fault("C04", path+".basis", "basis", wantBasis)
 		}
-		if len(clock.Within.Limits) == 0 {
+		if len(clock.Within.Limits) == 0 { // unlike a waiting state, a clock cannot give a reason instead
 			c.fault("C04", path+".within", "within", wantLimit)
 		} else {
 			c.checkAllowance(path+".within", clock.Within)
@@ -512,7 +513,8 @@ func (c *compiler) checkClocks() {
 		c.checkWarnings(path+".warn_at", clock.WarnAt, clock.Within)
 
 		starts := clock.Starts
-		if len(starts) == 0 && c.def.Open != nil { // the clock starts at the opening
+		// A clock without starts begins at the opening. checkHeader reports a missing opening.
+		if len(starts) == 0 && c.def.Open != nil {
 			starts = c.def.Open.destinations()
 		}
 		// Stopping takes precedence over starting, so a start in such a state would have no effect. In a state that
@@ -544,11 +546,11 @@ func (c *compiler) checkExtensions(state *StateDef, move *Move) {
 		isOtherKind := func(l LimitDef) bool {
 			return l.Limit.Unit.Kind() != extension.Limit.Unit.Kind() || l.Limit.IsShare()
 		}
-		isStatedWait := len(extended.Limits) == 0
+		isStatedWait := len(extended.Limits) == 0 // it gives a reason instead of a limit
 
 		path := move.path + ".extends." + extension.Clock
 		switch {
-		case extended.isUnreadable(): // reported at the limit itself
+		case extended.isUnreadable(): // the clock or state has a fault of its own, and the kind is unknown
 		case extended.hasUntil(): // it follows its date field, so its message advises changing that field instead
 			c.fault("C26 until", path)
 		case extension.Limit.Until != "" || isStatedWait || slices.ContainsFunc(extended.Limits, isOtherKind):

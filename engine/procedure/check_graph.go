@@ -4,7 +4,7 @@ import (
 	"slices"
 )
 
-// checkGraph runs the checks that need the compiled form, most of which follow the paths between the states. They
+// checkGraph runs the checks of the machine as a whole, most of which follow the paths between the states. They
 // assume that all names are declared.
 func (c *compiler) checkGraph() {
 	g := newGraph(c.m)
@@ -70,9 +70,9 @@ func (c *compiler) isAlwaysPossible(e edge) bool {
 	return !e.branch.SendsBack || c.m.LoopPolicy == nil
 }
 
-// checkSupplements checks that a state that waits for a supplement has exactly one move
-// onward, and that only states entered by a supplement request use after: supplied (C45). That
-// move becomes the holder's duty once the documents arrive.
+// checkSupplements checks that a state that waits for a supplement has exactly one move onward, and that only states
+// entered by a supplement request use after: supplied (C45). Once the documents arrive, the case must know with which
+// move it continues. Only the requests of the states' moves count, and not one that the opening issues.
 func (c *compiler) checkSupplements(g *graph) {
 	requested := make([]bool, len(g.states))
 	for s := range g.states {
@@ -135,7 +135,7 @@ func (c *compiler) checkReturns(g *graph) {
 			}
 
 			// A return leads to a state in which the case can have been before, so there must be a way to it without
-			// this move. Another branch of the same move to the same state is no such way.
+			// this branch. Another branch of the same move to the same state is no such way.
 			isOtherEdge := func(other edge) bool { return other.move != e.move || other.to != e.to }
 			hasOtherPath := g.reach(g.starts(), isOtherEdge)[e.to]
 			if !hasOtherPath {
@@ -204,7 +204,7 @@ func (g *graph) canPrecede(target int, event string) bool {
 	return false
 }
 
-// checkJoins reports moves that wait for children when none was opened (C16), and children
+// checkJoins reports moves that wait for children when none can have been opened (C16), and children
 // that no later move waits for (C31). Without such a move, a case could end before its child has answered.
 func (c *compiler) checkJoins(flow *graph) {
 	waitsForChildren := func(m *Move) bool { return m.triggeredBy(TriggerAllChildren, TriggerAnyChild) }
@@ -346,7 +346,7 @@ func (c *compiler) checkTimedWaits(g *graph) {
 	isOffice := func(by string) bool { return by != ByApplicant && by != ByParent }
 
 	for s, state := range g.states {
-		if !state.Works() {
+		if !state.Works() { // it is final, or says what it waits for
 			continue
 		}
 
@@ -359,7 +359,7 @@ func (c *compiler) checkTimedWaits(g *graph) {
 			case e.move.everywhere || e.branch.SendsBack: // not the way forward from this state
 			case e.move.Automatic():
 				advancesAutomatically = true
-			case endsWithoutResult || e.move.canIssue(SupplementRequest): // the office acts, but makes no progress
+			case endsWithoutResult || e.move.canIssue(SupplementRequest): // no progress, whoever makes the move
 			case slices.ContainsFunc(e.move.By, isOffice):
 				officeCanAdvance = true
 			}

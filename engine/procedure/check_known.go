@@ -11,7 +11,8 @@ type nameSet []string
 // with returns the union of n and more. It does not change n.
 func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 
-// checkKnown checks that every field or document has a value wherever it is read (C21).
+// checkKnown checks that a field or document has a value wherever a guard, a limit or the opening of a child requires
+// it (C21).
 //
 // This is a forward must-analysis. A name is known in a state if every path from the opening
 // passes a move that requires it or a guard whose truth implies has() of it. That a child returns a
@@ -53,7 +54,7 @@ func (c *compiler) checkKnown(flow *graph) {
 
 // checkLateFacts reports a limit that is chosen by a fact which may come only while the limit
 // runs (C46). A limit is chosen once, when it starts, so that fact would change nothing. It is
-// an error if the fact can never be there at the first start.
+// an error if the fact can never be there at the first start, and otherwise a warning.
 func (c *compiler) checkLateFacts(g *graph, spans []clockSpan) {
 	known := g.knownNames()
 
@@ -136,7 +137,7 @@ func (g *graph) mayKnowBefore(field string, starts func(s int) bool) bool {
 	seen := make([]bool, len(g.states))
 	var supplies func(e edge) bool
 	supplies = func(e edge) bool {
-		if acceptsField(e.move) {
+		if acceptsField(e.move) { // tested first, because the move that starts the limit may bring the value itself
 			return true
 		}
 		if starts(e.to) || seen[e.to] {

@@ -96,7 +96,7 @@ func (m *Machine) lateApology() []Fault {
 		}
 	}
 
-	if len(lateClocks) == 0 {
+	if len(lateClocks) == 0 { // no clock has a limit for which minDays exceeds 1
 		return nil
 	}
 	first := lateClocks[0]

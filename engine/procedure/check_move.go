@@ -8,7 +8,7 @@ import (
 // of except, and that no state has its own move for an event that everywhere gives it (C12).
 func (c *compiler) checkMoves() {
 	def := c.def
-	if def.Open != nil {
+	if def.Open != nil { // checkHeader reports a missing opening
 		c.checkMove("open", def.Open)
 		c.checkOpening(def.Open)
 	}
@@ -109,7 +109,7 @@ func (c *compiler) checkSuspension(path string, move *MoveDef) {
 func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []IssuedDocument) {
 	needed := mapSlice(needs, func(n Need) string { return n.Name })
 	c.checkSet(path+".needs", needed, func(at, name string) {
-		if name != NeedReason && name != NeedLacks {
+		if name != NeedReason && name != NeedLacks { // these two are built in, and need no declaration
 			c.checkNeed(at, name)
 		}
 	})
@@ -146,6 +146,7 @@ func (c *compiler) checkChoose(path string, move *MoveDef) {
 		}
 
 		at := indexPath(path+".choose", i)
+		// A branch that refuses rejects the command, so nothing else in it could take effect.
 		hasEffect := branch.To != "" || branch.SendsBack || len(branch.Needs) > 0 || len(branch.Issues) > 0
 		if !branch.Refuse.IsZero() && hasEffect {
 			c.fault("C13 refuse", at)
@@ -166,7 +167,8 @@ func (c *compiler) checkChoose(path string, move *MoveDef) {
 		c.fault("C13", path+".choose")
 	}
 
-	// buildBranches passes sends_back on only to branches with a destination, so checkMoveInState would miss this.
+	// A return must lead to another state. buildBranches passes sends_back on only to branches with a destination, so
+	// checkMoveInState would miss a move that has none.
 	if move.SendsBack && len(move.destinations()) == 0 {
 		c.fault("C29 stays", path)
 	}
@@ -197,7 +199,7 @@ func (c *compiler) checkTrigger(path string, move *MoveDef) {
 // checkOpening checks that the opening leads to a state, and has no key that refers to an existing case (C14).
 // Neither the holder nor the program of a task can make it, since the case has none yet.
 func (c *compiler) checkOpening(open *MoveDef) {
-	if len(open.By) == 0 {
+	if len(open.By) == 0 { // other moves default to the holder
 		c.fault("C04", "open.by", "by", wantOpener)
 	}
 	for _, by := range []string{ByHolder, ByProgram} {
@@ -255,7 +257,8 @@ func (c *compiler) checkGrounds(move *Move) {
 		}
 		issues := slices.Concat(move.Issues, branch.Issues)
 
-		// If the engine had to issue an attachment, nobody could be told that the file is missing.
+		// An attachment is the file that the case has for a declared document. If the engine had to issue one, nobody
+		// could be told that the file is missing.
 		attachment := slices.IndexFunc(issues, IssuedDocument.IsAttachment)
 		if attachment >= 0 && isMadeByEngine {
 			c.fault("C04", branch.path, string(issues[attachment]), wantPerson)

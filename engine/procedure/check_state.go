@@ -107,7 +107,7 @@ func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
 		return
 	}
 	switch {
-	case state.Within.As != "": // it names nothing that has a limit to share
+	case state.Within.As != "": // "as NAME" has copied no limits, so NAME is unknown or has none of its own
 		c.fault("C04", path+".within", state.Within.As, wantShared)
 	case isIncomplete: // the message of C06 asks for within too
 	case state.Task != "":
@@ -158,7 +158,8 @@ func (c *compiler) checkWrittenChild(path string, child *ChildDef) {
 		}
 	}
 
-	// Otherwise the comparison with the child's procedure would report the same mistake again.
+	// An undeclared name, or an unreadable value of the key procedure, has been reported already. The comparison with
+	// the child's procedure could report it a second time.
 	if allDeclared && !c.isUnreadable(path+".procedure") {
 		c.checkChild(path, child)
 	}

@@ -229,7 +229,8 @@ func (c *compiler) buildState(def *StateDef) *State {
 		Outcome:        def.Outcome,
 		NationalStatus: def.NationalStatus,
 	}
-	// A file states only the task. As a wait, the state is treated like others in which the office does not work.
+	// A file cannot write waits_for: program, which the task implies. The wait keeps the state from counting as one in
+	// which the office works.
 	if state.Task != "" {
 		state.WaitsFor = WaitsForProgram
 	}
@@ -240,7 +241,8 @@ func (c *compiler) buildState(def *StateDef) *State {
 
 	state.Moves = c.buildStateMoves(path, def)
 	for _, move := range state.Moves {
-		// It is enough for the file to give the title of an event at one of its moves.
+		// It is enough for the file to give the title of an event at one of its moves. buildEvents has listed every
+		// event, so the nil test is only a safeguard.
 		if event := findNamed(c.m.Events, move.Event); event != nil {
 			move.Title = event.Title
 		}
@@ -290,7 +292,7 @@ func (c *compiler) buildStateMoves(path string, state *StateDef) []*Move {
 		moves = append(moves, move)
 	}
 
-	// The bound includes the moves of everywhere, so it can be checked only here.
+	// The bound includes the moves of everywhere, so it is checked once they have been added.
 	if len(moves) > maxMoves {
 		c.fault("C04", path+".moves", "moves", wantMoves)
 	}
@@ -340,7 +342,8 @@ func (c *compiler) buildBranches(path string, move *MoveDef) []Branch {
 	var branches []Branch
 	for i, def := range move.Choose {
 		at := indexPath(path+".choose", i)
-		inheritsSendsBack := move.SendsBack && def.To != "" // a stay or a refusal is no return
+		// sends_back on the whole move does not mark a branch that stays or refuses, which sends the case nowhere.
+		inheritsSendsBack := move.SendsBack && def.To != ""
 		branches = append(branches, Branch{
 			When:      c.buildGuard(at+".when", def.When),
 			To:        def.To,

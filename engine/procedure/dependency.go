@@ -95,7 +95,8 @@ type supplier struct {
 
 type suppliers []*supplier
 
-// collectSuppliers returns m, followed by every procedure whose result it may depend on.
+// collectSuppliers returns m, followed by the procedures known to lookup whose results it may depend on, directly or
+// indirectly.
 func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 	all := suppliers{{machine: m}}
 	byName := map[string]*supplier{m.Name: all[0]}
@@ -123,7 +124,8 @@ func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 				s.sources[doc.Name] = append(s.sources[doc.Name], supplierOf(name))
 			}
 
-			// An unknown procedure is assumed to supply its result, so this document blocks nobody.
+			// Any one supplier will do, and an unknown one is assumed to supply its result. So this document blocks
+			// nobody.
 			if slices.Contains(s.sources[doc.Name], nil) {
 				delete(s.sources, doc.Name)
 			}
@@ -170,9 +172,9 @@ func (s *supplier) lacks(doc string) bool {
 	return ok && !slices.ContainsFunc(sources, func(source *supplier) bool { return source.obtainable })
 }
 
-// findBlockers returns the lacking documents that keep a case from its result: those of the first move that it
-// cannot make, on each path to a result. It returns nil if a result is reachable without such a move, or if no
-// path leads to one at all.
+// findBlockers returns the lacking documents that keep a case from its result: those of the moves that would take it
+// beyond the states that it can reach, and on towards a result. It returns nil if a result is reachable without a
+// lacking document, or if no path leads to one at all.
 func (s *supplier) findBlockers() []string {
 	lacking := func(e edge) nameSet {
 		required := requiredNames(e.move.Needs, e.branch.Needs)

@@ -75,8 +75,8 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 	return lines
 }
 
-// clockLabels describes what happens to each clock between two states. from is "" for the opening. Stopping takes
-// precedence over pausing, and pausing over starting.
+// clockLabels returns the lines about clocks for an arrow between two states, at most one for each clock. from is ""
+// for the opening. It goes by the two states alone, so a line may name a clock that is not active at that point.
 func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	var lines []string
 	for _, clock := range m.Clocks {
@@ -179,7 +179,7 @@ func (m *Machine) Mermaid(lang i18n.Lang) string {
 		}
 	}
 
-	// Mermaid writes both the start and the end as [*].
+	// Mermaid writes both the start and the end as [*]. The opening comes from no state, and so from the start.
 	for _, t := range m.transitions() {
 		from := "[*]"
 		if t.from != "" {

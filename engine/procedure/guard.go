@@ -317,6 +317,7 @@ func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 		visitReads(args[0], known.with(knownIf(args[1], undecided)...), read)
 		visitReads(args[1], known.with(knownIf(args[0], undecided)...), read)
 	case operators.Conditional:
+		// An arm of "c ? a : b" is evaluated only if c chooses it, so it may rely on the has() tests of c.
 		visitReads(args[0], known, read)
 		visitReads(args[1], known.with(knownIf(args[0], true)...), read)
 		visitReads(args[2], known.with(knownIf(args[0], false)...), read)

@@ -61,6 +61,7 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 
 	case ast.CallKind:
 		name := operator(expr)
+		// Guards may use only a subset of CEL's operators and functions, which operations lists.
 		if !slices.ContainsFunc(operations, func(o operation) bool { return o.name == name }) {
 			gc.unsupported(strings.ReplaceAll(name, "_", "")) // CEL marks the operands with _, as in _[_]
 			return
@@ -195,11 +196,14 @@ func (gc *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 }
 
 // accepts reports whether a guard may compare the field with literal: it must be of the field's type, and for an Enum
-// or a Date also a valid value. An Instant has no literals, and those of a Decimal are left to checkDecimals.
+// or a Date also a valid value. It accepts none for an Instant, which has no literals, or for a Decimal, whose valid
+// comparisons go to checkDecimals instead.
 func (f Field) accepts(literal ref.Val) bool {
+	// A field of an unknown type or an Enum without values has a fault of its own. So has a child for which
+	// childValues finds no values. A fault at the literal would only follow from that one.
 	isEmptyEnum := f.Type == Enum && len(f.Values) == 0
 	if !slices.Contains(fieldTypes, f.Type) || isEmptyEnum {
-		return true // the declaration is faulty or unknown, which is reported elsewhere
+		return true
 	}
 
 	switch value := literal.(type) {

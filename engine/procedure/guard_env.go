@@ -186,7 +186,9 @@ func dataField(name string, t Type) *types.FieldType {
 			case Integer, Money:
 				return v.Int, nil
 			case Decimal:
-				n, _ := toMillionths(v.Text) // checked when it was given
+				// Guards compare a Decimal as a whole number of millionths, which is exact. The text was checked when
+				// the case was given it.
+				n, _ := toMillionths(v.Text)
 				return n, nil
 			case Boolean:
 				return v.Int == 1, nil

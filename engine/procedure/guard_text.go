@@ -116,7 +116,8 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 	args := call.Args()
 
 	switch {
-	case isAndOr(op) && isPresenceTest(args[0], args[1]): // the description leaves the has() test out
+	case isAndOr(op) && isPresenceTest(args[0], args[1]):
+		// A has() test before a read of the same field usually just makes that read safe, so it is left out.
 		return d.clause(args[1])
 	case op == operators.LogicalAnd:
 		return i18n.T("%s and %s", d.term(args[0], op), d.term(args[1], op))
@@ -129,7 +130,7 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 	case slices.Contains(comparisons, op):
 		return d.comparison(args[0], op, args[1])
 	}
-	// The conditional operator, functions on strings and "in" with a list have no phrase.
+	// The conditional operator, functions on strings and "in" with any other list have no phrase.
 	return d.fail()
 }
 
@@ -208,7 +209,9 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	formats, hasFormats := factFormats[kind]
 
 	switch {
-	case !hasTitle || !hasFormats: // such as has(children.NAME.outcome)
+	case !hasTitle || !hasFormats:
+		// A part of a child, as in has(children.NAME.outcome), has no title. The test of hasFormats is a safeguard:
+		// only children have titles and no phrases, and the type check does not accept a child as a condition.
 		return d.fail()
 	case !affirm:
 		return i18n.T(formats[1], title)

@@ -143,6 +143,7 @@ func (m *Move) form() object {
 		form["suspends"] = m.Suspends.form()
 	}
 
+	// A move with neither to nor choose stays in its state. Its single branch is empty.
 	branches := mapSlice(m.Branches, Branch.form)
 	isPlainStay := len(branches) == 1 && len(branches[0]) == 0
 	if !isPlainStay {

@@ -49,7 +49,8 @@ type Link struct {
 // the order of the file, and the branch without a condition first, unless the move only chooses an ending. It skips
 // returns and requests for a supplement.
 //
-// Each remaining step starts an exception, which follows its first forward links until it ends or rejoins.
+// A step that is on no path yet starts an exception, which follows the first forward link of each step until it ends
+// or rejoins.
 func NewPaths(m *Machine, def *Definition) Paths {
 	finder := pathFinder{machine: m, def: def, placed: map[*State]bool{}}
 	openings := linksOf(m, m.Open)
@@ -66,6 +67,7 @@ func NewPaths(m *Machine, def *Definition) Paths {
 		}
 	}
 
+	// The opening may end every case at once, and with another outcome than Done. Callers still expect a main path.
 	if len(finder.paths) == 0 {
 		return Paths{{}}
 	}
@@ -170,10 +172,11 @@ func (f *pathFinder) linksFrom(state *State) []Link {
 	return links
 }
 
-// linksOf returns the links of a move. The branch without a condition is the usual one, so it comes first. If the move
-// only chooses an ending, that branch is instead what remains when the full result was not reached, such as a grant
-// in part, and the order of the file is kept.
+// linksOf returns the links of a move. The branch without a condition is taken for the usual one, so it comes first.
+// If the move only chooses an ending, that branch is instead taken for what remains when the full result was not
+// reached, such as a grant in part, and the order of the file is kept.
 func linksOf(m *Machine, move *Move) []Link {
+	// NextOpenState is nil for a reissue too, so its branches also keep their order.
 	choosesEnding := m.NextOpenState(move) == nil
 
 	var links []Link

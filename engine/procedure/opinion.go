@@ -268,7 +268,8 @@ func (o *ChildDef) asksLike(other *ChildDef) bool {
 func (c *compiler) buildOpinions() {
 	for _, state := range c.m.States {
 		for _, child := range state.Opens {
-			// Several states may ask for the same opinion, which is compiled once.
+			// A written child is compiled from its own file. Several states may ask for the same opinion, and share
+			// its procedure.
 			if !child.IsOpinion() || c.m.Opinion(child.Name) != nil {
 				continue
 			}

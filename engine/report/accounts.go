@@ -40,7 +40,8 @@ type partySum struct {
 func (o *overview) addAccounts(ctx context.Context) error {
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
 
-	// The trend of a period that has not begun starts earlier than its baseline.
+	// A bottleneck needs the figures of the months before the period, its baseline, and those of the trend. The trend
+	// ends with this month at the latest, so it starts before the baseline if the period begins in a later month.
 	since := min(monthBefore(first, baselineMonths), o.doc.Trend[0].Month)
 	figures, err := o.sumFigures(ctx, since, view.MonthOf(last))
 	if err != nil {
@@ -48,7 +49,7 @@ func (o *overview) addAccounts(ctx context.Context) error {
 	}
 
 	sums := o.sumAccounts(figures)
-	if o.activity != nil {
+	if o.activity != nil { // only the overview of a single district has read who holds its cases
 		o.activity.addHolders(sums)
 	}
 
@@ -73,7 +74,7 @@ func (o *overview) sumAccounts(figures figureSums) *periodSums {
 	return sumPeriod(figures, o.districts, months)
 }
 
-// sumPeriod adds up the figures of some districts in some months.
+// sumPeriod adds up the figures of some districts in some months, or in a weekly period that is keyed like a month.
 func sumPeriod(figures figureSums, districts []string, months []view.Period) *periodSums {
 	sums := &periodSums{
 		late:    make([][]sample, len(districts)),
@@ -96,7 +97,9 @@ func sumPeriod(figures figureSums, districts []string, months []view.Period) *pe
 			// There are three kinds of lines, which [account.Figure] describes: those of a party, those of a step with
 			// all its parties together, and those of whole cases, which have neither a party nor a step.
 			switch {
-			case amounts == account.Amounts{}: // a recount has taken it back
+			case amounts == account.Amounts{}:
+				// The lines of a key cancel out if a case that was counted again no longer has it. Adding them could
+				// list a unit that has no part in the period.
 			case key.Party != nobody:
 				sums.addParty(district, key, amounts)
 			case key.Step.Value().step != "":
@@ -165,8 +168,8 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	for _, sum := range sums {
 		var described view.Party
 		var err error
-		// An outside body, an excused cause or another district's desk can be charged with time too. It is no unit, so
-		// it is left out of the list of units and of their comparison.
+		// Time is also charged to parties without a unit, such as an outside body, an excused cause or another
+		// district's desk. They are left out of the list of units and of their comparison.
 		if sum.party.Unit == "" {
 			described, err = o.describeOtherParty(ctx, sum.party, sum.district)
 		} else {
@@ -177,7 +180,7 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 			return err
 		}
 
-		if sum.Excess > 0 {
+		if sum.Excess > 0 { // a unit that has kept within its limits has a sum too
 			o.doc.Lost = append(o.doc.Lost, view.Charge{Party: described, Seconds: seconds(sum.Excess)})
 		}
 	}

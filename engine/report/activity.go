@@ -29,6 +29,7 @@ type activity struct {
 // addActivity reads the cases of a single district, and adds its weeks and its queues. It leaves the rest of what it
 // has found to later steps.
 func (o *overview) addActivity(ctx context.Context) error {
+	// An overview of several districts has no weeks or queues, and takes its figures from stored totals.
 	if len(o.districts) != 1 {
 		return nil
 	}
@@ -64,10 +65,12 @@ func (o *overview) addActivity(ctx context.Context) error {
 	return nil
 }
 
-// addOwn adds a case that has its account.
+// addOwn adds a case of the district's own, which must have its account, to the period and the weeks. If the case is
+// open, it also counts it in the figures of the present.
 func (a *activity) addOwn(c *presenter.Case) {
 	days := daysOfOwn(c)
 	a.addDays(&days)
+	// The cases that are open, or that are read for the weeks, may count in another period or not yet at all.
 	if a.period.contains(days.countsOn) {
 		a.addFigures(c)
 		a.addCharges(c.Account())
@@ -80,6 +83,7 @@ func (a *activity) addOwn(c *presenter.Case) {
 	if summary.Overdue {
 		a.late = append(a.late, &lateCase{Case: summary, own: c})
 	}
+	// A case whose result is ready for collection is still open, but is in no queue and in nobody's workload.
 	if c.IsPending() {
 		a.addToQueue(&summary)
 		a.workloadOf(c, &summary).add(summary.ResultOverdue)

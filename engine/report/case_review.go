@@ -70,9 +70,12 @@ func reviewCase(c *presenter.Case, from, to time.Time) (caseReview, error) {
 // foundUntil is [presenter.Case.Found] as it was at the end of a period. As in a [finding.Survey], later rulings and
 // corrections of the calendar apply.
 func foundUntil(c *presenter.Case, end time.Time) ([]finding.Finding, error) {
+	// The period is still running, or has not begun, so there is no later history to leave out.
 	if !end.Before(c.Now) {
 		return c.Found(), nil
 	}
+	// A case that was opened after the period has no history up to its end. It may be reviewed all the same, because
+	// its summary is behind.
 	if c.File.Opened.After(end) {
 		return nil, nil
 	}

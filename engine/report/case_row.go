@@ -58,8 +58,9 @@ func ownRow(own *presenter.Case, first, last calendar.Date) CaseRow {
 		row.Due = cal.DueDate(due)
 	}
 
-	// While a decision awaits collection, the title of the step would read as if the case were done. The case must
-	// be settled too, because a decision may be issued while an office still owes work.
+	// While a decision awaits collection, the title of the step would read as if the case were done. Settled is when
+	// the offices ceased to owe work. Both dates are needed: a decision may be issued while an office still owes work,
+	// and a move that sends the case back may leave no work without deciding anything.
 	isDecided := !own.History.Settled.IsZero() && row.Decided != 0
 	waitsForApplicant := deref(summary.WaitsFor) == string(procedure.WaitsForApplicant)
 	if isDecided && waitsForApplicant {
@@ -86,8 +87,8 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 	result, hasEnded := externallist.ResultOf(external.Seen)
 	received, endedOn := externalDays(external, &summary)
 
-	// The due date of a result is the one at the end of the case, since a later change alters no result. An open case
-	// has no result, and shows the due date of its last list.
+	// The due date of a result is the one at the end of the case, since a later change alters no result. There is none
+	// if the case has not ended, or had no plausible due date by then. The row then shows that of its last list.
 	row := CaseRow{
 		Number:    summary.Number,
 		Procedure: summary.Title,
@@ -103,6 +104,7 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 
 	switch {
 	case hasEnded:
+		// If an impossible date keeps the case out of the results, the status tells the reader so.
 		if why := external.WhyUncounted(); why != "" {
 			row.Status += "; " + why
 		}

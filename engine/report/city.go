@@ -204,7 +204,8 @@ func (v City) UnitLabel(u UnitCount) i18n.Text {
 
 // Total adds up Districts. It has no id, no title and no comparison.
 func (v City) Total() (sum DistrictCount) {
-	// A figure that needs a census stays nil unless some district has it.
+	// Overview leaves these figures nil. Only the demo sets them, in a census that goes through every stored case. A
+	// total stays nil unless some district has the figure, because 0 would claim that it was counted.
 	addOptional := func(total **int, n *int) {
 		if n != nil {
 			*total = new(deref(*total) + *n)
@@ -236,7 +237,7 @@ func (v City) Total() (sum DistrictCount) {
 	return sum
 }
 
-// Definitions says what the figures count, in one paragraph for each.
+// Definitions returns the paragraphs that tell a reader what the main figures count.
 func (v City) Definitions() []i18n.Text {
 	all := []i18n.Text{
 		i18n.T("Settled: cases with a time limit that got a result or a refusal in the period, whether or not it was handed over. A withdrawal counts only if it was late."),
@@ -253,6 +254,8 @@ func (v City) Definitions() []i18n.Text {
 			v.Caveat(),
 		)
 	}
+	// The last text accompanies the official systems, which only the overview of a single district lists, and only if
+	// that has external cases.
 	if len(v.Systems) == 0 {
 		return all
 	}
@@ -302,8 +305,8 @@ func (v City) Unit(district, id string) UnitCount {
 	return UnitCount{}
 }
 
-// countDistrict adds up the counts of a lineage, which must be grouped by their findings. Its results are
-// those of all time.
+// countDistrict adds up the counts of a district and its predecessors. They must be grouped by their findings, which
+// also mark child cases and loops. Its results are those of all time.
 func countDistrict(d *presenter.District, counts []store.Count) DistrictCount {
 	doc := DistrictCount{District: d.Register.District, Title: d.Title()}
 	for i := range counts {

@@ -198,7 +198,8 @@ func estimateTau(comparisons []Comparison) float64 {
 		return 0
 	}
 
-	// The tenth at either end is drawn in. Otherwise the places that stand out would widen the limits, and hide in them.
+	// The scores are winsorised: the tenth at either end is drawn in. Otherwise the places that stand out would widen
+	// the limits, and hide in them.
 	slices.Sort(scores)
 	lowest, highest := scores[n/10], scores[n-1-n/10]
 	var squaredScores float64
@@ -206,6 +207,7 @@ func estimateTau(comparisons []Comparison) float64 {
 		squaredScores += square(min(max(score, lowest), highest))
 	}
 
+	// By chance alone the squares add up to about n-1. If they fall short of that, there is no extra variation.
 	beyondChance := max(squaredScores-float64(n-1), 0)
 	return math.Sqrt(beyondChance / (weights - squaredWeights/weights))
 }

@@ -69,7 +69,8 @@ func (w *officerWork) add(c *presenter.Case) {
 	w.addCharges(c)
 }
 
-// addWork adds the receipt and the visits of a case.
+// addWork adds the receipt of a case, if the officer opened it, and its visits. It keeps the visits of other officers
+// too, because medianSteps counts them.
 func (w *officerWork) addWork(c *presenter.Case) {
 	if opening := &c.Entries[0]; opening.Actor == w.officer {
 		w.receipts = append(w.receipts, describeReceipt(c, opening))
@@ -84,7 +85,8 @@ func (w *officerWork) addWork(c *presenter.Case) {
 			}
 		}
 
-		// A replacement takes over the time of the voided case, which must not be listed twice.
+		// A replacement takes over the time of the voided case, which must not be listed twice. The newer account wins,
+		// so the visit is listed under the replacement whichever case is read first.
 		id := visitID{caseID: visit.Case, index: i}
 		if known, isKnown := w.visits[id]; !isKnown || worked.isNewerThan(known) {
 			w.visits[id] = worked
@@ -108,7 +110,7 @@ func partsOf(visit *account.Visit) []officerPart {
 		return indexOrLen(parts, func(part officerPart) bool { return part.officer == officer })
 	}
 
-	// An officer who serves in two units has a holding in each.
+	// An officer who held the case for two units has a holding for each, and these are merged into one part.
 	for _, holding := range visit.Holdings {
 		i := indexOf(holding.Officer.Officer)
 		if i == len(parts) {
@@ -184,8 +186,9 @@ func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
 	work.Held = part.held.Seconds()
 	work.Excess = part.excess.Seconds()
 
-	// A visit has no row if all of it is waiting, or comes after the result. The limit of a wait is for whoever is
-	// waited for, and not for the officer who records its end.
+	// A visit has no row if all of it is waiting, or comes after the result, and a row has no allowance if no limit
+	// applies to it. A wait for an outside body does have a row, but its limit is for that body, and not for the
+	// officer who records the end of the wait.
 	if row := visit.Row; row != nil && row.HasAllowance && row.Spans[0].Wait == "" {
 		work.Allowed = new(row.Allowed.Seconds())
 		work.StepExcess = row.Excess.Seconds()
@@ -193,6 +196,7 @@ func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
 		work.DueIsProvisional = view.IsProvisional(c.Calendar(), visit.Due)
 	}
 
+	// Unruled names the officer who held the case, even if a ruling has since charged the time to somebody else.
 	isTheirs := func(span account.Span) bool { return span.Visit == visit && span.Unruled.Party.Officer == part.officer }
 	spans := c.Account().Spans
 	if i := slices.IndexFunc(spans, isTheirs); i >= 0 {

@@ -80,10 +80,11 @@ func (s figureSums) add(district string, byMonth map[view.Period][]figureLine) {
 }
 
 // sumFigures returns the figures of the overview's districts, with their predecessors, from one month to another, both
-// inclusive. Confidential and uncounted cases have none. It reads stored totals instead of whole logs.
+// inclusive. Confidential cases have none, nor have the voided ones that reports leave out. It reads stored totals
+// instead of whole logs, and must run after catchUp, because the logs that were recounted replace their stored totals.
 //
-// The figures of an open case are as of its last renewal, except that the overview of a single district counts its
-// overdue cases again. It must run after catchUp, because the logs that were recounted replace their stored totals.
+// In stored totals, the figures of an open case are as of the last renewal of its summary. The overview of a single
+// district therefore counts its overdue cases again.
 func (o *overview) sumFigures(ctx context.Context, first, last view.Period) (figureSums, error) {
 	months := store.MonthRange{First: string(first), Last: string(last)}
 	logsOfEach, err := o.Districts.LogsOfEach(ctx, o.districts)
@@ -105,6 +106,9 @@ func (o *overview) sumFigures(ctx context.Context, first, last view.Period) (fig
 		for _, log := range logsOfEach[i] {
 			sums.add(district, stored[log])
 
+			// A recounted log has fresh totals and no stored ones. Any other log needs at most a correction for its
+			// overdue cases, whose excess keeps growing. That reads their journals, so it is done only for one
+			// district.
 			fresh := o.recountedTotals[log]
 			if len(o.districts) == 1 && !isRecounted(log) {
 				fresh, err = o.changeOfOverdue(ctx, log)
@@ -126,12 +130,14 @@ func (o *overview) changeOfOverdue(ctx context.Context, log string) (store.Total
 		if err != nil {
 			return nil, err
 		}
-		// A case that is late only in a step does not count yet, unless it has missed its due date since it was summarised.
+		// A late case has no figures if it is late only in a step, or is confidential. It is skipped unless its summary
+		// is due for renewal, for then it may have missed the applicant's due date since, and have begun to count.
 		mayBeOutdated := store.TimeRange{Until: o.At}.Contains(summary.RefreshAt)
 		if summary.Figures == "" && !mayBeOutdated {
 			continue
 		}
 
+		// Take back what the stored summary has added to the totals. The fresh one is added below.
 		if err := change.AddSummary(-1, &summary); err != nil {
 			return nil, err
 		}
@@ -195,6 +201,7 @@ func (o *overview) storedFigures(
 	changed := map[string][]store.Revision{}
 	for _, revision := range slices.Concat(parts...) {
 		log, month := revision.District, view.Period(revision.Month)
+		// A month that is not cached has revision 0, which matches nothing, because revisions begin at 1.
 		if cached, _ := known.Get(districtMonth{log, month}); cached.revision == revision.Number {
 			all[log][month] = cached.lines
 		} else {

@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// addHabits adds the units of a district in which a habit was found in the period. It excludes from praise
-// every unit with a finding about its office, which may also be about its figures.
+// addHabits adds the units of a district in which a habit, a pattern over many cases, was found in the period. It also
+// excludes from praise each unit with a finding about its office, whether that is of a habit or of a single act.
 func (o *overview) addHabits(ctx context.Context, district string) error {
 	family := o.doc.Family(finding.OfficeHabits)
 	// Finding habits reads a district's log, which costs too much to do for each of many districts.
@@ -39,7 +39,8 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 		return o.findInOffices(ctx, surveyed)
 	})
 	if errors.Is(err, store.ErrCorrupt) {
-		// One damaged journal must not make the whole overview fail.
+		// readLog leaves out the journals with a lost or altered entry, but one that passes that check may still be
+		// unreadable. That must not make the whole overview fail.
 		family.IsOmitted = true
 		return nil
 	}

@@ -97,6 +97,7 @@ func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspect
 		return Inspection{}, err
 	}
 
+	// The survey has looked up the numbers of the cases with findings, but a round trip need not be a finding.
 	var keys []store.Key
 	for _, round := range rounds.found {
 		keys = append(keys, record.CaseKey(round.district, round.caseID))

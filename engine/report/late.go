@@ -26,8 +26,9 @@ func (o *overview) addLate(ctx context.Context) error {
 	o.doc.Overdue = []view.OverdueCase{}
 	for i, district := range o.districts {
 		figures := &o.doc.Districts[i]
-		// Among several districts, one without late cases has nothing to divide, so its cases are not read. A single
-		// district is read anyway: its figure comes from summaries, which may lag.
+		// Among several districts, one without late cases has nothing to divide, so its cases are not read. For a
+		// single district addActivity has read the open cases already, and may have found late ones that lagging
+		// summaries miss.
 		if figures.Overdue == 0 && len(o.districts) > 1 {
 			continue
 		}
@@ -102,7 +103,7 @@ func divideLate(district string, cases []*lateCase) (keys lateKeys) {
 	return keys
 }
 
-// addMostUrgent lists the first late cases of a single district.
+// addMostUrgent lists the first late cases of a single district. The cases must be sorted by urgency.
 func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 	// The list is a short sample, unless the caller has asked for the urgent cases in order to work through them.
 	limit := maxOverdue
@@ -115,7 +116,8 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 			o.doc.Overdue = append(o.doc.Overdue, c.external.Overdue(o.At))
 			continue
 		}
-		// A share may be that of a unit in another district.
+		// Overdue names the parties that share the delay. One may be a unit of another district to which the case has
+		// sent a request, so those districts are loaded first.
 		if err := o.Read.AddOthers(ctx, c.own); err != nil {
 			return err
 		}

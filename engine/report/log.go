@@ -45,7 +45,8 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 			return err
 		}
 
-		// The opening decides, because no migration changes whether a case is confidential.
+		// Only the first entry of a case has an Opening. It decides for the whole journal, because no migration changes
+		// whether a case is confidential.
 		if entry.Opening != nil && !query.withConfidential {
 			machine, err := c.Node.Machines.Get(ctx, entry.Opening.RulesHash)
 			if err != nil {
@@ -64,7 +65,8 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 }
 
 // readRecords visits the records of the selected cases. It visits the whole log if the period has no start, or if the
-// summaries, by which it selects the cases, are absent or obsolete.
+// summaries, by which it selects the cases, are absent or obsolete. Either way it leaves out the cases that it finds to
+// be damaged.
 func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store.Record) error) error {
 	reader := periodReader{logQuery: query, store: c.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
 	hasSummaries, err := c.hasSummaries(ctx, query.district)
@@ -75,7 +77,7 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 		return c.streamSound(ctx, &reader)
 	}
 
-	// The summaries of these cases are missing or behind, so their journals must decide.
+	// The summaries of these cases may be missing or behind, so their journals must decide.
 	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, query.district)
 	if err != nil {
 		return err
@@ -171,7 +173,9 @@ func (r *periodReader) selectByJournals(ctx context.Context, ids []uuid.UUID) er
 
 		for i, id := range page {
 			folded, err := record.Fold(&stored[i])
-			if err != nil { // it is selected, so that deselectDamaged reports it
+			if err != nil {
+				// The journal is damaged or lost. The case is selected all the same, so that deselectDamaged checks it.
+				// If it passes that check, this length keeps read from skipping it.
 				r.cases[id] = &selectedCase{length: math.MaxInt64}
 				continue
 			}
@@ -310,6 +314,7 @@ func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted fun
 		}
 	}
 
+	// takeRecords may give two records of a case the same position, and a stable sort keeps them in their order.
 	slices.SortStableFunc(records, func(a, b store.Record) int { return cmp.Compare(a.Position, b.Position) })
 	for _, rec := range records {
 		if err := r.visit(rec); err != nil {

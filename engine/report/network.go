@@ -88,7 +88,8 @@ func unranked(doc NetworkLevel) NetworkLevel {
 // get no percentages and no entropy.
 func newNetworkLevel(traffic *finding.LevelTraffic) NetworkLevel {
 	doc := NetworkLevel{Members: []NetworkMember{}, Pairs: []NetworkPair{}, Cycles: [][]string{}}
-	// A share of a few cases says little: one case out of one would be 100%.
+	// A share of a few cases says little: one case out of one would be 100%. whole is 0 for a member that has never
+	// handed a case over.
 	percent := func(part, whole, cases int) *float64 {
 		if whole == 0 || cases < minNetworkCases {
 			return nil
@@ -127,6 +128,7 @@ func newNetworkLevel(traffic *finding.LevelTraffic) NetworkLevel {
 	}
 
 	addPairs(&doc, traffic)
+	// Cycles follow only the handovers that passed a case on or back, because a procedure may itself prescribe a round.
 	for _, group := range traffic.Deflected.Components(minCyclePasses) {
 		doc.Cycles = append(doc.Cycles, mapSlice(group, traffic.Name))
 	}
@@ -138,7 +140,7 @@ func newNetworkLevel(traffic *finding.LevelTraffic) NetworkLevel {
 	return doc
 }
 
-// addPairs adds the members that exchange cases, in the order of [NetworkLevel.Pairs].
+// addPairs adds the pairs of members that have a handover between them, in the order of [NetworkLevel.Pairs].
 func addPairs(doc *NetworkLevel, traffic *finding.LevelTraffic) {
 	passed := map[finding.Pair]int{}
 	for _, edge := range traffic.Deflected.Edges() {

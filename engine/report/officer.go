@@ -138,7 +138,7 @@ func sumByStep(items []CompletedWork) []StepWork {
 		}
 
 		samples[i].add(time.Duration(item.Held) * time.Second)
-		if item.Allowed != nil {
+		if item.Allowed != nil { // a wait has no allowance, nor has a step to which no limit applies
 			samples[i].addAllowance(time.Duration(*item.Allowed) * time.Second)
 		}
 		if item.IsReturn {

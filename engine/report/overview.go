@@ -52,16 +52,16 @@ type OverviewQuery struct {
 
 // Overview returns the figures of the client's district or, if the client has none, of all districts on which the
 // caller may report. It compares those districts and their units with each other, and with no others, and says whom to
-// follow up with and whom to praise. [engine.Client.Cases] lists the cases behind each figure. In the results,
+// follow up with and whom to praise. [engine.Client.Cases] lists the cases behind the figures. In the results,
 // external cases count like the engine's own, as Result of package externallist defines, unless there are
 // more than four districts.
 //
 // The figures of own cases come from stored summaries, and from the journals of the cases that are late. For a single
 // district it also reads those of the open cases, and of the cases of the period and of its 13 weeks, from which come
-// its weeks, queues and officers, and the results and accounts of a weekly period. So the cost does not grow with the
-// history. Before a unit is praised, the findings of the period are read too. Short logs, of up to 1000 entries
-// together, are counted exactly, and so is the past, for which every journal is read. Otherwise what comes from
-// summaries can lag:
+// its weeks, queues and officers, and the results and accounts of a weekly period. So the cost of these figures does
+// not grow with the history. Before a unit is praised, the findings of the period are read too. Short logs, of up to
+// 1000 entries together, are counted exactly, and so is the past, for which every journal is read. Otherwise what comes
+// from summaries can lag:
 //
 //   - If the summaries of a long log are behind, City.Behind says by how many entries. A timer that is due but has not
 //     fired yet then makes its case overdue, but does not move it.
@@ -82,6 +82,7 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 	if err != nil {
 		return City{}, err
 	}
+	// Summaries are added up by month. A week must be counted from the journals, which is done only for one district.
 	if query.Period.IsWeekly() && len(districts) > 1 {
 		return City{}, errs.New(errs.ErrInvalid, "weeks are counted for only one district at a time").
 			WithHint("name a district, or choose a month, a quarter or a year")
@@ -144,8 +145,8 @@ type lateResult struct {
 }
 
 // catchUp recounts the short logs whose summaries are behind, as far as a budget allows, and all logs if the overview
-// is of the past. For the other logs it records how far their summaries are behind. A log with obsolete summaries is
-// recounted too, within a larger budget, or else left out.
+// is of the past. For the other logs it records how far their summaries are behind. A log with obsolete summaries,
+// which an older program wrote, is recounted too, within a larger budget, or else left out.
 func (o *overview) catchUp(ctx context.Context) error {
 	logs, err := o.Districts.LogsOfEach(ctx, o.districts)
 	if err != nil {
@@ -185,7 +186,8 @@ func (o *overview) catchUp(ctx context.Context) error {
 			}
 		}
 
-		// No audit can check obsolete summaries, so they must not be shown. The whole log then counts as behind.
+		// No audit can check obsolete summaries, so they must not be shown. An empty recount takes their place, and the
+		// whole log counts as behind.
 		if isObsolete {
 			o.recounted[log.District] = nil
 			log.Summarised = 0
@@ -201,6 +203,7 @@ func (o *overview) isOfPast() bool { return o.Districts.Present != nil }
 // recount counts the cases of a log from their journals. It returns false, and counts nothing, if the overview is of
 // the present and the stored summaries are current.
 func (o *overview) recount(ctx context.Context, log string) (bool, error) {
+	// Bring the cases up to the time of the call, so that the counts include timers that are due but have not fired.
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
 	}
@@ -228,7 +231,8 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	for i := range summaries {
 		summary := &summaries[i]
 		counts[i] = summary.Count()
-		// Summary.Count leaves these two out, because they depend on the time of the overview.
+		// Summary.Count leaves these two out, because they depend on the time of the overview. Late is the time after
+		// which an office is late. It is zero if there is none, as in a case that has ended.
 		if !summary.Late.IsZero() && summary.Late.Before(o.At) {
 			counts[i].Late = 1
 			counts[i].LateSince = summary.Late
@@ -306,8 +310,8 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 
 	var all []presenter.ExternalCase
 	collect := func(_ *presenter.Case, external *presenter.ExternalCase) bool {
-		// The settlement is zero for a case that is open, or whose end does not count as a result. A late result is
-		// also kept with its key, because addReviews lists it among the delays.
+		// The settlement is zero for a case that has not ended, or whose end does not count as a result. A late result
+		// is also kept with its key, because addReviews lists those of the period among the delays.
 		settlement := external.Settlement()
 		if !settlement.At.IsZero() {
 			o.external[district] = append(o.external[district], resultOf(settlement))
@@ -324,7 +328,7 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 		return err
 	}
 
-	if len(o.districts) == 1 {
+	if len(o.districts) == 1 { // addActivity counts them in the weeks and queues of a single district
 		o.externalCases = all
 	}
 
@@ -333,8 +337,8 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 		figures.Overdue += system.Overdue
 		figures.External.Overdue += system.Overdue
 	}
-	// Each district loads its own lists on its own days, so the systems of several cannot be shown as one set.
-	// Without a system, Systems stays nil instead of becoming an empty slice.
+	// Each district loads its own lists on its own days, so the systems of several cannot be shown as one set. A
+	// district without external cases has no systems. The second test only keeps the field nil then, rather than empty.
 	if len(o.districts) == 1 && len(systems) > 0 {
 		o.doc.Systems = systems
 	}
@@ -370,6 +374,7 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 			return true
 		}
 
+		// The query looks further ahead than nextDay, so a case may belong to neither list.
 		switch {
 		case mustFinishBy(cal, today, *summary.Due):
 			o.doc.DueToday = append(o.doc.DueToday, summary)
@@ -398,8 +403,8 @@ func mustFinishBy(cal *calendar.Calendar, day calendar.Date, due time.Time) bool
 	return cal.Covers(cal.DateOf(due)) && cal.Between(endOfDay, due) == 0
 }
 
-// addRows adds a row for each case that the periodic report counts, or that is overdue now. It does nothing unless the
-// query asks for the rows of a single district.
+// addRows adds a row for each case that the periodic report counts, or that is overdue now, except the confidential
+// ones. It does nothing unless the query asks for the rows of a single district.
 func (o *overview) addRows(ctx context.Context) error {
 	if !o.query.Rows || len(o.districts) != 1 {
 		return nil
@@ -423,6 +428,7 @@ func (o *overview) addRows(ctx context.Context) error {
 			row = ownRow(own, first, last)
 		}
 
+		// A procedure or a list need not name a field. Such a row must not erase the one that another row has named.
 		if row.Field != "" {
 			fieldByProcedure[i18n.Fold(row.Procedure)] = row.Field
 		}
@@ -445,7 +451,8 @@ func (o *overview) addRows(ctx context.Context) error {
 		}
 	}
 
-	// Give all rows of a procedure the same field, so that it has one line, whichever system has its cases.
+	// The workbook groups the rows by field, and then by procedure. Give all rows of a procedure the same field, so
+	// that it has one line there, whichever system has its cases.
 	for i := range o.doc.Rows {
 		row := &o.doc.Rows[i]
 		row.Field = fieldByProcedure[i18n.Fold(row.Procedure)]

@@ -43,6 +43,7 @@ func outstandingDistricts(districts []DistrictCount) (worse, better []judged) {
 
 		// A district could have few late cases because it excuses many, or refuses those that would be late.
 		mayFlatterItself := figures.Excused.isHigh() || figures.Refused.isHigh()
+		// A district is named once, for the first of its figures that is worse. That figure decides its rank.
 		switch {
 		case figures.Verdict == Worse:
 			worse = append(worse, judged{id, figures.Comparison})

@@ -130,6 +130,7 @@ func (c Client) Procedure(ctx context.Context, name string, period view.Period) 
 		return ProcedureMap{}, err
 	}
 
+	// This right marks an auditor. As in a report, only an auditor's figures include confidential cases.
 	reach, err := call.Rights.Reach(ctx, auth.OpAuditExport, district)
 	if err != nil {
 		return ProcedureMap{}, err
@@ -137,7 +138,7 @@ func (c Client) Procedure(ctx context.Context, name string, period view.Period) 
 
 	sums := newMapSums(procedure.NewPaths(published.Machine, published.Definition).Steps(), days, today)
 	activity := listing.Activity{First: days.first, Last: days.last, Procedure: published.Name}
-	activity.WithConfidential = reach > auth.ReachNothing // as in a report, only for an auditor
+	activity.WithConfidential = reach > auth.ReachNothing
 	if err := call.List.EachActive(ctx, district, activity, sums.add); err != nil {
 		return ProcedureMap{}, err
 	}

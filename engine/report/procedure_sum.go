@@ -75,7 +75,8 @@ func (m *mapSums) add(c *presenter.Case) {
 		m.addExcess(c.Account())
 	}
 
-	// Without the open cases, a step in which cases pile up would seem as quick as the few that get through it.
+	// Without the open cases, a step in which cases pile up would seem as quick as the few that get through it. Their
+	// times run up to now, so they are added only to a period that includes today.
 	if countsInPeriod || (isOpen && m.includesToday) {
 		for _, step := range m.steps {
 			step.measure(c.Account())
@@ -89,7 +90,7 @@ func (m *mapSums) add(c *presenter.Case) {
 // addToQueue counts an open case where it is now.
 func (m *mapSums) addToQueue(c *presenter.Case) {
 	summary := c.Summary()
-	if c.IsPending() {
+	if c.IsPending() { // an open case is no longer pending once its result only awaits collection
 		m.pending++
 	}
 	if summary.ResultOverdue {
@@ -97,7 +98,7 @@ func (m *mapSums) addToQueue(c *presenter.Case) {
 	}
 
 	i := m.indexOf(summary.State)
-	if i == len(m.steps) {
+	if i == len(m.steps) { // the case follows another version, and the one on the map lacks its step
 		m.inGoneSteps++
 		return
 	}
@@ -131,6 +132,7 @@ func (s *stepSums) measure(a *account.Account) {
 		for i := range a.Spans {
 			all[i] = &a.Spans[i]
 		}
+		// A case that has not been in the step adds no time, because a zero would lower the percentiles.
 		if used, spans := timeInStep(all, s.Name); spans > 0 {
 			s.times.add(used)
 		}
@@ -139,12 +141,13 @@ func (s *stepSums) measure(a *account.Account) {
 
 	for _, row := range a.Rows {
 		used, spans := timeInStep(row.Spans, s.Name)
-		if spans == 0 {
+		if spans == 0 { // the row is that of another step, or of time in no step
 			continue
 		}
 
 		s.times.add(used)
-		// Under an older version the step may have shared its row, whose allowance is then not the step's.
+		// A row has no allowance if no limit applies to it. If it also has spans of other steps, the step shared its
+		// row under the case's version of the procedure, and the allowance is not the step's own.
 		if row.HasAllowance && spans == len(row.Spans) {
 			s.times.addAllowance(row.Allowed)
 		}

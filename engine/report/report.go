@@ -113,7 +113,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 		doc.Districts = append(doc.Districts, part)
 	}
 
-	// A single district may lack what the query names. Only if all do is the query wrong.
+	// Some of the districts may lack what the query names. Only if all do is the query wrong.
 	if !filtersMatch {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
 		return Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
@@ -150,7 +150,8 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 	return finding.Owner{}
 }
 
-// completeReport adds what no log shows: dependency cycles, and external cases.
+// completeReport adds what no log shows: the external cases, and the dependency cycles, in which nobody can obtain a
+// document because procedures require each other's results.
 func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *survey) error {
 	for _, machine := range s.runs {
 		if s.query.Procedure != "" && s.query.Procedure != machine.Name {
@@ -163,7 +164,9 @@ func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *surve
 		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(machine, cycles, s.Lang)...)
 	}
 
-	var at time.Time // zero asks for the present, in which a loaded list counts even before its assumed hour
+	// A period without an end asks for the present, by a zero time. Unlike s.To, that includes the latest list even
+	// before the hour at which lists are assumed to be made.
+	var at time.Time
 	if s.query.To != "" {
 		at = s.To
 	}
@@ -171,7 +174,8 @@ func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *surve
 	if err != nil {
 		return err
 	}
-	if s.query.Procedure != "" { // official lists do not name motcua's procedures
+	// Official lists do not name motcua's procedures, so no external case matches such a filter.
+	if s.query.Procedure != "" {
 		externalCases = nil
 	}
 

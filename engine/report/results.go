@@ -103,7 +103,9 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]MonthCount, 
 
 		all[district] = append(slices.Clip(cached.results), since) // other calls share the cached slice
 		readAt[district] = cached.readAt
-		// The cached figures are still usable, but may have the new results in the wrong month, or have expired.
+		// The cached figures are still usable, but may have the new results in the wrong month. They also expire,
+		// because a change that leaves the sums as they are, such as a result that moves to another month, does not
+		// show in since.
 		if since.Settled > 0 || o.At.Sub(cached.readAt) > resultsTTL {
 			outdated = append(outdated, district)
 		}
@@ -165,7 +167,8 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since Mon
 	since.Settled = current.Settled - cached.sum.Settled
 	since.OnTime = current.OnTime - cached.sum.OnTime
 
-	// In either of these cases, the difference cannot be put down to the current month.
+	// In either of these cases, the difference cannot be put down to the current month. A result is undone if, for
+	// example, its case is reopened, or a corrected calendar turns a late result into a timely one.
 	isOfAnotherMonth := view.MonthOf(cal.DateOf(cached.readAt)) != since.Month
 	resultWasUndone := since.OnTime < 0 || since.Late() < 0
 	if isOfAnotherMonth || resultWasUndone {

@@ -74,8 +74,8 @@ func (o *overview) bounds(district string) (from, to time.Time) {
 	return boundsOf(o.described[district], first, last)
 }
 
-// addFindings adds the families, and says whom to follow up and whom to praise. Unless the query
-// asks for findings, it reads them only to confirm the praise of a unit.
+// addFindings adds the findings by family, and says whom to follow up and whom to praise. Unless the query asks for
+// findings, it reads them only to confirm the praise of a unit.
 func (o *overview) addFindings(ctx context.Context) error {
 	singleOut(&o.doc, o.blamed)
 	// An overview of one district praises units, which a finding can rule out. One of several praises whole districts,
@@ -95,7 +95,9 @@ func (o *overview) addFindings(ctx context.Context) error {
 	}
 
 	for _, district := range o.districts {
-		if o.isMissing(district) { // it has not answered, and City.Missing says that no figure includes it
+		// The district has stopped answering during this call. City.Missing names it, and a further read could make the
+		// whole overview fail.
+		if o.isMissing(district) {
 			continue
 		}
 		if err := o.addReviews(ctx, district); err != nil {
@@ -132,9 +134,9 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 		return err
 	}
 
-	reviews = slices.Clone(reviews) // other calls may share the cached slice
-	first, last, _ := o.doc.Period.Dates()
-	// An external case has no journal to review. It counts only as a late result, on the day of its settlement.
+	reviews = slices.Clone(reviews)        // other calls may share the cached slice
+	first, last, _ := o.doc.Period.Dates() // addResults has checked it
+	// An external case has no journal to review. Here it counts only as a late result, on the day of its settlement.
 	for _, late := range o.lateExternal[district] {
 		if first <= late.day && late.day <= last {
 			reviews = append(reviews, caseReview{key: late.key, isSettledLate: true})
@@ -177,7 +179,7 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 	addReview := func(own *presenter.Case) error {
 		err := o.Read.AddJournal(ctx, own)
 		if errors.Is(err, store.ErrCorrupt) {
-			// The audit reports it, and one case must not make the whole overview fail.
+			// The journal is damaged. An audit reports that, and one case must not make the whole overview fail.
 			return nil
 		}
 		if err != nil {
@@ -204,13 +206,13 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 	return reviews, rows, nil
 }
 
-// casesToReview returns the ids of the cases of a log that are open or were open in a period, except those whose
-// summaries show that all is well, and of all that have changed since their summary. An id may repeat. It also returns
-// how many summaries it has read.
+// casesToReview returns the ids of the cases of a log that were opened by the end of a period, and are open or have
+// changed since it began, except those whose summaries show that all is well. It adds those whose summaries are missing
+// or behind. An id may repeat. It also returns how many summaries it has read.
 func (o *overview) casesToReview(
 	ctx context.Context, log string, from, to time.Time,
 ) (ids []string, rows int, err error) {
-	// This brings the cases up to the time of the query, before their summaries are read.
+	// Bring the cases up to the time of the query, so that a timer that is due but has not fired counts as a change.
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return nil, 0, err
 	}

@@ -166,8 +166,9 @@ func (c *call) surveyLog(ctx context.Context, s *survey, district string, progre
 	}
 	isAuditor := reach > auth.ReachNothing
 
-	// A report also counts cases, which habits do not, so it needs the later ones too. Confidential cases stay out of
-	// the general report even for an auditor, who has to ask for their procedure by name.
+	// Unlike the search for habits, a report also counts cases. Its counts depend on some that were opened after the
+	// period, such as one that was entered late. Confidential cases stay out of the general report even for an auditor,
+	// who has to ask for their procedure by name.
 	query := logQueryOf(s, district)
 	query.withLater = true
 	query.withConfidential = isAuditor && s.query.Procedure != ""
@@ -199,7 +200,7 @@ func logQueryOf(s *survey, district string) logQuery {
 }
 
 // addSurveyedCases adds the numbers of the cases that a survey names, and the journals of the cases that have an
-// answered finding.
+// answered finding, from which the report quotes the answers.
 func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err error) {
 	named := map[store.Key]bool{}
 	answered := map[store.Key]bool{}
@@ -217,7 +218,8 @@ func (c *call) addSurveyedCases(ctx context.Context, surveyed *survey) (err erro
 		return err
 	}
 
-	// Of the findings about offices, only those about one act list their cases by number.
+	// Of the findings about offices, only those about one act list their cases by number. A habit is a pattern over
+	// many cases, and its message lists none.
 	for _, f := range surveyed.Offices {
 		if isHabit(f) {
 			continue
@@ -245,6 +247,7 @@ func (c *call) journalsWithAnswers(ctx context.Context, keys []store.Key) (map[s
 		if err != nil {
 			return nil, err
 		}
+		// This reads the private values of the page together, so that AddPrivate need not read the store for each case.
 		if err := c.Read.LoadPrivate(ctx, cases); err != nil {
 			return nil, err
 		}

@@ -61,7 +61,8 @@ func (s *survey) report() DistrictReport {
 		return UnitCorrections{Corrections: c, Title: s.member(c.District).UnitTitleAt(c.Unit, s.To)}
 	})
 
-	// The owner is the unit or the officer that the report is about, if the caller has named one.
+	// The owner is the unit or the officer whose time accounts the query asks for. If it names none, the officer's id
+	// is empty, and so is the name.
 	if s.Owner.Unit != "" {
 		doc.Owner = s.unitTitleAtEnd(s.Owner.Unit)
 	} else {
@@ -192,8 +193,8 @@ func compareIndicators(a, b *view.Finding) int {
 	)
 }
 
-// addBacklogs adds the open cases by unit and step. Unless the query gives the period an end, it also adds the roles
-// for which cases wait and that nobody in their unit has now.
+// addBacklogs adds the survey's queues of open cases, by unit and step. Unless the query gives the period an end, it
+// also adds the roles for which cases wait and that nobody in their unit has now.
 func (s *survey) addBacklogs(doc *DistrictReport) {
 	roleTitles := s.RoleTitles(s.runs)
 	// AnyRole is no role of a procedure, so it needs a title of its own.
@@ -204,6 +205,7 @@ func (s *survey) addBacklogs(doc *DistrictReport) {
 			continue
 		}
 
+		// An office comes once for each answer that is awaited from it. Sorting lets Compact drop the repeats.
 		awaited := mapSlice(queue.Awaited, func(title i18n.Text) string { return title.In(s.Lang) })
 		slices.Sort(awaited)
 		doc.Backlogs = append(doc.Backlogs, Backlog{

@@ -31,8 +31,8 @@ const totalsAtOnce = 200
 // reads no case, and keeps no register in memory.
 //
 // It acts for nobody, and checks no right. A district that cannot be counted is left out without an error, which shows
-// in StoreTotals.Districts. Totals fails if the time or the list of districts cannot be read, if a district's metadata
-// is damaged, or if ctx ends.
+// in StoreTotals.Districts. Totals fails if the time or the list of districts cannot be read, or if ctx ends. It can
+// also fail on a damaged register.
 func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err error) {
 	host := core.Unwrap(eng)
 	now, err := host.Districts.Now(ctx)
@@ -41,6 +41,7 @@ func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err er
 	}
 
 	logs, err := host.Node.Districts.Logs(ctx)
+	// Missing drops the error that says that only some districts did not answer. logs then has the others.
 	if _, err = directory.Missing(err); err != nil {
 		return StoreTotals{}, errmap.Wrap(err)
 	}

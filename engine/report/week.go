@@ -71,6 +71,8 @@ func activityOf(period dateRange, weeks []weekTally) listing.Activity {
 	return days
 }
 
+// add counts a case's receipt, missed due date, excess and result, each if its day lies in the period. It also counts
+// the case in the workload if it was pending at the end of the period, or is pending now in one that has not ended.
 func (t *weekTally) add(c *caseDays) {
 	if c.isApplication && t.contains(c.received) {
 		t.Received++
@@ -120,9 +122,11 @@ func (c *caseDays) wasPendingAfter(day calendar.Date) bool {
 	return c.received <= day && (c.settled == 0 || c.settled > day)
 }
 
+// daysOfOwn returns the days of a case that is kept here, and not merely known from an official list.
 func daysOfOwn(c *presenter.Case) caseDays {
 	cal := c.History.Calendar
 	days := caseDays{
+		// A case with a parent is a request that another case has made of an office.
 		isApplication:   c.File.Parent.Case == "",
 		received:        cal.DateOf(c.File.CountsFrom()),
 		missed:          c.MissedOn(),
@@ -134,12 +138,15 @@ func daysOfOwn(c *presenter.Case) caseDays {
 	if !c.IsPending() {
 		days.settled = cal.DateOf(c.History.Settled)
 	}
+	// The row covers the case's whole life. It has a result only for an application that was settled under a time
+	// limit, and any other case counts neither as on time nor as late.
 	if result := finding.RowOf(c.History, c.Replacement, time.Time{}, c.History.Until).Result; !result.At.IsZero() {
 		days.result = resultOf(result).Punctuality
 	}
 
 	for _, row := range c.Account().Rows {
-		if !row.IsAsked() { // the excess of a wait for requests counts in the requests
+		// A request has an account of its own, in which the excess of a wait for it counts.
+		if !row.IsAsked() {
 			days.excess += row.Excess
 		}
 	}

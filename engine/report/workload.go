@@ -73,9 +73,11 @@ func (a *activity) workloadOf(c *presenter.Case, summary *view.Case) *Workload {
 
 // addCharges adds the account of a case that counts in the period to the officers, units and outside bodies.
 func (a *activity) addCharges(times *account.Account) {
+	// The charges are first summed by party, so that the case counts once for each, however many rows name them.
 	var charges account.Charges
 	for _, row := range times.Rows {
-		if row.IsAsked() { // the excess of a wait for requests counts in the requests
+		// The case waited for requests to other offices. Those have accounts of their own, in which the excess counts.
+		if row.IsAsked() {
 			continue
 		}
 		a.addWait(row)
@@ -85,6 +87,8 @@ func (a *activity) addCharges(times *account.Account) {
 	}
 
 	for _, charge := range charges {
+		// Only officers and units count as staff. addWait has counted the outside bodies. Other parties without a unit,
+		// such as an excused cause or the desk of another district, have no workload.
 		if charge.Party.Unit != "" {
 			count := entryOf(a.staff, charge.Party)
 			count.Cases++
@@ -132,7 +136,7 @@ func (a *activity) addHolders(sums *periodSums) {
 
 // addWorkloads adds to the units of a single district what they hold and their officers, and adds the waits.
 func (o *overview) addWorkloads(ctx context.Context) error {
-	if o.activity == nil {
+	if o.activity == nil { // only the overview of a single district reads the cases themselves
 		return nil
 	}
 
@@ -187,7 +191,8 @@ func (o *overview) addStaff(ctx context.Context, unit *UnitCount) error {
 		return cmp.Or(cmp.Compare(b.ExcessSeconds, a.ExcessSeconds), cmp.Compare(b.Pending, a.Pending))
 	})
 
-	// With the remainder, the figures of an officer who is left out could be worked out from the unit's.
+	// With the remainder, the figures of an officer who is left out could be worked out from the unit's. In a unit
+	// without officers, it would only repeat the unit's figures.
 	if len(staff) > 0 && len(unit.Officers) == len(staff) {
 		unit.Remainder = &remainder
 	}

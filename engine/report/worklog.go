@@ -169,7 +169,7 @@ func (c Client) WorkLog(ctx context.Context, officer, period string) (doc WorkLo
 	return doc, nil
 }
 
-// addPost adds to a log the name that its officer had in a period, their unit, and that unit's median.
+// addPost adds to a work log the name that its officer had at the end of a period, their unit, and that unit's median.
 func (c *call) addPost(
 	ctx context.Context, doc *WorkLog, district string, work *officerWork, period store.TimeRange,
 ) error {
@@ -178,7 +178,8 @@ func (c *call) addPost(
 		return err
 	}
 
-	// The district's own log comes first, so what a predecessor knows of the officer is only a fallback.
+	// logs names the district, and then those that it continues after a merger. What such a predecessor knows of the
+	// officer is only a fallback, as for a period before the merger.
 	var units []unitStaff
 	for _, log := range logs {
 		described, err := c.District(ctx, log)
@@ -191,7 +192,7 @@ func (c *call) addPost(
 		}
 	}
 
-	if len(units) > 0 {
+	if len(units) > 0 { // an officer who had no role in the period has no unit to be compared with
 		unit := mainUnit(units, work.own(period))
 		doc.Unit = unit.id
 		doc.UnitMedianSteps = new(work.medianSteps(unit.officers, period))

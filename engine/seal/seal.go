@@ -255,9 +255,9 @@ func (texts Hashes) Includes(t tlog.Tree, position int64, leaf tlog.Hash) bool {
 // if its tree was empty or has not grown.
 type Consistency struct{ Log, Register Hashes }
 
-// Extends returns nil if s is signed with the key of last, an earlier seal of the same district, and
-// has everything that last covers. Without a proof, a tree that has grown passes unchecked. The
-// error is an [i18n.Error] that says what contradicts last.
+// Extends checks that s is signed with the key of last, an earlier seal of the same district, and has everything that
+// last covers. If proof is nil, a tree that has grown passes unchecked. The error is an [i18n.Error] that says which
+// check failed.
 func (s Seal) Extends(last Seal, proof *Consistency) error {
 	if s.Key != last.Key {
 		return i18n.NewError("it is signed with another key")

@@ -50,7 +50,7 @@ func (a *Access) Alerts(ctx context.Context) ([]view.Alert, error) {
 		return nil, err
 	}
 
-	// Districts that do not answer are left out. Any other error fails the call.
+	// Missing drops the error that says that only some districts did not answer. items then has those of the others.
 	items, err := a.host.Districts.Items(ctx, kv.Token, "")
 	if _, err := directory.Missing(err); err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func (g *grant) serviceName() string {
 }
 
 // explain adds the cause and the remedy to the alert about a token. It reports false if the token is of no use here
-// anyway, or its district cannot be read.
+// anyway, or if the roster of its district cannot be read.
 func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) bool {
 	// One district that cannot be read must not suppress the alerts of the others, so the error is dropped.
 	roster, err := a.roster(ctx, token.district)
@@ -117,12 +117,12 @@ func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) b
 	}
 
 	// A district that has moved to another database took its tokens along. checkToken refuses them too, but this test
-	// reads nothing from the store, and so cannot fail.
+	// reads nothing from the store, and so cannot fail. meta is nil if this node has none in memory.
 	if meta := a.host.Node.Registers.LastMetadata(token.district); meta != nil && meta.HasLeft {
 		return false
 	}
-	// A token that is refused already needs no successor. Any other error of checkToken, such as that the district
-	// awaits approval, may be temporary, so the alert stays.
+	// A token that has lost its holder, or that checkToken finds invalid, needs no successor. Any other error of
+	// checkToken, such as that the district awaits approval, may be temporary, so the alert stays.
 	if !token.hasHolder(roster) || errors.Is(a.checkToken(ctx, token), engine.ErrUnauthenticated) {
 		return false
 	}

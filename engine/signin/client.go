@@ -134,9 +134,9 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 
 		isSuspended := false
 		switch err := c.access.checkToken(ctx, token); {
-		case errors.Is(err, ErrUnapproved): // it works again once the district is approved
+		case errors.Is(err, ErrUnapproved): // the database was restored or moved, and awaits approval
 			isSuspended = true
-		case errors.Is(err, engine.ErrUnauthenticated): // it is neither valid nor suspended
+		case errors.Is(err, engine.ErrUnauthenticated): // it is invalid, as when its issuer has lost the right
 			continue
 		case err != nil:
 			return view.Tokens{}, err

@@ -60,7 +60,8 @@ func (g *grant) hasHolder(roster Roster) bool {
 	return roster.HasServedSince(g.Officer, g.Created)
 }
 
-// listGrants returns the grants of a table in the lineage of a district, including expired ones.
+// listGrants returns the grants of a table in the lineage of a district, including expired ones. A grant stays under
+// the district that issued it after a merger, so the merged districts are read too.
 func (a *Access) listGrants(ctx context.Context, table kv.Table, district string) ([]grant, error) {
 	lineage, err := a.lineageDistricts(ctx, district)
 	if err != nil {
@@ -224,8 +225,8 @@ func secretOf(table kv.Table, district string, random [32]byte) string {
 var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_-]{43}|[a-z2-9-]{24})$`)
 
 // authenticate returns the grant of a secret. It returns ErrUnauthenticated if the secret is malformed, if the grant is
-// missing or expired, if it is no token and of another epoch, or if it has lost its holder: see hasHolder. So a grant
-// does not revive when a merger gives its officer's id to someone else.
+// missing or expired, if it is no token and its Epoch is not the roster's, or if it has lost its holder: see hasHolder.
+// So a grant does not revive when the id of an officer who has left is given to someone else.
 func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string) (grant, error) {
 	// Anybody can send a secret, and its first part is used as the name of a district, so its form is checked before
 	// the store is asked.
@@ -248,8 +249,9 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, err
 	}
 
-	// A restore may bring back grants that had been ended, so sessions and invitations end with their epoch. A token is
-	// kept, so that its program works again once the database is approved; checkToken tests its epoch.
+	// A restore may bring back grants that had been ended, so it changes the roster's epoch, which ends sessions and
+	// invitations. A token is kept, so that its program works again once the database is approved; checkToken tests its
+	// epoch.
 	isEndedByEpoch := g.Epoch != roster.Epoch && table != kv.Token
 	if !g.hasHolder(roster) || isEndedByEpoch {
 		return grant{}, errUnauthenticated()

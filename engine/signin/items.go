@@ -63,6 +63,7 @@ func (c *cachedItems) PutItems(ctx context.Context, district string, items []sto
 
 // Item returns the value of an item. For a frequent kind, it reuses a value that was read less than cacheTTL ago.
 func (c *cachedItems) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
+	// PutItems waits for copies to expire only if it writes a frequent kind, so a copy of another could be stale.
 	if !slices.Contains(c.frequent, kind) {
 		value, err := c.store.Item(ctx, kind, district, name)
 		return value, errmap.Wrap(err)

@@ -130,8 +130,8 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 		return engine.Identity{}, account{}, err
 	}
 
-	// Credentials this long are taken to be nobody's. Empty ones are looked up and hashed in their place, so the attempt
-	// fails like that of any unknown login.
+	// The login becomes a key of the limiter, and the password is hashed, so both need a bound. Longer credentials are
+	// replaced by empty ones, with which the attempt fails like that of any unknown login.
 	if len(in.Login) > maxLoginBytes || len(in.Password) > maxPasswordBytes {
 		in.Login = ""
 		in.Password = ""
@@ -141,7 +141,8 @@ func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, a
 		return engine.Identity{}, account{}, err
 	}
 
-	// A browser with this account's mark has a limit of its own, so a stranger's guesses cannot lock it out.
+	// This account's mark, from RememberDevice, shows that the officer has used their password in this browser before.
+	// Such a browser has a limit of its own, so a stranger's guesses cannot lock it out.
 	in.Device = acc.markIn(in.Device)
 	sources := sourcesOf(in)
 	if !a.limiter.take(now, sources) {
@@ -179,7 +180,7 @@ func (a *Access) findAccount(ctx context.Context, in Credentials) (engine.Identi
 	dummy := cost // it has no key
 
 	who, err := a.findByLogin(ctx, in.District, in.Login, true)
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, engine.ErrUnauthenticated) { // the login is unknown or ambiguous
 		return engine.Identity{}, dummy, nil
 	}
 	if err != nil {
@@ -187,6 +188,7 @@ func (a *Access) findAccount(ctx context.Context, in Credentials) (engine.Identi
 	}
 
 	acc, err := a.loadAccount(ctx, who)
+	// The officer has no valid password. They are returned even so, for the log to name them.
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return who, dummy, nil
 	}
@@ -242,13 +244,15 @@ func (a *Access) checkCode(
 		systemTime = untrusted.Seen
 	}
 
+	// After a few wrong codes, each further one must wait longer, or whoever knows the password could try them all. The
+	// salt stands for the password, so a new password starts a new count.
 	source := codeSource{salt: string(acc.Salt), device: in.Device}
 	if !a.limiter.takeCode(systemTime, source) {
 		return "right password, too soon after wrong codes", nil
 	}
 
 	step := a.matchCode(acc.Factor, in.Code, now)
-	if step == 0 {
+	if step == 0 { // the code fits no time step near now
 		// An untrusted clock may be right, and then an administrator must be able to sign in to confirm it.
 		step = matchStep(acc.Factor, in.Code, systemTime)
 	}
@@ -340,7 +344,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		return Invitation{}, errUnauthenticated()
 	}
 
-	if stored.By.Officer != "" { // the operator needs no right
+	if stored.By.Officer != "" { // otherwise the operator issued it, who needs no right
 		err := a.engine.As(stored.By).Within(stored.district).Can(ctx, auth.OpPasswordReset, stored.Officer)
 		if errors.Is(err, engine.ErrDenied) {
 			return Invitation{}, errUnauthenticated()
@@ -374,9 +378,9 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 
 // SetPassword redeems an invitation. A code also sets up the second factor that
 // [Access.Invitation] offered with seed, and is mandatory if the post requires one. The officer's
-// sessions end, and so do their tokens from before a merger. If they had a password before, all
-// their tokens end, because whoever knew it may have created them. A weak password or a wrong
-// code returns ErrInvalid and leaves the invitation valid.
+// sessions end, and so do their tokens from a district that was merged into theirs. If they had a
+// password before, all their tokens end, because whoever knew it may have created them. A weak
+// password or a wrong code returns ErrInvalid and leaves the invitation valid.
 func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (engine.Identity, error) {
 	invitation, err := a.Invitation(ctx, secret, seed)
 	if err != nil {
@@ -409,8 +413,8 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		return engine.Identity{}, err
 	}
 	// The tokens of a district that was merged are honoured only until the officer accepts an invitation to the
-	// continuing one, because the old district's administrator could have obtained one for any id. A token issued since
-	// the merger survives a first password, as no password can have earned it.
+	// continuing one, because the old district's administrator could have obtained one for any id. A token of the
+	// continuing district survives a first password, as no password can have earned it.
 	mustEnd := func(token *grant) bool {
 		isFromBeforeMerger := token.district != who.District
 		return token.Officer == who.Officer && (hadPassword || isFromBeforeMerger)
@@ -449,7 +453,7 @@ func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, er
 // ChangePassword sets a new password for an officer who proves the current one, and their
 // second factor, as for a sign-in. in.District and in.Login are ignored. Their sessions end;
 // their second factor and tokens remain. It returns ErrInvalid if the credentials are wrong,
-// or if the new password is weak or unchanged.
+// or if the new password is weak or equals in.Password.
 func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Credentials, password string) error {
 	if err := a.engine.As(who).Can(ctx, auth.OpPasswordChange, ""); err != nil {
 		return err
@@ -471,7 +475,8 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 		return err
 	}
 	who.District = lineage[0]
-	// Any other error is left to verify, which loads the account again.
+	// verify would report a missing account as a wrong password. Any other error is left to verify, which loads the
+	// account again.
 	if _, err := a.loadAccount(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,

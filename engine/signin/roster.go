@@ -40,8 +40,8 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 	return r.Timeline != nil && r.Timeline.HasServedSince(officer, since)
 }
 
-// ReadOfficers returns the roster of a district, or of all reachable districts for "". An unknown
-// district has none. For "" it reads every register; [engine.Engine.DistrictTitles] is cheaper.
+// ReadOfficers returns the roster of a district. An unknown district has none. For "" it returns those of all reachable
+// districts that no other continues, and reads the register of each; [engine.Engine.DistrictTitles] is cheaper.
 func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Officers, error) {
 	host := core.Unwrap(e)
 	ids := []string{district}

@@ -97,7 +97,8 @@ type Setup struct {
 // the administrator. Of several different attempts at once, on any nodes, at most one succeeds; the others get
 // ErrConflict or ErrUnauthenticated. An invalid file is ErrInvalid, and leaves the link valid.
 func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err error) {
-	// The attempt and the link together determine the invitation's secret, so the attempt must not be short.
+	// The attempt and the link together determine the invitation's secret. The link may have been logged, so the
+	// attempt must be too long to guess.
 	if len(setup.Attempt) < 16 {
 		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// Check returns an ErrInvalid if the change can never be stored. Every store calls it before it decides on the
-// change, so that all stores reject the same input.
+// Check returns an ErrInvalid if the change is malformed. Every store calls it before it decides on the change, so
+// that all stores reject the same input.
 func (c *Change) Check() error {
 	row := &c.Row
 	namesCase := row.District != "" && row.Case != uuid.Nil

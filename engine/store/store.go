@@ -304,7 +304,7 @@ func Keys(district string, ids []uuid.UUID) []Key {
 }
 
 // All yields every row that matches a query. It reads query.Limit rows at a time, or 500 if that is 0. The
-// sequence ends at the first error, and is meant to be iterated once: a second loop does not start over.
+// sequence ends at the first error. It is meant to be iterated once, because it keeps its position between loops.
 func All(ctx context.Context, s Cases, query Query) iter.Seq2[Row, error] {
 	if query.Limit == 0 {
 		query.Limit = defaultPageSize

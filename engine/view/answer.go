@@ -49,7 +49,7 @@ type RefusalDetail struct {
 }
 
 // WithAlternatives appends a line to the message of a refusal that lists what the user can type instead, if there is
-// anything to offer: the units to choose from, the missing inputs, or the moves that are possible now.
+// anything to offer: the units to choose from, the inputs to fill in or correct, or the moves that are possible now.
 func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	// The move that a condition has just refused must not be offered in its own refusal. After another kind of refusal,
 	// such as a missing input, the same move may succeed when it is sent again.
@@ -59,7 +59,9 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 
 	var heading i18n.Text
 	names := r.Names
-	// The meaning of r.Names depends on the code. If they offer no choice, the moves that are possible are listed.
+	// r.Names are the units to choose from under CodeNameTheUnit, and the inputs at fault under CodeNeeds. There may be
+	// none, as when a unit was given to a move that takes none, or an erasure names nothing to erase. The possible
+	// moves are then listed instead, as under the other codes.
 	switch {
 	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
 		heading = i18n.T("units")
@@ -75,6 +77,7 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	}
 
 	items := mapSlice(names, func(name string) i18n.Text {
+		// The user must type the name, so a title only follows it. A name that no procedure declares may have none.
 		if title := r.Titles[name]; !title.IsZero() {
 			return i18n.T("%s (%s)", name, title)
 		}

@@ -144,9 +144,10 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 
 	for i := range v.Losses {
 		loss := &v.Losses[i]
-		loss.IsAccepted = loss.IsAccepted || slices.Contains(codes, loss.Code)
+		loss.IsAccepted = loss.IsAccepted || slices.Contains(codes, loss.Code) // an earlier call may have accepted it
 		unknown = slices.DeleteFunc(unknown, func(code string) bool { return code == loss.Code })
 
+		// An audit reports one discrepancy, so a loss replaces neither an earlier loss nor a fault of another kind.
 		if !loss.IsAccepted && v.FirstDiscrepancy == nil {
 			why := loss.Text()
 			v.FirstDiscrepancy = &Discrepancy{Check: CheckLost, District: loss.Districts[0], Message: why, English: why.EN}

@@ -132,12 +132,11 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
 	doc.Next = next
 
-	// Findings become empty instead of nil, so that their JSON is still an array.
 	doc.Prompts = nil
 	doc.Pending = nil
 	doc.Item = nil
 	doc.Doubt = ""
-	doc.Findings = []Finding{}
+	doc.Findings = []Finding{} // empty instead of nil, so that its JSON is still an array
 	doc.Timeline = swimlane.Timeline{}
 	doc.Readers = nil
 
@@ -148,6 +147,7 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	}
 
 	doc.Journal = slices.DeleteFunc(slices.Clone(v.Journal), func(e Entry) bool {
+		// The opening is the applicant's own application, even if an officer entered it.
 		isTheirs := e.Kind == casefile.Opened || e.Actor == casefile.Applicant
 		isAddressedToThem := len(e.Slips) > 0 || len(e.Lacks) > 0
 		return !isTheirs && !isAddressedToThem

@@ -70,7 +70,8 @@ func (m DailyReport) workItems() []WorkItem {
 		items = append(items, WorkItem{Owed: owed, Urgency: Overdue, Origin: m.Origin(owed)})
 	}
 
-	// A case that became late elsewhere is not its holder's delay, so it follows the other overdue cases.
+	// The cases that are longest overdue come first. One that has an Origin does not count as its holder's delay, so
+	// it follows the other overdue cases.
 	ownDelay := func(item WorkItem) int {
 		if !item.Origin.IsZero() {
 			return -1
@@ -103,8 +104,9 @@ func (m DailyReport) Origin(owed externallist.Owed) i18n.Text {
 		received = i18n.T("received yesterday")
 	}
 
+	// Naming the holder's own unit would not say where the case was, so within that unit the officer is named.
 	place := inherited.From.Unit
-	if place == owed.Unit { // it came from a colleague in the same unit
+	if place == owed.Unit {
 		place = inherited.From.Officer
 	}
 
@@ -192,7 +194,8 @@ func (r WorkItem) Deadline(m DailyReport) i18n.Text {
 	}
 
 	// An overdue case has no deadline left to meet, and When says how late it is. A Clock of 0 means that the list
-	// gives no time of day.
+	// gives no time of day. The due date is later than the listed day if it is a day off, or if the case is due by the
+	// time the office opens, because the work must then be done on an earlier working day.
 	switch {
 	case r.Urgency == Overdue, r.Due.Date == listed && r.Due.Clock == 0:
 		return i18n.Text{}

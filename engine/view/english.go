@@ -17,11 +17,12 @@ func holdsText(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if t == textType {
 		return true
 	}
-	if seen[t] { // a type may refer to itself
+	if seen[t] { // a type may refer to itself, and its first visit decides
 		return false
 	}
 	seen[t] = true
 
+	// An interface is left out, because its type does not say what it holds. Arrays are not looked into either.
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
 		return holdsText(t.Elem(), seen)
@@ -57,7 +58,8 @@ func translated(original reflect.Value) reflect.Value {
 	return copied
 }
 
-// translate is InEnglish for a settable value. It copies what that points to, which caches may share.
+// translate is InEnglish for a settable value. It copies a pointer's target, a slice or a map before it changes
+// anything in it, because the original response shares them.
 func translate(v reflect.Value) {
 	switch kind := v.Kind(); {
 	case v.IsZero(): // nothing to translate, and a nil pointer, slice or map must stay nil

@@ -76,13 +76,14 @@ func (e Epoch) Message() i18n.Text {
 		return i18n.T("the district arrived from another database at %s", at)
 	}
 
-	// A failover may lose only seconds, so these times show them.
+	// The period that a failover loses may last only seconds, so these times include the seconds.
 	const layout = "{date} 15:04:05"
 	lostFrom := e.Zone.Format(e.Since, layout)
 	lostUntil := e.Zone.Format(e.At, layout)
 	cause := epochCauses[register.Cause(e.Cause)]
 
 	text := i18n.T("%s; what was done from %s to %s may be lost", cause, lostFrom, lostUntil)
+	// The number tells the office after which case to look for lost ones. It is empty if none was issued lately.
 	if e.LastNumber == "" {
 		return text
 	}

@@ -15,8 +15,9 @@ func OneLine(s string) string { return strings.Join(strings.Fields(Sanitise(s)),
 // have been described without personal values. site is the address of the pages, without a final slash; "" leaves
 // links out.
 //
-// replaces is [TopicResult] if the applicant was told of a result that no longer stands, [TopicStatus] if anything else
-// that they were told may be wrong, and otherwise "".
+// replaces says what the message does to earlier ones. [TopicResult] withdraws a message about the result.
+// [TopicStatus] replaces any earlier message, as after a restore that may have lost the record of what was sent.
+// "" does neither.
 func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.Lang) Notification {
 	body := &Printer{Lang: lang}
 	body.Line("%s", body.Say(`Dear applicant,
@@ -61,6 +62,7 @@ func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary 
 	case topic == TopicStatus:
 		body.Line("%s", body.Say("The case is being processed."))
 		// The applicant cannot rely on the promised date while the case waits for them, or once that date has passed.
+		// No date is promised if no clock runs.
 		if c.Awaits != "" {
 			body.Line("%s", body.Say("It is waiting for you: %s.", c.Awaits))
 		} else if c.Promised != nil && !c.IsLate {
@@ -79,14 +81,16 @@ func (c *Progress) writeTopic(body *Printer, topic Topic, site string) (summary 
 			summary += body.Say(" by ") + due(c.AwaitedBy)
 			body.Line("%s", body.Say("Please supply what is missing by %s.", due(c.AwaitedBy)))
 		}
-		// Uploads go through the page that writeContact links to, and without a site there is no link.
+		// Uploads is empty unless the procedure lets the applicant send the missing documents. They go through the page
+		// that writeContact links to, and without a site there is no link.
 		if len(c.Uploads) > 0 && site != "" {
 			body.Line("%s", body.Say("You can send photos on the page below, or bring the documents to the desk."))
 		}
 		return summary
 
 	// Package notification chooses TopicNewDate only for a case that has a promised date, so c.Promised is set.
-	case topic == TopicNewDate && c.PromisedBefore == nil: // it may be the first date that the applicant is given
+	// Without PromisedBefore, no receipt gives another date that the message would have to replace.
+	case topic == TopicNewDate && c.PromisedBefore == nil:
 		body.Line("%s", body.Say("The result is due by %s.", due(c.Promised)))
 		return body.Say("has a date for its result: ") + due(c.Promised)
 

@@ -222,7 +222,7 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 }
 
 // NewProcedure returns the response for a compiled procedure. Its roles, documents, data, clocks and states are in the
-// order of def, which is that of the file.
+// order of def, whereas the machine has them sorted by name.
 func NewProcedure(machine *procedure.Machine, def *procedure.Definition) Procedure {
 	doc := Procedure{
 		VersionRef:   VersionRef{machine.Name, machine.Version, machine.RulesHash, machine.TextsHash},

@@ -66,7 +66,8 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 
 	deadline := c.Deadline(now)
 	hasPassed := !deadline.IsZero() && deadline.Before(now)
-	// A list gives an external case only one date, which is the applicant's. Missing it is never just a late step.
+	// A list gives an external case only one date, which is the applicant's, so missing it is never just a late step.
+	// That holds even without ResultOverdue, which for such a case is as of the time of its daily report.
 	isExternalAndLate := c.External != nil && hasPassed
 
 	// The first match wins: a suspension does not hide a result that is already overdue, but it does hide a late step,
@@ -115,7 +116,7 @@ func (c *Case) describeTimeLeft(span i18n.Text, deadline time.Time) i18n.Text {
 
 // describeResultDue names the applicant's due date, with its year if that is not obvious.
 func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Text {
-	if c.ResultDue == nil {
+	if c.ResultDue == nil { // as when no clock runs, or the clock is paused
 		return i18n.Text{}
 	}
 

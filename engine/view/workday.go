@@ -18,7 +18,8 @@ func WorkdayFrom(cal *calendar.Calendar, first calendar.Date) time.Duration {
 	return cmp.Or(longest, workday)
 }
 
-// WorkingSpan describes working time in minutes, or to a tenth of an hour or of a working day: "3.5 days".
+// WorkingSpan describes working time in minutes, or to a tenth of an hour or of a working day: "3.5 days". day is the
+// length of a working day.
 func WorkingSpan(d, day time.Duration) i18n.Text {
 	if d < time.Hour {
 		// Minutes are rounded up, so that a few seconds do not read as no time at all.

@@ -38,6 +38,7 @@ func (p *poster) scan(ctx context.Context) error {
 		for _, hook := range hooks {
 			name := hook.subscription()
 			isStored[name] = true
+			// An existing subscription is kept: only the address and the secret can change, and send reads those anew.
 			// Add stores at least one log, so an empty list means a damaged item. A subscription without logs would
 			// read those of all districts, so such a webhook gets none.
 			if all[name] == nil && len(hook.Logs) > 0 {
@@ -45,7 +46,8 @@ func (p *poster) scan(ctx context.Context) error {
 			}
 		}
 
-		// After an error, a webhook that is missing from the list may only have been unreadable.
+		// After an error, a webhook that is missing from the list may only have been unreadable. The prefix spares the
+		// engine's other subscriptions, which are in the same map.
 		if err == nil {
 			maps.DeleteFunc(all, func(name string, _ *subscription.Subscription) bool {
 				return strings.HasPrefix(name, subscriptionPrefix) && !isStored[name]
@@ -139,8 +141,9 @@ func (p *poster) send(ctx context.Context, hook *storedWebhook, d subscription.D
 	if failure == nil {
 		return nil
 	}
+	// Remove purges the webhook's failures only once. If it ran during the post, this one would stay stored for good.
 	if p.isKnownRemoved(ctx, hook) {
-		return nil // what was stored about the failure now would never be cleaned up
+		return nil
 	}
 	return districts.InsistOnEpoch(d, failure)
 }
@@ -161,8 +164,8 @@ func (w *storedWebhook) gets(procedure string, isConfidential bool) bool {
 
 var errSuspended = i18n.NewError("the webhook is suspended, because the person who added or changed it is no longer an administrator")
 
-// isSuspended reports whether the officer who last added or changed a webhook has been without a post since, or may no
-// longer change it. A webhook whose last author is the operator is never suspended.
+// isSuspended reports whether the officer who last added or changed a webhook has been out of service at any time
+// since, or may no longer change it. A webhook whose last author is the operator is never suspended.
 func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook) (bool, error) {
 	ctx = directory.WithRegisterCache(ctx)
 	author, since, err := lastAuthor(ctx, from, hook)
@@ -180,6 +183,7 @@ func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook
 		author = engine.Identity{District: district, Officer: officer}
 	}
 
+	// If this store does not know the author's district, the author counts as gone.
 	home, err := from.Districts.Register(ctx, author.District)
 	if err != nil {
 		return asSuspension(err)
@@ -205,7 +209,8 @@ func lastAuthor(
 		return engine.Identity{}, time.Time{}, err
 	}
 
-	// A change is recorded in the district that led the lineage at the time.
+	// After a merger, a change is recorded in the register of the district that continues the others. So each of their
+	// registers is asked, and the latest record wins. One that has no record of the webhook gives the zero time.
 	for _, log := range logs {
 		state, err := from.Districts.Register(ctx, log)
 		if err != nil {

@@ -123,9 +123,9 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 	return doc, err
 }
 
-// List returns the webhooks of the client's district and its predecessors or, if the client has no district, of all
-// districts in which the caller has the right. For each webhook it says how many entries wait to be posted, how many
-// cases are parked or have a dead letter, and why. It omits the secret and the query of the address.
+// List returns the webhooks of the client's district and of those merged with it or, if the client has no district, of
+// all districts in which the caller has the right. For each webhook it says how far it is behind, how many cases are
+// parked or have a dead letter, and why. It omits the secret and the query of the address.
 //
 // It needs the right [auth.OpWebhookList]. Beside an error, it returns the webhooks that it has described so far.
 func (c Client) List(ctx context.Context) (Webhooks, error) {
@@ -236,7 +236,8 @@ func (c *call) saveChange(ctx context.Context, hook storedWebhook) error {
 		return err
 	}
 
-	// The record ends a suspension, and the old address must be gone by then.
+	// The record ends a suspension, so the new values are stored first. Otherwise the events that were kept could be
+	// posted to the address that the former administrator chose.
 	if wasSuspended {
 		if err := kv.Webhook.Put(ctx, c.Store, hook.district, hook.id, hook); err != nil {
 			return err
@@ -252,9 +253,9 @@ func (c *call) saveChange(ctx context.Context, hook storedWebhook) error {
 }
 
 // Remove removes a webhook with its secret, and returns how many events it drops because the webhook had not accepted
-// them. To keep those, use [Client.Change] instead. The count may include a few events that were posted in the last
-// seconds, or that followed a dead letter. Once Remove has returned, only a post that was already under way can still
-// arrive. The district's register records who removed the webhook.
+// them. To keep those, use [Client.Change] instead. The count leaves out epochs and damaged cases, and may include
+// events that were posted in the last seconds or after a dead letter. Once Remove has succeeded, only a post that was
+// already under way can still arrive. The district's register records who removed the webhook.
 //
 // It needs the right [auth.OpWebhookChange]. It returns [engine.ErrNotFound] if id is not among the webhooks that
 // [Client.List] would return in the districts where the caller has that right.
@@ -484,8 +485,8 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (Webhook
 	}, nil
 }
 
-// webhooksFor returns the webhooks of the districts that a call is about and of their predecessors, if the caller may
-// perform op there. The webhooks of each log are sorted by age, oldest first.
+// webhooksFor returns the webhooks of the districts that a call is about and of those merged with them, if the caller
+// may perform op there. The webhooks that one district has added are sorted by age, oldest first.
 func (c *call) webhooksFor(ctx context.Context, op auth.Operation) (all []storedWebhook, err error) {
 	districts, err := c.Rights.DistrictsFor(ctx, op)
 	if err != nil {
@@ -493,6 +494,7 @@ func (c *call) webhooksFor(ctx context.Context, op auth.Operation) (all []stored
 	}
 
 	for _, district := range districts {
+		// After a merger, a webhook stays stored under the district that added it. A log has the name of its district.
 		logs, err := c.Districts.LineageLogs(ctx, district)
 		if err != nil {
 			return nil, err
@@ -529,22 +531,23 @@ func (c *call) undelivered(
 	return parked, letters, nil
 }
 
-// countUndelivered counts the entries that a webhook would still get if it were retried.
+// countUndelivered counts the entries that a webhook would still get if it were retried, except those of damaged cases.
 func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (count int, err error) {
 	first, err := c.firstUndelivered(ctx, hook)
 	if err != nil {
 		return 0, err
 	}
 
-	// The entries of a case are posted in order, so all from the first undelivered one are still to come.
+	// A retry posts a case in order from its first undelivered entry, so all the later entries count too.
 	for key, seq := range first {
 		loaded, err := c.LoadCase(ctx, key)
-		if errors.Is(err, errs.ErrCorrupt) { // a damaged case cannot be posted
+		if errors.Is(err, errs.ErrCorrupt) { // a damaged case must not prevent the removal of the webhook
 			continue
 		}
 		if err != nil {
 			return 0, err
 		}
+		// The logs also hold the cases that the webhook does not get: confidential ones, and those of other procedures.
 		if hook.gets(loaded.Machine.Name, loaded.Machine.Confidential) {
 			count += int(loaded.Seq - seq + 1)
 		}

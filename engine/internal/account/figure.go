@@ -95,7 +95,7 @@ func (a *Account) isCompared() bool {
 func (a *Account) caseAmounts() Amounts {
 	amounts := Amounts{Count: 1}
 
-	// A refusal that waits to be collected has no outcome yet, but the case counts from the day on which it was settled.
+	// A refusal that waits to be collected has no outcome yet, but the case is settled, and so counts in the sums.
 	c := a.history.Case
 	awaitsCollectionOfRefusal := !c.Ended() && !a.history.Settled.IsZero() && a.history.Refusal() != nil
 	if c.Outcome == procedure.Refused || c.Outcome == procedure.Withdrawn || awaitsCollectionOfRefusal {
@@ -107,7 +107,7 @@ func (a *Account) caseAmounts() Amounts {
 
 	var total, excused, elsewhere time.Duration
 	for _, share := range a.Shares {
-		weight := max(share.Time, time.Second) // a case that is late by no working time has one share of none
+		weight := max(share.Time, time.Second) // a case that is late by no working time may have one share of none
 		total += weight
 		switch party := share.Party; {
 		case party.Kind == ExcusedParty || party.Kind == OutsideParty:

@@ -29,7 +29,7 @@ type recorder struct {
 
 // record adds the time of a case, after that of the cases that it replaces.
 func (r *recorder) record(h *history.History) {
-	if !h.Case.Predecessor.Receipt.IsZero() {
+	if !h.Case.Predecessor.Receipt.IsZero() { // it replaces a voided case, and counts from that one's receipt
 		r.recordReplaced(h)
 	}
 
@@ -184,7 +184,7 @@ func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
 	// ended a request has caused the gap, and could otherwise undo its lateness by having the request reopened.
 	gap.Wait = reopening.Gap.Wait
 	gap.Unruled = Attribution{Reason: Waiting}
-	if gap.Wait != casefile.WaitParent {
+	if gap.Wait != casefile.WaitParent { // WaitParent marks a gap that the parent's end has caused
 		if ending := &h.Entries[reopening.TakesBack-1]; ending.ByOfficer() || r.isLateSilence(ending) {
 			gap.Unruled = r.unrecordedBy(ending.Actor, &gap)
 		}
@@ -227,7 +227,9 @@ func (r *recorder) recordReplaced(replacement *history.History) {
 	voidedAt := whole(c.Predecessor.Ended)
 
 	voided := replacement.Relatives[c.Follows].History
-	if voided == nil { // whose time it was cannot be told, so it is nobody's
+	// The voided case has no history if its journal cannot be read, or was not linked. Whose time it was cannot be told
+	// then, so it is nobody's.
+	if voided == nil {
 		r.lacksReplaced = true
 		unknown := Span{From: whole(c.Predecessor.Receipt), To: whole(c.Opened), Entry: 1, Correction: casefile.Voided}
 		unknown.Unruled = Attribution{Reason: Waiting}
@@ -238,6 +240,7 @@ func (r *recorder) recordReplaced(replacement *history.History) {
 	r.record(voided)
 	r.cut(voidedAt)
 	r.addCancelledRefusal(voided, c)
+	// Entry must be one of the replacement's journal, so its opening stands for all entries of the voided case.
 	for i := range r.spans {
 		r.spans[i].Entry = 1
 		r.spans[i].IsReplaced = true

@@ -98,9 +98,10 @@ func (r *recorder) attributeWait(span *Span) Attribution {
 	return outside
 }
 
-// addRequests gives each request its wait and its account.
+// addRequests gives the requests their waits and their accounts, and notes whether a journal that matters is missing.
 func (a *Account) addRequests() {
-	// The account of a request stops when its parent's wait does, so the journal may have requests that were made later.
+	// The account of a case that is itself a request may end before its history does, with its parent's wait. The
+	// requests that it made later do not belong to the account.
 	a.Requests = slices.DeleteFunc(a.Requests, func(r *Request) bool { return r.From.After(a.until) })
 
 	for _, request := range a.Requests {
@@ -116,12 +117,15 @@ func (a *Account) addRequests() {
 		if child.History != nil {
 			request.Account = until(child.History, end)
 		}
-		if request.Wait == nil { // the case never waited for it, so no excess depends on it, even if it cannot be read
+		// Only a wait for requests takes excess from a request. So a request that is in no such wait leaves the
+		// account complete, even if it cannot be read.
+		if request.Wait == nil {
 			continue
 		}
 
 		request.Wait.Requests = append(request.Wait.Requests, request)
-		// The wait for a child that is elsewhere counts as an outside body's, so its journal is not missed.
+		// A child that is elsewhere belongs to another district, and its journal is not expected here. Like an outside
+		// body, it passes on no excess.
 		isUnread := child.History == nil && !child.IsElsewhere
 		a.IsIncomplete = a.IsIncomplete || isUnread || (request.Account != nil && request.Account.IsIncomplete)
 	}

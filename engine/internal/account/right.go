@@ -12,15 +12,17 @@ import (
 // CheckRuling returns why an officer may not make a ruling or a revocation at the end of the account's history, or nil.
 // The result is meant for [casefile.RulingRequest]. The engine calls it before Decide, and the audit does so again.
 //
-// The author must head a unit above every unit that gains or loses time. The head of a top unit may also rule on that
-// unit's own time, and on time that is no unit's of the district, such as an outside body's.
+// The author must head a unit above every unit that gains or loses time, or above its successors if it was dissolved.
+// The head of a top unit may also rule on that unit's own time, and on time that is no unit's of the district, such as
+// an outside body's.
 func (a *Account) CheckRuling(author string, ruling *casefile.Ruling) *casefile.Refusal {
 	h := a.history
 	if ruling.Revokes != 0 && a.standingRuling(ruling.Revokes) == nil {
 		return refuseRevocation(h, ruling.Revokes)
 	}
 
-	// The ruling would apply to the spans of the replaced case as soon as they can be read again.
+	// The spans of a replaced case that cannot be read name no party, so the right to rule on them cannot be checked.
+	// Yet the ruling would apply to them as soon as they can be read again.
 	terms := a.termsOf(ruling)
 	if a.lacksReplaced && terms.From.Before(whole(h.Case.Opened)) {
 		return &casefile.Refusal{Code: casefile.CodeClock, Reason: textReplacedUnread}
@@ -34,7 +36,8 @@ func (a *Account) CheckRuling(author string, ruling *casefile.Ruling) *casefile.
 	if ruling.Revokes != 0 { // earlier rulings may apply again
 		parties = append(parties, a.After(ruling).partiesUnder(terms)...)
 	}
-	if terms.Charge != "" { // the time is not excused but given to a unit, which must be within the author's reach too
+	// The terms do not excuse the time but charge it to a unit, which must be within the author's reach too.
+	if terms.Charge != "" {
 		parties = append(parties, Party{Kind: UnitParty, Unit: terms.Charge})
 	}
 

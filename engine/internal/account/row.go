@@ -64,7 +64,7 @@ func (a *Account) addRows() {
 		if i > 0 && !span.isSameGap(&a.Spans[i-1]) {
 			gapStart = i
 		}
-		if span.Reason == Waiting {
+		if span.Reason == Waiting { // the time is nobody's, so it must not use up the allowance of a step
 			continue
 		}
 
@@ -78,7 +78,7 @@ func (a *Account) addRows() {
 
 		row.Spans = append(row.Spans, span)
 		row.Used += span.Time
-		if span.Visit != nil {
+		if span.Visit != nil { // a gap has no visit
 			span.Visit.Row = row
 		}
 	}
@@ -121,7 +121,7 @@ func (a *Account) chargeRows() {
 // setAllowance sets the time that a row was allowed, if it has any limit.
 func (a *Account) setAllowance(row *Row, earlier []*Row) {
 	last := row.Spans[len(row.Spans)-1]
-	if last.Visit == nil { // no time is allowed for a gap
+	if last.Visit == nil { // no time is allowed for a gap, so all of it is excess
 		row.HasAllowance = true
 		return
 	}
@@ -251,7 +251,7 @@ func (v *Visit) addHeld(span *Span) {
 	}
 }
 
-// startOfExcess returns the instant after which all the time of a row is excess, or zero if it has none.
+// startOfExcess returns, to the minute, the instant after which the time of a row is excess, or zero if it has none.
 func (a *Account) startOfExcess(row *Row) time.Time {
 	if row.Excess == 0 {
 		return time.Time{}
@@ -267,7 +267,8 @@ func (a *Account) startOfExcess(row *Row) time.Time {
 			return span.From
 		}
 
-		// The span has more working time than this, so the calendar covers it.
+		// The span has more working time than this, so the count ends within it. If Due fails, as for a span that
+		// begins before the calendar does, the start of the span stands in.
 		minutes := calendar.Limit{N: int64(left / time.Minute), Unit: calendar.WorkingMinute}
 		at, _, _ := a.history.Calendar.Due(minutes, span.From, nil)
 		return calendar.Later(at, span.From)

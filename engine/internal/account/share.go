@@ -51,7 +51,8 @@ func (a *Account) addShares() {
 	charges.Add(Party{Kind: ProcedureParty}, max(a.Lateness-charges.Total(), 0))
 
 	total := charges.Total()
-	if total == 0 { // the case is late by no working time, so there is nothing to divide
+	// The case is late by no working time, and no excess counts towards that, so there is nothing to divide.
+	if total == 0 {
 		a.Shares = []Share{{Charge: Charge{Party: a.nextToBeCharged()}, Fraction: Whole}}
 		return
 	}
@@ -106,6 +107,7 @@ func (a *Account) addMissed(timer casefile.Timer) {
 	for _, limit := range limits {
 		// The account of a request may end before its history does. A limit that ran out only afterwards is not missed.
 		limit.Stopped = calendar.Sooner(limit.Stopped, a.until)
+		// A limit has no due date to miss while an open pause defers it, or if the timer has no limit at all.
 		if limit.Due.IsZero() || !limit.Stopped.After(limit.Due) {
 			continue
 		}
@@ -146,7 +148,8 @@ func (a *Account) nextToBeCharged() Party {
 		return Party{Kind: ProcedureParty}
 	}
 
-	// The rest follows the order of Row.charge.
+	// As in Row.charge, ruled and vacant time takes the excess first. After that, an officer is charged only if they
+	// have held the case for the whole allowance in this visit, and otherwise their unit is.
 	for _, earlier := range row.Spans {
 		if earlier.Time > 0 && (earlier.Reason == Ruled || earlier.Reason == Vacant) {
 			return earlier.Party

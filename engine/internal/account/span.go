@@ -130,8 +130,8 @@ func (a *Account) addSpans() {
 	a.IsIncomplete = r.lacksReplaced
 }
 
-// withoutEmpty removes the spans that took no time, except one for a unit whose whole stay in a visit took none. That
-// unit has still done the step, and a loop that took no time is still a loop.
+// withoutEmpty removes the spans that took no time, except one for a unit whose whole stay in a step of work took none.
+// That unit has still done the step, and a loop that took no time is still a loop.
 func withoutEmpty(spans []Span) []Span {
 	type stay struct {
 		visit *Visit

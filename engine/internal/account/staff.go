@@ -23,8 +23,9 @@ type staffedSpan struct {
 	isOnLeave bool
 }
 
-// byStaff splits a span wherever the organisation changes, or a vacancy or leave begins or ends. It splits a wait only
-// where a request reached its office. c is the case as it stood then.
+// byStaff splits a span wherever the organisation changes, or a vacancy or leave begins or ends. Unless the case is
+// suspended, it splits a wait only where a request reached its office, which may turn a wait for an outside body into
+// one for requests. c is the case as it stood then.
 func (r *recorder) byStaff(span Span, c *casefile.Case) (parts []staffedSpan) {
 	// The staff do not matter while the holder waits for others. They do during a suspension, which the holder may end.
 	if c.Wait != "" && !c.Suspended() {

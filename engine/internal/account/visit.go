@@ -80,8 +80,9 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *Visit {
 		visit.total = total
 	}
 
-	// A pause defers the due date, and the visit then keeps the allowance that it had before. Once the documents are
-	// supplied, the timer still has the applicant's limit, which is no allowance for the holder.
+	// The timer has no due date if the step has no limit, or while a pause defers it; the visit then keeps any
+	// allowance that it had. Once the documents are supplied, the timer still has the applicant's limit, which is no
+	// allowance for the holder.
 	if !c.Visit.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = allowanceOf(r.history, m, c)
 	}
@@ -101,8 +102,9 @@ func GetsRest(state *procedure.State) bool {
 	return state != nil && len(state.Within.Limits) > 0 && state.Within.Limits[0].Limit.IsRest
 }
 
-// allowanceOf returns the due date of the visit in which a case stands, and the working time until then. That is at
-// least the published time, because no officer answers for a table whose rows do not fit into its total.
+// allowanceOf returns the due date of the visit in which a case stands, and the working time until then. A step with a
+// published time of its own gets at least that, because its holder does not answer for a limit that was cut short, as
+// by a table whose rows do not fit into its total.
 func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (due time.Time, allowed time.Duration) {
 	timer := &c.Visit
 	due = h.DueOf(timer)
@@ -115,7 +117,8 @@ func allowanceOf(h *history.History, m *procedure.Machine, c *casefile.Case) (du
 	}
 	allowed = running(cal, timer.Started, due, timer.Pauses)
 
-	// A step that gets the rest of the total has no published time of its own; setAllowance works out what it is allowed.
+	// The published time counts whoever is responsible for the shorter limit, so the second result is not needed. A
+	// step that gets the rest of the total has no published time of its own; setAllowance works out what it is allowed.
 	published, _ := casefile.PublishedTime(m, c)
 	publishedTime := time.Duration(published.N) * time.Minute
 	if GetsRest(m.State(c.State)) || publishedTime <= allowed {

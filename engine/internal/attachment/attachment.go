@@ -57,8 +57,8 @@ func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 		return errmap.Wrap(err)
 	}
 
-	// If two engines began at once, at least one of them now sees both marks. If its files lack the other mark, it
-	// withdraws its own.
+	// If two engines began at once, at least one of them sees both marks here. If its files lack the other mark, or
+	// cannot be read to find out, it withdraws its own.
 	marks, err = m.readMarks(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
@@ -196,7 +196,7 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 	}
 	name := hex.EncodeToString(id)
 
-	// Marked.Put would first look for the recorded marks, which are missing if the files have moved to a new place.
+	// Marked.Put would first look for the recorded marks, and so could not replace marks that were lost with the files.
 	err := m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
 		//i18n:keep stored
 		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",

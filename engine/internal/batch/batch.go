@@ -168,6 +168,7 @@ func (b *batcher[Q, A]) work(lane *lane[Q, A]) {
 
 	b.mu.Lock()
 	ctx, batch := b.nextBatch(lane)
+	// There is no batch if the jobs were taken, moved or dropped meanwhile, or if running calls hold their keys.
 	if batch == nil {
 		lane.running--
 		b.mu.Unlock()
@@ -204,6 +205,7 @@ func (b *batcher[Q, A]) setAside(batch *batch[Q, A]) {
 
 	batch.isSlow = true
 	// The timer may fire just as the call returns, or after all callers have given up. The batch has then finished.
+	// A batch that runs in a district's own lane is already apart from the other districts.
 	if batch.finished || batch.lanes[0] != &b.shared {
 		return
 	}

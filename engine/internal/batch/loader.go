@@ -43,7 +43,7 @@ func loadCases(ctx context.Context, s store.Cases, jobs []*job[store.Key, store.
 	if err != nil {
 		return err
 	}
-	// The answers are matched to the keys by position, so a faulty store could otherwise give a caller the wrong case.
+	// The answers are matched to the keys by position, which is impossible if a faulty store gives too few or too many.
 	if len(loaded) != len(keys) {
 		return fmt.Errorf("%w: %d answers for %d cases", store.ErrUnavailable, len(loaded), len(keys))
 	}

@@ -22,8 +22,8 @@ import (
 const handlerGrace = time.Second
 
 // CallHandler calls handle for a delivery to the named subscription. It limits the call to Config.HandlerTimeout, and
-// reports it. handle is the program's code, which may panic, end its goroutine or never return. A goroutine for each
-// call would be simpler, but costs as much as the event.
+// reports it. handle is the program's code, which may panic, end its goroutine or never return. It runs on the caller's
+// goroutine all the same, which saves starting one for each event.
 //
 // A panic is returned as an error. If handle ends its goroutine, or is still running a grace period after its context
 // has ended, the delivery is abandoned, and CallHandler never returns.
@@ -74,8 +74,8 @@ func (e *Engine) CallHandler(
 	return err
 }
 
-// reportDelivery reports the call of a handler to OnDelivery, and its failure to Config.Log unless the
-// engine has interrupted it.
+// reportDelivery reports an attempt of a handler to OnDelivery. It also logs a failure to Config.Log, unless the engine
+// has interrupted the attempt.
 func (e *Engine) reportDelivery(
 	ctx context.Context, name string, delivery subscription.Delivery, start time.Time, err error, isInterrupted bool,
 ) {
@@ -155,8 +155,9 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 			return err
 		}
 
-		// The findings of a punctual case do not depend on its requests, so most deliveries read no other case. A
-		// replacement is linked even if it is punctual, because its account begins with the time of the voided case.
+		// Linking reads other cases, so most deliveries go without it. A late case needs its requests, to tell whose
+		// time the delay was. A replacement is linked even if it is punctual, because its account begins with the time
+		// of the voided case. Predecessor.Receipt is set only for a replacement.
 		if h.Case.HasMissedLimit() || !h.Case.Predecessor.Receipt.IsZero() {
 			if err := e.Node.Cases.Link(ctx, h); err != nil {
 				return err

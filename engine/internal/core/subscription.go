@@ -67,8 +67,8 @@ func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 		return false, nil
 	}
 
-	// A scan that only missed some districts counts as done, or one district's outage would make every poll scan all
-	// the others. After any other failure the next poll scans again.
+	// A scan whose error is that some districts did not answer counts as done, or one district's outage would make
+	// every poll scan all the others. After any other error the next poll scans again.
 	err = e.scanSubscriptions(ctx)
 	if _, failure := directory.Missing(err); failure == nil {
 		e.scans.last.Store(&mark)

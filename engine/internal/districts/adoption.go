@@ -306,7 +306,7 @@ func (svc *Service) applyAdoptions(ctx context.Context, plans []Plan) (applied b
 	}
 
 	by := plans[0].By
-	if len(toRecord) > 0 {
+	if len(toRecord) > 0 { // all may be waiting or overtaken, and RecordAdoptions needs at least one
 		if _, err := svc.RecordAdoptions(ctx, state.District, toRecord, by); err != nil {
 			return false, err
 		}
@@ -337,8 +337,10 @@ func leadingBatch(plans []Plan) []Plan {
 // checkKeepsSchedule returns ErrInvalid if a file would hold up a scheduled adoption. An adoption that is already
 // held up does not count, so that the district can still make other changes.
 func (o *organisations) checkKeepsSchedule(file *checkedFile) error {
+	// An adoption that was scheduled for a continued district is applied to the whole lineage, so its plans count too.
 	for _, log := range append([]string{file.District}, file.Continues...) {
-		if o.find(log) == nil { // a district that the file creates has no adoptions yet
+		// A district that the file creates has no adoptions yet. After a failed read, o.err is returned below.
+		if o.find(log) == nil {
 			continue
 		}
 
@@ -348,6 +350,7 @@ func (o *organisations) checkKeepsSchedule(file *checkedFile) error {
 		}
 		for i := range plans {
 			plan := &plans[i]
+			// A plan without an adoption is a scheduled file. To is 0 for a calendar, and for stopping a procedure.
 			adoptsVersion := plan.Adoption != nil && plan.Adoption.To != 0
 			if !adoptsVersion { // checkStillFits finds obstacles only to the adoption of a version
 				continue
@@ -370,7 +373,7 @@ func (svc *Service) checkKeepsPlan(ctx context.Context, file *checkedFile, plan 
 	if err != nil {
 		return err
 	}
-	if !obstacle.IsZero() { // the adoption is held up with or without the file
+	if !obstacle.IsZero() { // the adoption is held up already, so the file is not to blame
 		return nil
 	}
 

@@ -49,7 +49,7 @@ func (f *checkedFile) result() Loaded {
 // checkFile parses a district file and checks it against the store. It writes nothing.
 func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOptions) (*checkedFile, error) {
 	checked := &checkedFile{DistrictFile: source.District(file.Name, file.Text), opts: opts}
-	if opts.Amend != nil {
+	if opts.Amend != nil { // some callers adjust the parsed file, for example to allow vacant roles
 		opts.Amend(&checked.DistrictFile)
 	}
 	orgs := &organisations{service: svc, ctx: ctx}
@@ -143,7 +143,7 @@ func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup)
 	if err := errors.Join(latest.err, o.err); err != nil {
 		return fileProcedures{}, errmap.Wrap(err)
 	}
-	if err := file.warnings.Err(); err != nil {
+	if err := file.warnings.Err(); err != nil { // the list has the errors of Check too; warnings alone give nil
 		return fileProcedures{}, errmap.WrapFileError(err)
 	}
 	return found, nil
@@ -401,13 +401,13 @@ func (o *organisations) openCasesText(log string, machine *procedure.Machine) (i
 
 	// Confidential cases must not be counted, so the warning rests on the register alone.
 	if machine.Confidential {
-		// Nothing here shows when such cases have ended. If the role was lost before this file, warning again would
-		// repeat the warning on every load.
+		// Nothing here shows when such cases have ended. If the version had a vacant role before this file, warning
+		// again would repeat the warning on every load.
 		if vacantRole(org, machine) != "" {
 			return i18n.Text{}, nil
 		}
 		everRun := o.service.Node.Registers.Cached(log).Timeline.Versions(machine.Name)
-		if !slices.Contains(everRun, machine.Version) { // the version is published, but this district has not used it
+		if !slices.Contains(everRun, machine.Version) { // the version is published, but this district has not run it
 			return i18n.Text{}, nil
 		}
 		return i18n.T("there may be some (confidential)"), nil

@@ -118,7 +118,7 @@ func (o *organisations) delegating(districts []string, match func(units map[stri
 // checkDelegation returns ErrDenied if a valid file changes the delegates of another lineage that its author does not
 // administer. It then runs checkKeepsOverseers. by is as in [LoadOptions]; the operator is exempt from both checks.
 func (o *organisations) checkDelegation(file *organisation.File, by string) error {
-	if by == register.CommandLine {
+	if by == register.CommandLine { // the operator administers every district
 		return nil
 	}
 	concerned, err := o.concernedBy(file)
@@ -161,13 +161,14 @@ func (o *organisations) checkKeepsOverseers(file *organisation.File, home, offic
 	lineage := append(o.allContinued(file), file.District)
 	for _, log := range lineage {
 		before := o.find(log)
-		if before == nil { // a new district has no overseers to lose
+		if before == nil { // a new district has no overseers to lose; after a failed read, o.err is returned below
 			continue
 		}
 
 		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
 			for _, unit := range o.currentUnits(before.BoundUnits("", role), file.District) {
-				// A unit of the lineage itself, including one that the file merges into it, is the district's own affair.
+				// Only an outside unit that is no longer bound to the role is dismissed. A unit of the lineage itself,
+				// including one that the file merges into it, is the district's own affair.
 				district, _, isForeign := strings.Cut(unit, ":")
 				isOutside := isForeign && !slices.Contains(lineage, district)
 				if !isOutside || slices.Contains(after.BoundUnits("", role), unit) {

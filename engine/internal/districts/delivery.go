@@ -174,7 +174,7 @@ func (svc *Service) pause(
 	if !pause.IsCurrent(now) { // a first failure, or one long after the last, begins with the shortest pause
 		pause = Pause{Since: now}
 	}
-	// Messages that were under way together count as one failure.
+	// A message that was already under way may fail during the pause. That does not count as a further failure.
 	if isPaused := pause.Until.After(now); !isPaused {
 		pause.Failures++
 		pause.Until = now.Add(backoff.Delay(firstPause, lastPause, pause.Failures))

@@ -14,7 +14,7 @@ import (
 
 // CurrentFile returns a district as a district file, and the position of its register for [LoadOptions]. It reads
 // the register and the names afresh. An adopted procedure has version 0 in the file. An unknown district is an
-// ErrNotFound, and a name that the register never recorded is an ErrConflict.
+// ErrNotFound. If the register never recorded the stored name of an officer in the file, the error is ErrConflict.
 func (svc *Service) CurrentFile(ctx context.Context, district string) (*organisation.File, int64, error) {
 	// Register may answer from a cache, so refresh the register first.
 	orgs := &organisations{service: svc, ctx: ctx}
@@ -117,7 +117,7 @@ func (svc *Service) fileOf(
 	file.Announced = kept.Overrides.Announced
 
 	for i, p := range file.Procedures {
-		if state.Timeline.Adoption(p.Name) != nil { // no file decides its version any more
+		if state.Timeline.Adoption(p.Name) != nil { // the adoption decides the version, whatever the file says
 			file.Procedures[i].Version = 0
 		}
 	}

@@ -64,9 +64,9 @@ func (l List) Encode(erased map[string]bool) (stored register.StoredList, err er
 	if err != nil {
 		return stored, err
 	}
-	stored.Public = append(public, '\n')
+	stored.Public = append(public, '\n') // register.UnpackList separates the two parts at the newline
 
-	if len(applicants) > 0 {
+	if len(applicants) > 0 { // otherwise Personal stays empty, which shows PruneApplicants that nothing is left
 		stored.Personal, err = json.Marshal(applicants)
 	}
 	return stored, err
@@ -92,7 +92,7 @@ func (l *List) ID() register.List {
 }
 
 // PruneApplicants removes from the stored lists of a district the applicants who are no longer shown: those who
-// were erased, and those of lists that were replaced.
+// were erased, and those of lists that are not in force, such as replaced ones.
 func (svc *Service) PruneApplicants(ctx context.Context, district string) error {
 	// The items are read before the register, so that a list which is stored and recorded between the two reads is not
 	// taken for a replaced one.
@@ -155,7 +155,9 @@ func (svc *Service) Lists(ctx context.Context, district string) ([]List, error) 
 	compareName := func(item store.Item, digest string) int { return strings.Compare(item.Name, digest) }
 	for _, key := range slices.Sorted(maps.Keys(digests)) {
 		i, found := slices.BinarySearchFunc(items, digests[key], compareName)
-		if found { // an audit reports a list that is missing
+		// A list is missing if it was stored after the items were read, or if the store has lost it. An audit reports
+		// such a loss, and the other lists stay usable.
+		if found {
 			inForce = append(inForce, items[i])
 		}
 	}
@@ -186,7 +188,8 @@ func (c *listCache) decode(district string, items []store.Item, erased map[strin
 		externalCases += len(list.Cases)
 	}
 
-	// The count includes lists that were replaced since, so it is an upper bound of what the cache holds.
+	// The cache is emptied when it grows too large. The count includes lists that were replaced since, so it is an
+	// upper bound of what the cache holds.
 	c.externalCases += externalCases
 	if c.externalCases > maxCachedExternalCases {
 		c.byDistrict.Clear()
@@ -243,7 +246,7 @@ func decodeList(item *store.Item, erased map[string]bool) (list List, stored reg
 	}
 
 	var applicants listedApplicants
-	if len(stored.Personal) > 0 { // empty if the list named no applicant, or all were pruned
+	if len(stored.Personal) > 0 { // empty if the list named no applicant, or none of them is kept
 		if err := json.Unmarshal(stored.Personal, &applicants); err != nil {
 			return List{}, register.StoredList{}, errmap.Wrap(item.Unreadable(err))
 		}

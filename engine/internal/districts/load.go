@@ -60,7 +60,7 @@ type Loaded struct {
 // Load checks a district file and then records, schedules or previews it, as the options say.
 //
 // It does not check the right to load the file. It does check the rights that depend on the file's changes, and
-// returns ErrDenied if the author lacks one. A file with errors gives an ErrInvalid that carries the faults found as a
+// returns ErrDenied if the author lacks one. A file with errors gives an ErrInvalid, which may carry its faults as a
 // *source.Error. If the file has an older revision than the register, or conflicts with a change that was made
 // after its base, the error is ErrConflict.
 func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions) (loaded Loaded, err error) {
@@ -138,7 +138,8 @@ func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOpti
 }
 
 // record publishes the procedures of a checked file, and records the file in the registers of its district and of the
-// districts that it continues. It then redirects other districts' bindings to those, and corrects the lineage's cases.
+// districts that it continues. Other districts that bind units of a continued district are then rebound to the file's
+// district, and the lineage's cases are corrected.
 func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loaded, err error) {
 	if err := file.publish(ctx); err != nil {
 		return Loaded{}, errmap.WrapFileError(err)
@@ -185,7 +186,7 @@ func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loade
 }
 
 // recordFile appends the differences between a file and its district's register. It stores the names that the file
-// gives, and erases the name of each officer whom the file lists without one.
+// gives, and erases the name of each officer whom the file lists without any personal details.
 // The calendar, the indicators and the author are those of checked.
 func (svc *Service) recordFile(
 	ctx context.Context, file *organisation.File, checked *checkedFile, position int64,

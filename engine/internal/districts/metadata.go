@@ -32,9 +32,10 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 		return nil, errmap.Wrap(err)
 	}
 
-	// Today's metadata also describes the past, unless the register has changed since. For those districts, the node
-	// of this service reads the register as it was then, with Peek so that it need not keep them all in memory.
-	// A record is in force only after its instant, so one made exactly at that time counts as later.
+	// Today's metadata also serves for the past, unless the district has changed since. A record that is only evidence,
+	// such as that of an issued token, does not count as a change. For a changed district, the node of this service
+	// reads the register as it was then, with Peek so that it need not keep them all in memory. A record is in force
+	// only after its instant, so one made exactly at that time counts as later.
 	past := today[:0]
 	for _, meta := range today {
 		if existed := meta.Began.Before(then); !existed {
@@ -76,8 +77,8 @@ func (svc *Service) ReachableMetadata(ctx context.Context) ([]*register.Metadata
 	return svc.LineageMetadata(ctx, logs)
 }
 
-// LogsWithCode returns a function that narrows the result of logs to the districts that have ever numbered cases under
-// a code that fits. A result of at most [directory.FewDistricts] logs is not narrowed.
+// LogsWithCode returns a function that narrows the result of logs to the districts whose case numbers may begin with a
+// code that fits. A result of at most [directory.FewDistricts] logs is not narrowed.
 func (svc *Service) LogsWithCode(
 	ctx context.Context, logs func() ([]string, error), fits func(code string) bool,
 ) func() ([]string, error) {

@@ -209,7 +209,7 @@ func (svc *Service) nameChanges(
 			item = kv.Name.Deletion(id)
 		case old.Person == person && old.Commitment() == recorded: // the name is stored and recorded already
 			continue
-		default:
+		default: // the name is new or has changed, or the stored one does not match the register
 			name := register.Name{Person: person, Salt: make([]byte, 32), Earlier: state.EarlierNames(id, old)}
 			if _, err := io.ReadFull(svc.config.Random, name.Salt); err != nil {
 				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)

@@ -32,8 +32,9 @@ type planSchedule struct {
 // ApplyPlans applies the plans whose date has come by now, and reports whether any was applied. It first advances a
 // virtual clock to the start of each plan's date. It continues after a plan fails, and returns all errors together.
 //
-// A file that cannot be recorded stays scheduled, unless its author has lost the right to load it. On a real clock it
-// is tried again after planPollInterval. On a virtual clock that waits until a plan is stored or another falls due.
+// It does nothing until the next check is due. That is when a known plan falls due, when this engine has stored a plan
+// or, on a real clock, after planPollInterval. A file that cannot be recorded stays scheduled and is tried again at the
+// next check, unless its author has lost the right to load it.
 func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool, err error) {
 	if now.UnixMicro() < svc.plans.next.Load() { // until the next check is due, callers need not take the lock
 		return false, nil
@@ -54,7 +55,7 @@ func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool
 
 	nextCheck := now.Add(planPollInterval).UnixMicro()
 	if svc.IsVirtual {
-		nextCheck = math.MaxInt64 // only this engine stores plans
+		nextCheck = math.MaxInt64 // no other engine is expected to store plans, so there is nothing to poll for
 	}
 
 	for rest := plans; len(rest) > 0; {
@@ -127,7 +128,7 @@ func (svc *Service) applyBatch(ctx context.Context, batch []Plan) (applied bool,
 	if err != nil {
 		return false, err
 	}
-	if len(batch) == 0 {
+	if len(batch) == 0 { // the items were altered, for example, or another engine has just applied the plans
 		return false, nil
 	}
 

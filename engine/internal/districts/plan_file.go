@@ -224,7 +224,8 @@ func (svc *Service) discard(ctx context.Context, p *Plan) error {
 }
 
 // recordOmission records that a scheduled file has yielded in conflicts or, without any, that it was discarded. It
-// records nothing for a district that does not exist yet, or if an earlier attempt or another node has done so.
+// records nothing for a district that does not exist yet, or if an earlier attempt or another node has done so since
+// the plan's date began.
 func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []i18n.Text) error {
 	// A file that was discarded before its date can be scheduled again under the same id. So a record from before the
 	// date does not count, as it may be about that earlier plan.
@@ -255,7 +256,7 @@ func (p *Plan) lapsedText() i18n.Text {
 }
 
 // dropSuperseded removes and returns the scheduled files that a recorded file supersedes: those of its district up
-// to the time until, and all those of the districts that it continues. The former have failed, and the latter are for
+// to the time until, and all those of the districts that it continues. The former are overdue, and the latter are for
 // districts that were merged. Neither must take effect unexpectedly at some later time.
 func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until time.Time) (dropped []Plan, err error) {
 	for _, update := range append([]registerUpdate{loaded.registerUpdate}, loaded.Continued...) {
@@ -289,8 +290,9 @@ func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 	l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Fault: procedure.Fault{Warning: true}, Message: message})
 }
 
-// reviewPlans drops the plans that a file which was just recorded has superseded or deprived of their author, and the
-// damaged ones whose date has come. It adds a warning to loaded for each. It also tries the overdue adoptions again.
+// reviewPlans follows the recording of a file. It drops the plans that the file has superseded, the district's plans
+// whose author has lost the right to load them, and its damaged ones whose date has come. It adds a warning to loaded
+// for each. It also tries the district's overdue adoptions again.
 func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Time) error {
 	damaged, err := svc.dropDamagedPlans(ctx, loaded.District, now)
 	if err != nil {
@@ -356,6 +358,7 @@ func (svc *Service) previewPlans(
 
 	isAdded := func(plan *Plan) bool { return added != nil && plan.ID == added.ID }
 	plans = slices.DeleteFunc(plans, func(plan Plan) bool {
+		// Adoptions are left to checkKeepsSchedule. Files that are due are left to ApplyPlans and reviewPlans.
 		isFutureFile := plan.Adoption == nil && plan.At.After(now)
 		return !isFutureFile || isAdded(&plan) // added replaces a stored plan with its id
 	})

@@ -95,6 +95,7 @@ func (p *Plan) takesOver(district, officer string, person organisation.Person) b
 // forget erases an officer's personal values from the plan, and reports whether it had any. The officer
 // keeps the posts that the plan gives them. stored are the people whose names the district has now.
 func (p *Plan) forget(officer string, stored map[string]organisation.Person) (found bool) {
+	// The descriptions in Changes may call the officer by the stored name, or by the name in either file.
 	known := []map[string]organisation.Person{stored}
 	for _, text := range []*[]byte{&p.File, &p.Base} {
 		file := source.District(p.Name, *text).File // a nil Base gives an empty file
@@ -118,7 +119,7 @@ func (p *Plan) forget(officer string, stored map[string]organisation.Person) (fo
 
 // nameEraser returns a replacer for descriptions of changes. It replaces each name that an officer has
 // in known with the officer's id, and keeps the longer names of other people that contain it. A name that
-// two people share becomes an ellipsis, because the text may mean either of them.
+// the officer shares with somebody else becomes an ellipsis, because the text may mean either of them.
 func nameEraser(officer string, known []map[string]organisation.Person) *strings.Replacer {
 	replacements := map[string]string{}
 	for _, people := range known {

@@ -163,7 +163,9 @@ func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, by strin
 
 	schedules := map[string]register.Schedule{}
 	for i, plan := range all {
-		if states[i].Position == 0 { // withWaitingPlans commits to the plan when its district is created
+		// No register exists that could record the plan. If it is still stored when its district is created,
+		// withWaitingPlans commits to it then.
+		if states[i].Position == 0 {
 			continue
 		}
 

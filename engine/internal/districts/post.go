@@ -32,7 +32,7 @@ func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (
 	}
 
 	// Only a delegate has a post in another lineage, so its register is not read for anybody else. home differs from
-	// own after a merger, and own is then one of the districts that home continues.
+	// own after a merger. own is then one of the districts that home continues, so testing for it is only a shortcut.
 	isOwnLineage := district == home || district == own || slices.Contains(org.Continues(), district)
 	if !isOwnLineage && !MayBeDelegate(org, officer) {
 		return Post{Officer: officer}, nil

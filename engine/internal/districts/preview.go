@@ -70,7 +70,8 @@ func (svc *Service) tryFile(ctx context.Context, checked *checkedFile, district 
 		return fileTrial{}, err
 	}
 
-	// Date the records as AppendToRegister would.
+	// Date the records as AppendToRegister would: at VirtualEpoch if a virtual clock has not started, and not before
+	// the register's last record.
 	now = calendar.Later(now, VirtualEpoch)
 	now = calendar.Later(now, before.At)
 
@@ -140,7 +141,8 @@ func (svc *Service) describeRecords(
 	changes := register.Changes(append(stored, trial.records...))
 
 	var runs []*procedure.Machine
-	if trial.before.Position > 0 { // for the titles of what the file drops
+	// The procedures in force supply the titles of those that the file drops. A new district has none.
+	if trial.before.Position > 0 {
 		runs, err = svc.Procedures(ctx, svc.Node.Registers.Cached(file.District).Timeline.Latest())
 		if err != nil {
 			return nil, err

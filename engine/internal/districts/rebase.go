@@ -58,7 +58,9 @@ func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOpt
 	baseText := source.FormatDistrict(base)
 	currentText := source.FormatDistrict(current)
 	merged, conflicts, err := mergeFiles(organisation.Merge, baseText, file.Text, currentText)
-	if len(conflicts) > 0 { // these are reported even if the merge has failed
+	// A merge fails if both sides have given one new id to different people. That is a conflict too, and is reported
+	// together with the others.
+	if len(conflicts) > 0 {
 		altered := i18n.Join(conflicts, ", ")
 		return nil, errStaleExport(i18n.T("since this file was exported, another change has also altered %v", altered))
 	}
@@ -177,7 +179,7 @@ func (svc *Service) peopleAtBase(
 	people := map[string]organisation.Person{}
 	inFile := edited.People()
 	for id, commitment := range then.Names() {
-		if wasErased := commitment == ""; wasErased { // before the export, which therefore had no name for this id
+		if wasErased := commitment == ""; wasErased { // only a precaution, because Names leaves out erased names
 			continue
 		}
 

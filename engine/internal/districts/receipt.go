@@ -30,7 +30,7 @@ func (svc *Service) VersionAt(
 	for start < len(history) && isUnusable(history[start]) {
 		start++
 	}
-	if start == len(history) {
+	if start == len(history) { // the district has run no usable version at the receipt or since
 		return nil, nil
 	}
 
@@ -78,7 +78,7 @@ func (svc *Service) VersionToMigrateTo(
 	if err != nil {
 		return nil, err
 	}
-	if target == nil || target.Version == c.Version {
+	if target == nil || target.Version == c.Version { // without a version for that receipt, the case keeps its own
 		return nil, nil
 	}
 	// The case was migrated away from that version for a reason, which the date of its receipt must not undo.

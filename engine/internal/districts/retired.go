@@ -14,7 +14,8 @@ import (
 )
 
 // checkRetiredIDs returns ErrInvalid if a file uses the id of an officer who has left the lineage, unless it is
-// evidently for the same person. Journals know officers only by id, so a newcomer would answer for the leaver's work.
+// evidently for the same person or no name was ever recorded for it. Journals know officers only by id, so a newcomer
+// would answer for the leaver's work.
 func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	// The arrivals are the people of the file whom no district of the lineage lists now.
 	var lineage []*register.State
@@ -36,12 +37,12 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	}
 
 	for _, id := range slices.Sorted(maps.Keys(arrivals)) {
-		if !wasNamed(lineage, id) {
+		if !wasNamed(lineage, id) { // the id is new, or its holder never had a name to compare with
 			continue
 		}
 
-		// The id was in use before. Only the same officer may have it again, and only their stored name or
-		// login can show that.
+		// The id was in use before. Only the same officer may have it again, and only their stored details, such as
+		// the name or the login, can show that.
 		leavers, err := o.lastNames(lineage, id)
 		if err != nil {
 			return err

@@ -142,7 +142,7 @@ func (svc *Service) Items(ctx context.Context, table kv.Table, district string) 
 		return items, nil
 	}
 
-	// One district that is down fails the read of all, so collect what the others have.
+	// One district that is down can fail the read of all, so collect what the others have.
 	names, err := svc.Node.Directory.Names(ctx)
 	if err != nil {
 		return nil, err

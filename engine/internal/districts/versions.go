@@ -91,6 +91,7 @@ func (o *organisations) inForce(
 		for key, adoption := range timeline.Adoptions() {
 			version := timeline.Latest().Version(key)
 			other, seen := adoptions[key]
+			// The adoption of a calendar has no version, so editions are compared. That of a procedure has no Calendar.
 			isLaterEdition := seen && adoption.Calendar != nil && adoption.Calendar.Edition > other.Calendar.Edition
 			if !seen || version > versions[key] || isLaterEdition {
 				versions[key] = version
@@ -284,7 +285,7 @@ func (o *organisations) usualVersion(name string, local source.Lookup) (version 
 }
 
 // countUsers counts the lineages that run each version of a procedure. If none runs the procedure, it counts those
-// that ran each version last.
+// that ran each version last. The other lineages count under version 0. It keeps the store's error in o.err.
 func (o *organisations) countUsers(name string) map[int]int {
 	if o.lineages == nil {
 		var err error
@@ -407,7 +408,7 @@ func (svc *Service) withdrawalWarnings(
 func (o *organisations) olderVersions(file *organisation.File) (older []*procedure.Machine, err error) {
 	versionInFile := map[string]int{} // 0 for a procedure that the file drops
 	for _, log := range append(o.allContinued(file), file.District) {
-		if org := o.find(log); org != nil {
+		if org := o.find(log); org != nil { // nil for a new or unknown district, or if a failed read has set o.err
 			for _, name := range org.Procedures() {
 				versionInFile[name] = 0
 			}

@@ -10,9 +10,10 @@ import (
 )
 
 // Decided returns when the result or the refusal of the case was issued, or zero if it has none. Where a procedure
-// issues it only at the hand-over, or not at all, the case is decided when it is ready for collection or ends so.
+// issues it only at the hand-over, or not at all, the case is decided when it is ready for collection, or else when it
+// ends as done or refused.
 func (h *History) Decided() (at time.Time) {
-	// A case that was withdrawn or has lapsed has no decision, whatever was issued on the way.
+	// A case that has ended otherwise, as by a withdrawal or a lapse, has no decision, whatever was issued on the way.
 	if h.Case.Ended() && !isDecision(h.Case.Outcome) {
 		return time.Time{}
 	}

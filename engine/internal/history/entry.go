@@ -110,10 +110,12 @@ func (h *History) classify(entry *Entry) {
 		return
 	}
 
+	// An officer at the counter may enter the applicant's move, which then counts as the applicant's own.
 	byApplicant := entry.Actor == casefile.Applicant || entry.For == casefile.Applicant
 	entry.Move = h.moveOf(entry)
 	entry.HasFacts = len(entry.Documents) > 0
 
+	// The other kinds, such as a claim or an expiry, keep the route Designed, and are progress only with a document.
 	switch entry.Kind {
 	case casefile.Opened, casefile.ChildEnded: // the case starts, or gets an answer for which it has waited
 		entry.IsProgress = true
@@ -136,9 +138,9 @@ func (h *History) classify(entry *Entry) {
 		}
 		entry.HasFacts = entry.HasFacts || byApplicant
 	case casefile.Moved:
-		// Package finding looks for returns with no progress between them, so a return is not in itself progress. A move
-		// that can send the case back therefore gets no credit for its values, such as a note of what is wrong, or for
-		// reaching a new state, as when a third return goes to the head instead.
+		// Package finding looks for returns with no progress between them, so a return is not in itself progress. A
+		// move that can send the case back therefore gets no credit for its values, such as a note of what is wrong, or
+		// for reaching a new state, as when a third return goes to the head instead.
 		canReturn := false
 		if entry.Move != nil { // nil if the history's version does not define the move, which then counts as designed
 			entry.Route, canReturn = routeOf(h.Machine.State(h.Case.State), entry.Move, entry.Branch)
@@ -245,7 +247,7 @@ type handover struct {
 	route Route
 }
 
-// trackHolders updates HoldingPeriods for an entry that has not been applied yet.
+// trackHolders updates HoldingPeriods for the next entry, which must have been classified.
 func (h *History) trackHolders(e *Entry) {
 	if e.IsProgress {
 		h.progressSeq = e.Seq
@@ -260,9 +262,9 @@ func (h *History) trackHolders(e *Entry) {
 		h.beginHoldingPeriods(e)
 	}
 
-	// h.pool keeps the move or forward that left the case to a unit, for the period of the officer who takes it next.
-	// That includes a move after which the case stays with its mover, as between two steps of one role: nobody chose
-	// that officer, so the case is not locked and a colleague may still take it.
+	// h.pool keeps the opening, move or forward that left the case to a unit, for the period of the officer who takes
+	// it next. That includes a move after which the case stays with its mover, as between two steps of one role: nobody
+	// chose that officer, so the case is not locked and a colleague may still take it.
 	staysWithMover := e.Holder.MayBeTakenOver() && e.Holder.Officer == e.HeldBy
 	isHandover := e.Kind.ChangesState() || e.Kind == casefile.Forwarded
 	switch {

@@ -138,7 +138,7 @@ func (h *History) Append(entry *casefile.Entry) error {
 	if added.Reissues {
 		h.Settled = time.Time{}
 	}
-	// Only the first such entry counts: handing over a result that awaits collection does not settle the case again.
+	// A settled case keeps its instant: handing over a result that awaits collection does not settle it again.
 	if h.Settled.IsZero() && h.leavesNoWork(entry) {
 		h.Settled = entry.EffectiveAt()
 		added.Settles = true
@@ -186,8 +186,8 @@ func (h *History) migrate(e *casefile.Entry) error {
 	return nil
 }
 
-// takeBack adds an entry that undoes a move. The move and its consequences keep their
-// positions but are blanked, as if the case had gone through none of them.
+// takeBack adds an entry that undoes a move. The move and the entries after it keep their positions but are blanked,
+// as if the case had gone through none of them.
 func (h *History) takeBack(entry *casefile.Entry) error {
 	if err := casefile.Apply(h.Case, entry); err != nil {
 		return err
@@ -251,9 +251,8 @@ func (h *History) rebuildFrom(entries []Entry) {
 	}
 }
 
-// cancel takes from the entries that a reopening undoes what they issued and settled. Unlike a move that is
-// taken back, they still show who held the case and which step was late. The clocks are counted again, and
-// record again what has run out.
+// cancel revises the entries that a reopening undoes, so that they no longer issue anything, or settle or end the case.
+// Unlike a move that is taken back, they still show who held the case and which step was late.
 func (h *History) cancel(entries []Entry) {
 	for i := range entries {
 		e := &entries[i]
@@ -381,9 +380,9 @@ func (h *History) FinalEntry() *Entry {
 	return nil
 }
 
-// settles reports whether a case that reaches a state has its result: the state is
-// final, or it waits for the applicant and no path from it leads to more work for an
-// office, other than by a reissue. seen holds the states on the path so far.
+// settles reports whether no office owes work on a case that reaches a state: the state is final, or it waits for the
+// applicant and no path from it leads to more work for an office, other than by a reissue. seen holds the states on the
+// path so far.
 func settles(m *procedure.Machine, name string, seen []string) bool {
 	state := m.State(name)
 	if state == nil { // a state that the version lacks gives no ground to say that the work is done

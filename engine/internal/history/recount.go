@@ -162,8 +162,8 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 
 		// If the run had stopped by Until, a Lifted entry that comes with a recount refutes its overdue record. A run
 		// that was still going on is judged by its new due date below. A Lifted entry without a recount may have another
-		// cause than the calendar, such as a move that was entered late. The lifted record may also be later than Until,
-		// and then the history lacks it.
+		// cause than the calendar, such as a move that was entered late. lifted is 0 for the other kinds of entry. The
+		// lifted record may also be later than Until, and then the history lacks it.
 		lifted := e.Deadline.Lifts
 		isInHistory := 0 < lifted && lifted <= int64(len(h.Entries))
 		isFinished := !isRunning(h.Case, &e.Deadline)
@@ -172,7 +172,7 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 		}
 	}
 
-	// A timer that was running at Until was not late then if its new due date had not passed.
+	// An expiry is refuted if its recounted due date had not passed by Until.
 	for i := range h.Entries {
 		if e := &h.Entries[i]; e.Kind == casefile.Expired && h.Expiry(e).At.After(h.Until) {
 			e.Refuted = true

@@ -86,7 +86,7 @@ func loadRelatives(load Loader, histories []*History) (map[casefile.CaseRef]Jour
 	var wanted []casefile.CaseRef
 	for _, h := range histories {
 		for _, ref := range h.Case.Sources() {
-			if _, isWanted := journals[ref]; !isWanted { // several cases may have replaced the same one
+			if _, isWanted := journals[ref]; !isWanted { // a Loader takes distinct cases, but histories may share one
 				journals[ref] = Journal{}
 				wanted = append(wanted, ref)
 			}
@@ -112,6 +112,8 @@ func (h *History) link(journals map[casefile.CaseRef]Journal) (built []*History)
 	h.Relatives = nil
 	for _, ref := range h.Case.Sources() {
 		journal := journals[ref]
+		// A relative that was opened after Until did not exist then, so it counts like one that the store lacks. The
+		// journal has no entries if the case is absent or cannot be read.
 		isOpenedLater := len(journal.Entries) > 0 && journal.Entries[0].At.After(h.Until)
 		isMissing := journal.IsAbsent || isOpenedLater
 		// A missing request to another district is normal, and its wait counts as one for an outside body. One that is

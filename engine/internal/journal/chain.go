@@ -94,6 +94,7 @@ func Unreadable(err error) i18n.Text {
 // displayValue prepares a value for a message. A hash is shortened to its first 8 bytes, and a zero value that is not
 // an integer or a boolean is shown as empty.
 func displayValue(v any) any {
+	// A boolean is put into words, because "true" and "false" would not be translated.
 	if isSet, ok := v.(bool); ok {
 		if isSet {
 			return i18n.T("set")

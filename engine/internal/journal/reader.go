@@ -210,7 +210,8 @@ func (r *Reader) pop() []byte {
 	return payload
 }
 
-// advance parses the following field and makes it the current one.
+// advance parses the following field and makes it the current one. At the end of the data, or if that field is
+// malformed, it leaves no current field.
 func (r *Reader) advance() {
 	r.tag = 0
 	r.payload = nil

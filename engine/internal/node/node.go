@@ -142,8 +142,7 @@ func NewProjector(n *Node, until time.Time, isPast bool) *projection.Projector {
 // build makes the parts that the node does not share with another; the shared ones are set already. [Node.Over] calls
 // it for a single query, so it must stay cheap. below are then the cases of the node that is asked, and otherwise nil.
 func (n *Node) build(below *txn.Cases) {
-	// In a query, a message between cases that is still undelivered arrives at the instant it was sent, so that the
-	// answer need not wait for a scheduler.
+	// In a query, a message between cases that is still undelivered arrives at the instant it was sent.
 	instantDelivery := below != nil
 
 	if n.Machines == nil {

@@ -25,7 +25,7 @@ func (d *District) Party(p account.Party, at time.Time) view.Party {
 	case account.OfficerParty:
 		doc.Title = d.OfficerAt(p.Officer, at) + " (" + d.UnitTitleAt(p.Unit, at) + ")"
 	case account.UnitParty:
-		// A party without a unit is the desk of another district, charged with time that it left off the record.
+		// Unit is "" for the desk of another district, which is charged with time that it left off the record.
 		doc.Title = d.say("The desk that received the case")
 		if p.Unit != "" {
 			doc.Title = d.UnitTitleAt(p.Unit, at)
@@ -142,6 +142,7 @@ func (w accountWriter) span(span *account.Span) view.Span {
 	return doc
 }
 
+// row describes the time that a step, a wait or a gap has used, and who is charged with its excess.
 func (w accountWriter) row(row *account.Row) view.AccountRow {
 	doc := view.AccountRow{
 		Step:    orNull(row.Step),
@@ -152,7 +153,7 @@ func (w accountWriter) row(row *account.Row) view.AccountRow {
 		Note:    w.rowNote(row),
 		Spans:   mapSlice(row.Spans, w.span),
 	}
-	if row.HasAllowance {
+	if row.HasAllowance { // a wait for requests, for one, has none, which must not read as zero time allowed
 		doc.Allowed = new(seconds(row.Allowed))
 	}
 

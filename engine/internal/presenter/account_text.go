@@ -206,7 +206,8 @@ func (w accountWriter) whyUnit(row *account.Row, party account.Party) string {
 	timeFor := map[string]time.Duration{}
 	for _, span := range row.Spans {
 		switch {
-		case span.Party.WithoutOfficer() != party || span.Time == 0: // a span without working time explains no excess
+		case span.Party.WithoutOfficer() != party || span.Time == 0:
+			// The span is another party's, or has no working time and so explains no excess.
 		case span.Reason == account.Held:
 			// An officer's time has no reason to give. What can explain the unit's part is that several visits or
 			// officers added up, which is checked below.
@@ -242,7 +243,9 @@ func visitsOf(spans []*account.Span) []*account.Visit {
 
 // notes returns the sentences that follow the rows.
 func (w accountWriter) notes() (notes []string) {
-	if w.request == nil { // the rulings of a request are on its own page
+	// A case that replaces a voided one may rest on rulings that its own journal does not show. For a request, they are
+	// left to its own page.
+	if w.request == nil {
 		notes = w.rulingsOfVoidedCase()
 	}
 	if w.shown.IsIncomplete {

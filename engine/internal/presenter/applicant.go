@@ -122,7 +122,7 @@ func (c *Case) issued(name string) *casefile.Document {
 
 	lastReissue := c.History.LastReissue()
 	var issued *casefile.Document
-	isCurrent := false // whether issued is still the case's attachment for that document
+	isCurrent := false // whether a document was issued, and no later work has filed another attachment under its name
 	for _, e := range casefile.WithoutTakenBack(c.Entries) {
 		if e.Seq < lastReissue {
 			continue

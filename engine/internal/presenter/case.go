@@ -140,7 +140,7 @@ func (c *Case) Summary() view.Case {
 	doc.Holder = c.currentHolder()
 	doc.Duty = orNull(status.Duty.In(c.Lang))
 	doc.WaitsFor = orNull(string(file.Wait))
-	doc.Task = file.Task(c.Machine)
+	doc.Task = file.Task(c.Machine) // "" unless the case waits for a program
 	if doc.Task != "" {
 		doc.TaskID = taskID(file, doc.Task)
 	}
@@ -160,7 +160,7 @@ func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
 	doc.DueIsProvisional = view.IsProvisional(c.Calendar(), status.Due)
 	doc.BeyondCalendar = file.BeyondCalendar()
 
-	// An open case has either a due time or a stated wait (law 3).
+	// The step gets either a due date or, in Wait, the reason why it has none.
 	// Once the requested documents have arrived, the holder must act next. The visit's timer measured the applicant's
 	// wait and is paused, so the earliest date of the clocks serves as that of the step. Otherwise the step has the
 	// visit's due date, except during a suspension, which pauses every timer.
@@ -225,11 +225,11 @@ func (d *District) prompt(p *casefile.Prompt) view.Prompt {
 func (c *Case) currentHolder() *view.Holder {
 	holder := c.File.Holder
 	doc := c.Holder(holder)
+	// An opinion that another district asked for is held in AnyRole, which no procedure declares, so Role returns nil.
+	// The procedure of an opinion declares a single role, whose title is used then.
 	if role := c.Machine.Role(holder.Role); role != nil {
 		doc.RoleTitle = role.Title.In(c.Lang)
 	}
-	// An opinion that another district asked for is held in AnyRole, which has no title of its own. The procedure of an
-	// opinion declares a single role, whose title is used.
 	if holder.Role == organisation.AnyRole {
 		doc.RoleTitle = c.Machine.Roles[0].Title.In(c.Lang)
 	}
@@ -239,14 +239,14 @@ func (c *Case) currentHolder() *view.Holder {
 	// A desk without officers is simply vacant. LacksReader is for one that is staffed, where admitting a reader helps.
 	doc.LacksReader = c.Machine.Confidential && len(officers) > 0 && !c.hasReaderAtWork(officers)
 	doc.Vacant = len(officers) == 0 || doc.LacksReader
-	if holder.Officer != "" {
+	if holder.Officer != "" { // Back tells when the officer returns, and stays nil unless they are on leave
 		doc.Back = timeOrNull(casefile.BackAtWork(org, c.Calendar(), holder.Officer, c.Now))
 	}
 	return &doc
 }
 
 // hasReaderAtWork reports whether a reader who is not on leave can take a confidential case, or can assign it because
-// the officer who holds it is away and no substitute is present. officers are those who have the holder's role.
+// the officer who holds it is away and no substitute is present. officers are those who are eligible to hold the case.
 func (c *Case) hasReaderAtWork(officers []string) bool {
 	holder := c.File.Holder
 	org := c.Organisation()
@@ -331,8 +331,8 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 	}
 }
 
-// Detail describes all that the case's own journal shows. It leaves to the caller what needs
-// more: documents, relatives, next moves, dependency cycles and AsOf.
+// Detail is Summary with the values, the journal and what follows from them. It needs History, and leaves to the caller
+// what needs more, such as documents, relatives and next moves. It fails if the calendar cannot prove a due date.
 func (c *Case) Detail() (view.CaseDetail, error) {
 	doc := emptyDetail(c.Summary())
 	doc.RulesHash = c.File.RulesHash

@@ -33,7 +33,8 @@ func (c *Case) Child(i int) view.Child {
 
 	day := c.Calendar().Zone().FormatDate(c.Calendar().DateOf(child.EndedAt))
 	doc.Objection = c.say("objected on %s, and the objection stands", day)
-	// Unit is "" if the request left the choice to the child's binding. The units of other districts are not known here.
+	// The objector is named if possible. Unit is "" if the request did not name the unit to ask, and the titles of
+	// another district's units are not in this district's register.
 	if child.Unit != "" && child.District == c.File.District {
 		unit := c.UnitTitleAt(child.Unit, child.EndedAt)
 		doc.Objection = c.say("%s objected on %s, and the objection stands", unit, day)

@@ -49,7 +49,7 @@ func (c *Case) correction(entry *casefile.Entry) *view.Correction {
 	return doc
 }
 
-// valueChanges lists the values and documents that an entry corrects.
+// valueChanges lists the values and documents that an entry corrects, or asks to correct.
 func (c *Case) valueChanges(e *casefile.Entry) []view.ValueChange {
 	// The entry has only the new values, so replay the journal up to it for the old ones.
 	var before casefile.Case
@@ -169,7 +169,7 @@ func (c *Case) Doubt() string {
 
 	pending := deref(file.Pending)
 	heads := c.confirmers(c.Now)
-	anyHead := c.say("a head") // stands in if no request is pending, or nobody can confirm it at present
+	anyHead := c.say("a head") // stands in if no request about the matter is pending, or nobody can confirm it
 
 	// The case may have its version only because of an earlier receipt that no head has confirmed. The sentence tells
 	// the reader what can still be done: a head can answer a pending request, and an open case can be entered again.

@@ -28,7 +28,7 @@ func (c *Case) Queue() view.Queue {
 	}
 
 	// The applicant is awaited either to bring something or to collect the result. The moves of the state tell which.
-	// It is a supplement if the case can go on from here, but cannot be completed. Anything else counts as a result to
+	// It is a supplement if a move lets the case go on and none completes it. Anything else counts as a result to
 	// collect, even if no move completes the case, as with a refusal.
 	continues := func(move *procedure.Move) bool { return machine.NextOpenState(move) != nil }
 	completes := func(move *procedure.Move) bool {
@@ -56,6 +56,7 @@ func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
 		return decision.After(), nil
 	}
 
+	// A form that is still being filled in may well be refused. There is then no date to show, so errors are dropped.
 	opening.Event = casefile.EventOpen
 	file, err := try(c.File, &opening)
 	if err != nil {

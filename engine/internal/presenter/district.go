@@ -212,10 +212,11 @@ func Allowances(
 	doc := view.Allowances{Within: map[string][]string{}, WithinTitles: map[string]string{}}
 	add := func(name string, title i18n.Text) {
 		limits := tightened[name]
-		if limits == nil {
+		if limits == nil { // the district has not shortened this limit
 			return
 		}
 
+		// A clock or state may have alternative limits. When is the condition that chooses one, or "" if it has none.
 		doc.Within[name] = mapSlice(limits, func(l organisation.TightenedLimit) string {
 			return textIf(l.When != "", l.When+": ") + l.Limit.String()
 		})
@@ -247,6 +248,7 @@ func Tightened(
 		}
 	}
 
+	// Going by the procedure, and not by the map, leaves out any name that this version does not have.
 	for _, clock := range m.Clocks {
 		add(clock.Name)
 	}

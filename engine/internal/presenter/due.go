@@ -41,8 +41,8 @@ func (c *Case) selectTimers(clock string) []*casefile.Timer {
 	file := c.File
 	var timers []*casefile.Timer
 
-	// The default shows the step only while its timer runs. Asked for by name, the step of an open case is shown even
-	// if its timer does not run, because the case is in that step all the same.
+	// The step is shown, by default or when it is asked for, only while the case is open. Its timer is active for just
+	// that long, even during a pause, so for a case that has been opened the two tests below agree.
 	wantsStep := false
 	switch clock {
 	case "":
@@ -95,6 +95,8 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
 		doc.Published = new(publishedTime(within.Limits[0].Limit, published, allowed).In(c.Lang))
 	}
+	// The due time itself is still punctual, so the limit expires a tick later. Due is nil if there is no due date, as
+	// when a pause defers it.
 	if doc.Due != nil {
 		doc.Expires = new(doc.Due.Add(calendar.Tick))
 	}
@@ -134,6 +136,7 @@ func (c *Case) prove(doc *view.CaseDue, timer *casefile.Timer) error {
 		if tightened.Name != name || tightened.LimitIndex != timer.LimitIndex {
 			continue
 		}
+		// The longer limit has been counted within the calendar, so a RangeError is not expected here.
 		target, err := count(tightened.Limit)
 		if err != nil {
 			return err
@@ -160,7 +163,7 @@ func pausesToProve(t *casefile.Timer) []calendar.Pause {
 // calendarOf returns the calendar that gave a timer its due date. A timer that has stopped keeps the calendar of that
 // time, unless a later entry counted it again.
 func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
-	if t.Active {
+	if t.Active { // a correction of the calendar recomputes an active timer, so it goes by the case's current calendar
 		return c.Register.Calendar(c.File.Calendar)
 	}
 

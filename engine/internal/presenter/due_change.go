@@ -68,6 +68,8 @@ func (c *Case) causes(e *casefile.Entry, change *casefile.TimerChange, t *casefi
 	switch {
 	case change.Kind == casefile.TimerInherit:
 		return c.inheritedCauses(change)
+	// A start needs an explanation if a step got more than its declared limit, if a clock counts from zero again, or if
+	// a clock starts or resumes at an earlier time than that of the entry.
 	case change.Kind == casefile.TimerStart && change.Timer == procedure.VisitClock:
 		why = c.stepCause(change, t)
 	case change.Kind == casefile.TimerStart && change.Run > 1:
@@ -77,7 +79,7 @@ func (c *Case) causes(e *casefile.Entry, change *casefile.TimerChange, t *casefi
 	case change.Kind == casefile.TimerRecount && (change.Past > 0 || change.Run != t.Run):
 		return nil // it concerns a limit that no longer applies
 	case !change.OldDue.Equal(change.Due), change.Kind == casefile.TimerExtend:
-		// An extension is explained even if the due date is the same, as it is for a paused timer that has none.
+		// A TimerExtend is explained even if the due date is the same, as it is for a paused timer that has none.
 		why = c.moveCause(e, change)
 	}
 
@@ -139,8 +141,8 @@ func (c *Case) stepCause(change *casefile.TimerChange, t *casefile.Timer) string
 
 // startCause explains why a clock started or resumed before the entry was made, or returns "".
 func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) string {
-	// A Supplied entry as a whole takes effect when the applicant came, so its earlier start is in Effective. A move in
-	// which an officer states when the applicant came takes effect when it is made, and has that time in KeptStart.
+	// A Supplied entry, which records that the requested documents have come, may take effect earlier as a whole, so
+	// that time is in Effective. A move has it in KeptStart: a time of receipt, or when the applicant came.
 	start := change.KeptStart
 	if e.Kind == casefile.Supplied {
 		start = e.Effective
@@ -164,14 +166,15 @@ func (c *Case) startCause(e *casefile.Entry, change *casefile.TimerChange) strin
 	return c.say("counts from %s, when the application was received", when)
 }
 
-// moveCause explains why an entry moved a due date, or returns "" if the count itself shows that.
+// moveCause explains why a change moved a due date. It returns "" for the kinds that it does not list, such as a pause,
+// which the proof of the due date shows.
 func (c *Case) moveCause(e *casefile.Entry, change *casefile.TimerChange) string {
 	switch change.Kind {
 	case casefile.TimerExtend:
 		return c.say("extended by %s", change.Added.Text())
 	case casefile.TimerFollow:
 		return c.say("extended by %s, together with the case's time limit", hoursAndMinutes(change.Added))
-	case casefile.TimerMove:
+	case casefile.TimerMove: // the limit lasts until the date in a field, which got a new value
 		return c.say("date changed")
 	case casefile.TimerCorrect:
 		return c.say("a corrected value changed the limit")

@@ -198,8 +198,9 @@ func (d *District) EpochEvent(epoch register.Epoch) view.Event {
 		At:       epoch.At,
 	}
 
-	// Events name the latest epoch that began with a loss (see [Case.Event]), and not one in which the district only
-	// left or joined. The previous epoch is chosen alike, so that a receiver can compare it with the last that it saw.
+	// Events name the latest epoch before which work may have been lost (see [Case.Event]), and not one in which the
+	// district only left or joined a database. The previous epoch is chosen alike, so that a receiver can compare it
+	// with the last that it saw.
 	for _, earlier := range d.Register.Epochs() {
 		if earlier.Record < epoch.Record && earlier.Cause.IsLoss() {
 			doc.PreviousEpoch = earlier.ID
@@ -273,7 +274,8 @@ func (c *Case) addTakenBackValues(brief *view.EntryBrief, e *casefile.Entry) {
 	}
 }
 
-// addSlips adds what an entry issued or asked for. A line names its slip if the reader can print that slip.
+// addSlips adds the standard documents that an entry issued, such as a receipt, and those that it asked the applicant
+// for. A line names its slip, which is the printable form of the document, if the reader can print it.
 func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
 	// A slip is filled in from private values and from its entry in History, so it cannot be printed without either.
 	// Readers build History from the whole journal, so the test of its length is a safeguard.
@@ -307,13 +309,14 @@ func (c *Case) addSlips(brief *view.EntryBrief, e *casefile.Entry) {
 
 // briefAction says what an entry did, and where it sent the case.
 func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to string) {
-	// Nobody is late when a wait runs out, so such an entry is not worded as a missed limit. Due is zero for an entry
-	// that is about no limit, and for a warning of a limit whose end falls beyond the calendar.
+	// A missed limit and a warning get a short wording here. Nobody is late when a wait runs out, so that entry keeps
+	// its message, below, as does a missed target of the district. Due is zero for an entry that is about no limit, and
+	// for a warning of a limit whose end falls beyond the calendar.
 	if deadline := &entry.Deadline; deadline.Class != casefile.WaitOver && !deadline.Due.IsZero() {
 		limit := view.Uncapitalise(c.limitTitle(deadline.Timer))
 		switch entry.Kind {
 		case casefile.Expired:
-			if c.File.IsStepTimer(deadline.Timer) {
+			if c.File.IsStepTimer(deadline.Timer) { // a step is only "late"; "overdue" is kept for the other limits
 				return c.say("step late"), ""
 			}
 			return c.say("overdue: ") + limit, ""

@@ -68,8 +68,8 @@ func (c *Case) handoverClauses(e *casefile.Entry) []string {
 		clauses = append(clauses, c.say("assigned to %s", c.OfficerAt(e.Holder.Officer, e.At)))
 	}
 
-	// Both marks stay set on the later entries of the same holder, so only the entry that brought the case
-	// mentions them.
+	// Returned and AutoAssigned stay set on the later entries of the same holder, so only the entry that brought the
+	// case mentions them.
 	bringsCase := e.Kind.ChangesState() || e.Kind == casefile.Forwarded
 	if bringsCase && e.Holder.Returned {
 		clauses = append(clauses, c.say("returns to %s", c.OfficerAt(e.Holder.Officer, e.At)))
@@ -78,6 +78,7 @@ func (c *Case) handoverClauses(e *casefile.Entry) []string {
 		clauses = append(clauses, c.say("assigned automatically to %s", c.OfficerAt(e.Holder.Officer, e.At)))
 	}
 
+	// An officer who enters a move after a wait may state when the applicant came, and the clocks may count from then.
 	if came := e.StatedSupply(); !came.IsZero() {
 		clauses = append(clauses, c.say("the applicant came at %s", view.FormatTime(came, c.Calendar().Zone())))
 	}
@@ -116,6 +117,7 @@ func (c *Case) contentClauses(entry *casefile.Entry) []string {
 		clauses = append(clauses, c.say("documents::issues: ")+c.DocumentTitle(document.Name))
 	}
 	for _, request := range entry.ChildRequests {
+		// There is no title if the child's procedure is not published.
 		title := cmp.Or(c.childTitle(request.Name, request.Procedure), request.Name)
 		clauses = append(clauses, c.say("opens child case: ")+title)
 	}
@@ -190,7 +192,7 @@ func (c *Case) written(field, text string) string {
 	case procedure.Decimal:
 		return i18n.Number(text).In(c.Lang)
 	case procedure.Integer:
-		if len(text) > len("2026") { // a year has no separator
+		if len(text) > len("2026") { // a shorter number may be a year, which takes no thousands separator
 			return i18n.Number(text).In(c.Lang)
 		}
 	case procedure.Boolean:
@@ -246,7 +248,7 @@ func (c *Case) action(entry *casefile.Entry) string {
 		return event + " → " + c.holderTitle(entry)
 	case casefile.Suspended:
 		return event + c.say("of_case:: (suspended)")
-	case casefile.Supplied:
+	case casefile.Supplied: // its event is the move that the holder must make next
 		return c.say("all requested documents received; next: ") + event
 
 	case casefile.ChildEnded:
@@ -257,6 +259,7 @@ func (c *Case) action(entry *casefile.Entry) string {
 	case casefile.ChildReopened:
 		return c.say("child case reopened: ") + childNumber
 	case casefile.Notified:
+		// A child records what became of its parent. With any other event, a parent records its child's reply.
 		switch entry.Event {
 		case casefile.EventParentEnded:
 			return c.say("the parent case has ended, or no longer needs this answer")
@@ -290,7 +293,7 @@ func (c *Case) action(entry *casefile.Entry) string {
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
 		return c.deadline(entry)
 	}
-	return event
+	return event // the title says enough of the other kinds, such as a claim or a note
 }
 
 // actor names who made an entry, and for whom they acted.
@@ -312,6 +315,7 @@ func (c *Case) actor(e *casefile.Entry) string {
 		who = c.say("program")
 	}
 
+	// For is "" unless an officer acted for the applicant, or for a colleague on leave.
 	switch e.For {
 	case "":
 		return who
@@ -338,8 +342,8 @@ func (c *Case) deadline(e *casefile.Entry) string {
 	isStep := c.File.IsStepTimer(e.Deadline.Timer)
 	isReminder := e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder
 
-	// An expired limit is in capitals, so that it stands out from warnings, reminders and the district's own targets.
-	// A step is only "late"; "overdue" is kept for the other limits.
+	// An expiry that makes an office late is in capitals, so that it stands out from warnings, from the reminders that
+	// follow it, and from the district's own targets. A step is only "late"; "overdue" is kept for the other limits.
 	switch {
 	case e.Kind == casefile.TargetMissed:
 		return c.say("district's limit missed (") + what + ", " + due + "): " + holder
@@ -407,7 +411,7 @@ func (c *Case) timerChange(change *casefile.TimerChange) string {
 	case casefile.TimerPromise:
 		return what + c.say(" promised for ") + c.FormatDue(change.Promised)
 	}
-	return ""
+	return "" // a stop sets no date to mention
 }
 
 // notTakenTexts describes why an automatic move was not taken.

@@ -92,6 +92,7 @@ func (d *ExternalCase) Summary() view.Case {
 		return doc
 	}
 
+	// A list may name the unit, the officer, both or neither.
 	if last.Unit != "" || last.Officer != "" {
 		unit := d.unitID(last.Unit)
 		doc.Holder = &view.Holder{Unit: unit, UnitTitle: d.UnitTitle(unit), Officer: orNull(last.Officer)}
@@ -104,7 +105,7 @@ func (d *ExternalCase) Summary() view.Case {
 
 	// An open case gets either a due date or the reason why it has none. Without a due date it is never overdue.
 	switch {
-	case last.Condition != externallist.InProgress:
+	case last.Condition != externallist.InProgress: // the case is suspended, or waits for the applicant
 		doc.Wait = orNull(last.Status)
 		doc.Suspended = last.Condition == externallist.Suspended
 		if last.Condition.IsWaiting() {
@@ -193,12 +194,13 @@ func (d *ExternalCase) IsReminded() bool {
 	})
 }
 
-// RefuseReminder returns why an officer cannot remind the holder, or nil. As with an own case, they must head the
-// holder's unit or one above it; if the list names no unit or officer that the district knows, any unit will do. Nobody
-// can remind themselves, and the case must have a due date.
+// RefuseReminder returns why an officer cannot remind the holder, or nil. They must head a unit of the holder or one
+// above it; if no such unit can be told from the list, any unit will do. Nobody can remind themselves, and the case
+// must have a due date.
 func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
 	org := d.Organisation()
 	var isHolderKnown, overseesHolder bool
+	// A list may name only the unit or only the officer, so both the listed unit and those of the listed officer count.
 	for _, unit := range org.Units() {
 		isListedMember := func(id string) bool { return unit.HasMember(id) && d.IsListedFor(id) }
 		isListedUnit := slices.Contains(d.Staff.Units(d.Last().Unit), unit.ID)
@@ -319,7 +321,7 @@ func CountSystems(all []ExternalCase, unit string) []view.SystemCount {
 		}
 
 		at := indexOrLen(counts, func(count view.SystemCount) bool { return count.System == doc.External.System })
-		if at == len(counts) {
+		if at == len(counts) { // this is the first case of its system, whose doubts are those of the lists as a whole
 			doubts := view.NewDailyReport(external.DailyReport).DoubtTexts(external.Lang, maxDoubtedCodes)
 			counts = append(counts, view.SystemCount{System: doc.External.System, Doubts: doubts})
 		}

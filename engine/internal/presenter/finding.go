@@ -102,7 +102,8 @@ func questionCites(e *casefile.Entry) (cites []int64) {
 	return slices.Compact(cites)
 }
 
-// Finding describes a finding of an indicator about a case of m, without its id and answers.
+// Finding describes a finding of an indicator, without its id and answers. m is the procedure of its case, or nil for
+// a finding about an office.
 func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
 	// Parties go by the names that they had when the finding arose. A finding about an office has no Since, so the
 	// end of its period serves.
@@ -119,7 +120,7 @@ func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 	doc.Asked = mapSlice(answerable, func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
 	doc.Respondents = mapSlice(answerable, namer.respondent)
 	for _, party := range answerable {
-		if id := d.respondentID(party); id != "" { // a unit without a head has nobody to answer for it
+		if id := d.respondentID(party); id != "" { // nobody answers for a unit that is gone or has no head
 			doc.RespondentIDs = append(doc.RespondentIDs, id)
 		}
 	}

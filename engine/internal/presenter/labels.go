@@ -39,7 +39,7 @@ func NewLabels(machine *procedure.Machine) *Labels {
 
 	labels.Events[procedure.OpenEvent] = machine.Open.Title
 	for _, event := range casefile.BuiltinEvents() {
-		if machine.Event(event) == nil { // a move may have the name of a later built-in event
+		if machine.Event(event) == nil { // a move that has the name of a built-in event keeps its own title
 			labels.Events[event] = casefile.BuiltinTitle(event)
 		}
 	}

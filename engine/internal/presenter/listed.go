@@ -34,8 +34,8 @@ func (s *Staff) Units(title string) []string {
 	return ids
 }
 
-// Candidates returns the officers whom a name in a list may mean. What the administrator has said comes first, then
-// full names, then ids and logins. If some of those found are in the list's unit, only they are returned.
+// Candidates returns the officers whom a name in a list may mean. The aliases in ListedAs are tried first, then full
+// names, then ids and logins. If some of those found are in the list's unit, only they are returned.
 func (s *Staff) Candidates(holder externallist.Holder) []string {
 	if found, ok := s.known[holder]; ok {
 		return found
@@ -49,6 +49,7 @@ func (s *Staff) Candidates(holder externallist.Holder) []string {
 	}
 
 	name := holder.Officer
+	// The first test that fits anybody decides. An alias may have the list's unit after it, to tell namesakes apart.
 	matchers := []func(id string) bool{
 		func(id string) bool { return isListedAs(id, NameWithUnit(holder)) },
 		func(id string) bool { return isListedAs(id, name) },

@@ -27,7 +27,7 @@ func (c *Case) Options(options []casefile.Option) []view.Option {
 
 	docs := mapSlice(options, func(option casefile.Option) view.Option {
 		i := moveIndex(option.Event)
-		var needs []procedure.Need
+		var needs []procedure.Need // they only give the order of the form's fields
 		switch {
 		case i < len(moves):
 			needs = withBranchNeeds(moves[i].Needs, &moves[i])
@@ -94,10 +94,10 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 		doc.Refusal = new(Refusal(o.Refusal, c.Lang))
 		doc.Refusal.Machine = c.Machine
 	}
-	if o.Preview != nil {
+	if o.Preview != nil { // only a correction, or the answer to a request for one, has a preview
 		doc.Preview = c.preview(o)
 	}
-	if o.Move != nil {
+	if o.Move != nil { // a built-in event has no move
 		c.classify(&doc, o.Move)
 	}
 	// The officers and rulings to choose from are found in History. Without it, the form does not get them.
@@ -140,7 +140,8 @@ func (c *Case) formField(field casefile.Field) view.FormField {
 		case casefile.OfficerField:
 			title = cmp.Or(c.NameAt(choice.Value, c.present()), title)
 		case casefile.AnswerField:
-			// The choice is the number of an answer's entry. Its author can be named only if that entry was read.
+			// The choice is the number of an answer's entry, as package casefile has formatted it, so it parses. Its
+			// author can be named only if that entry is in Entries.
 			if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.Entries) {
 				title = c.actor(&c.Entries[seq-1]) + ", " + title
 			}
@@ -256,7 +257,9 @@ func Refusal(refusal *casefile.Refusal, lang i18n.Lang) view.RefusalDetail {
 		value := refusal.Args[key]
 		switch {
 		case key == "text" && refusal.Args["condition"] == "":
-			value = doc.Reason // the procedure has worded the refusal itself
+			// The procedure has worded the refusal itself, in a branch that refuses or in its loop policy. A false
+			// guard has a condition instead, and its reason is the engine's wording.
+			value = doc.Reason
 		case key == "problem" && value == "":
 			value = "invalid" // package casefile names only the other problems, such as "missing"
 		}

@@ -33,7 +33,7 @@ func (c *Case) Overdue() view.OverdueCase {
 	first := missedStep
 	title := i18n.T("this step")
 	for _, missed := range missedClocks {
-		// The clock may since have stopped, or started again as a new run.
+		// The clock may since have stopped, got a due date that is still ahead, or started again as a new run.
 		isStillOverdue := slices.ContainsFunc(c.File.Clocks, func(t casefile.Timer) bool {
 			return t.Name == missed.Timer && t.Run == missed.Run && t.Active && t.Expired
 		})

@@ -89,7 +89,8 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 		return
 	}
 
-	// A descendant cannot change the date that the applicant was promised, so show the root's date at that time.
+	// A descendant cannot change the date that the applicant was promised, so show the root's date at the time of
+	// issue. That is the date before the root's next entry or, if there is none, its current one.
 	rootThen := root.History.Case
 	for i := range root.History.Entries {
 		if e := &root.History.Entries[i]; e.At.After(issued) {

@@ -27,8 +27,8 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 	}
 	c.previewOutcome(doc, preview)
 
-	// The applicant needs a new receipt if what it shows changes, unless the case ends and nothing is promised any
-	// more. The receipt shows the due date of a clock, but not that of a step.
+	// The applicant needs a new receipt if what it shows changes. An ended case promises nothing any more, so it needs
+	// none. The receipt shows the due date of a clock, but not that of a step.
 	movesClock := slices.ContainsFunc(doc.Dues, func(due view.MovedDue) bool { return due.Clock != procedure.VisitClock })
 	doc.Reprint = !after.Ended() && (movesClock || c.changesValueOnReceipt(after))
 	if doc.Reprint {
@@ -72,6 +72,7 @@ func (c *Case) previewDues(doc *view.Preview, after *casefile.Case) {
 		default:
 			continue
 		}
+		// Warn if the limit would stand as missed. A timer that has stopped can be late although Expired is not set.
 		if timer.Expired || stoppedAfterDue(&timer) {
 			newText += c.missedNote(!after.IsStepTimer(timer.Name))
 		}
@@ -97,6 +98,7 @@ func (c *Case) previewOutcome(doc *view.Preview, preview *casefile.Preview) {
 		uncounted := c.say("counted in no rate") + textIf(isOverdue, c.say(", although it is overdue"))
 		outcome, aside := c.twoClauses(c.say("Voided as a duplicate of %s", preview.DuplicateOf), uncounted)
 		addEffect(doc, title, outcome, aside)
+	// The correction that ends a case is the one that voids it.
 	case doc.Ends && isOverdue:
 		aside := c.say("it is overdue and stays late, unless it is a duplicate or another case follows it")
 		addEffect(doc, title, c.say("Voided"), aside)
@@ -210,14 +212,14 @@ func (c *Case) previewReach(doc *view.Preview, after *casefile.Case) {
 
 	for _, passed := range casefile.PassOn(c.Machine, after, &changed) {
 		i := slices.IndexFunc(c.File.Children, func(ch casefile.Child) bool { return ch.ID == passed.To.Case })
-		if i < 0 { // it goes to the parent
+		if i < 0 { // this delivery is for the parent, and only those for children are listed
 			continue
 		}
 
 		title := c.say("Child case ") + c.Child(i).Number
 		if c.File.Children[i].Open() {
 			addEffect(doc, title, c.say("Corrected too"), c.say("its time limits stay"))
-		} else {
+		} else { // a case that has ended takes no correction from a relative
 			addEffect(doc, title, c.say("Ended with the old value"), c.say("ask its office to correct it"))
 		}
 	}
@@ -248,7 +250,7 @@ func (c *Case) reopening(preview *casefile.Preview) (outcome, aside string) {
 	}
 
 	aside = c.say("the moves and slips since it left the wait are cancelled")
-	if c.File.Ended() {
+	if c.File.Ended() { // unlike other reopenings, a return to the wait applies to an open case too
 		aside += c.say(", and so is its ending «") + casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang) + "»"
 	}
 	return outcome, aside

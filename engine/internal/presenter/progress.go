@@ -15,7 +15,7 @@ import (
 // knows in their words.
 func (c *Case) Progress() view.Progress { return c.ProgressWith(c.FirstWaiting()) }
 
-// ProgressWith is Progress with what waiting needs from the applicant. That is the case itself or one of its Parts.
+// ProgressWith is Progress, but shows what is needed from the applicant for waiting, which is c or one of its Parts.
 func (c *Case) ProgressWith(waiting *Case) view.Progress {
 	doc := view.Progress{
 		Case:           WithoutOfficers(c.Summary()),
@@ -41,6 +41,7 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 		return doc
 	}
 
+	// An open case is settled if no office owes work any more, and only the collection of its result remains.
 	doc.IsReady = !c.History.Settled.IsZero()
 	if doc.IsReady {
 		doc.CollectFrom = c.collectFrom()
@@ -99,12 +100,14 @@ func (c *Case) addWait(doc *view.Progress) {
 	if c.File.Wait == procedure.WaitsForApplicant {
 		doc.Awaits = view.Uncapitalise(c.Summary().StateTitle)
 		doc.AwaitedBy = timeOrNull(c.File.Visit.Due)
-		// The national status tells the applicant what to do in standard words; a step's title is written for officers.
+		// If the applicant must supply documents or pay, the step's national status says so in standard words. The
+		// step's own title is written for officers.
 		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
 			doc.Awaits = status.Text().In(c.Lang)
 		}
 	}
 
+	// The title of an extra document is in the words of the officer who asked for it, and so may name somebody.
 	for _, name := range c.File.Lacks {
 		doc.Lacks = append(doc.Lacks, c.withoutNames(c.DocumentTitle(name)))
 	}
@@ -114,7 +117,7 @@ func (c *Case) addWait(doc *view.Progress) {
 			doc.Uploads = append(doc.Uploads, view.Choice{Value: name, Title: doc.Lacks[i]})
 		}
 	}
-	if len(doc.Lacks) == 0 {
+	if len(doc.Lacks) == 0 { // the reason of an earlier request for documents no longer applies
 		return
 	}
 
@@ -153,6 +156,7 @@ func (c *Case) HasWordsForApplicant() bool {
 // names of those who made its entries. It cannot know a name that is written differently, or that of a third person.
 func (c *Case) withoutNames(words string) string {
 	names := []string{c.Applicant()}
+	// Other personal strings, such as an address, may identify somebody as well as a name does.
 	for name, value := range c.Values() {
 		if field := c.Machine.Field(name); field != nil && field.Personal && field.Type == procedure.String {
 			names = append(names, value)
@@ -223,16 +227,16 @@ func (c *Case) desk() view.Desk {
 // it has a role for that, or else the first that is bound to such a role. It returns "" if there is none, or if that
 // district no longer receives for this one.
 func (c *Case) unitOfReceiver() string {
-	if c.Receiver == nil { // it is set only to describe a case that another district took in
+	if c.Receiver == nil { // no other district took the case in, or that district cannot be read
 		return ""
 	}
 	org := c.Receiver.Organisation()
-	// Desks receive for each other only within one province.
+	// Desks receive for each other only within one province. A district that names none receives for no other.
 	if org.Province() == "" || org.Province() != c.Organisation().Province() {
 		return ""
 	}
 
-	// The officer may since have left or changed posts. The applicant still needs a desk to turn to, hence first.
+	// The officer may since have left or changed posts. The applicant still needs a desk, so the first unit stands in.
 	_, officer := c.File.TakenInBy()
 	var first string
 	for _, role := range c.Machine.Open.By {

@@ -67,6 +67,7 @@ func caseOfProof(proof *view.CaseProof, state *register.State, entries []casefil
 		proved.Machine = texts.machine(definition)
 	}
 
+	// The entries before a migration may name states, events and roles that only an earlier version has.
 	proved.Labels = NewLabels(proved.Machine)
 	for _, former := range slices.Backward(proved.Former) {
 		proved.Labels = proved.Labels.Or(NewLabels(former))
@@ -109,7 +110,7 @@ func (c *Case) provedSummary() view.Case {
 	}
 
 	doc.DueText = c.say("none for this step")
-	if !file.Visit.Due.IsZero() {
+	if !file.Visit.Due.IsZero() { // it is zero, for example, in a step without a time limit
 		doc.DueText = c.FormatDue(file.Visit.Due) + c.say(" (this step)")
 	}
 

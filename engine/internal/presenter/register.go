@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RegisterHistory describes the changes of the district's register. runs are the procedures that
-// it runs now, and elsewhere the titles of what [Elsewhere] returns for the changes.
+// RegisterHistory describes the changes of the district's register. runs are the procedures whose titles it may need,
+// and elsewhere has the titles of the other districts and their units that the changes name; see [Elsewhere].
 func (d *District) RegisterHistory(
 	changes []register.Change, runs []*procedure.Machine, elsewhere map[string]string,
 ) (view.RegisterHistory, error) {
@@ -160,10 +160,11 @@ func (d *District) newChangeDescriber(
 	return describer, nil
 }
 
-// describe returns the message of a change. It fails if the record is of an unknown kind, or cannot be decoded.
+// describe returns the message of a change. It fails if the record is of an unknown kind, or if describeAs cannot
+// decode a body.
 func (r *changeDescriber) describe(change *register.Change) (string, error) {
 	r.at = change.At
-	r.addition = "" // lines must not see that of the previous change
+	r.addition = "" // the method lines would otherwise show the previous change's addition in place of this message
 
 	switch change.Kind {
 	case register.NamesKind:

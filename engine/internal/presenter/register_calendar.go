@@ -31,7 +31,7 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	}
 
 	parts = append(parts, r.changedDays(old, now)...)
-	if len(parts) == 0 { // the calendars differ in something that is not compared here
+	if len(parts) == 0 { // the calendars differ in something that is not compared here, such as a closure's legal basis
 		parts = append(parts, r.Say("corrected, with the same closures"))
 	}
 
@@ -43,7 +43,7 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 	parts := r.closures(r.Say("closed "), closuresNotIn(now.Closures, old.Closures))
 
-	// A day has not reopened if another closure now covers all of it.
+	// A day has not reopened if another closure now covers all of it, as one without hours does.
 	reopened := slices.DeleteFunc(closuresNotIn(old.Closures, now.Closures), func(removed calendar.Closure) bool {
 		return slices.ContainsFunc(now.Closures, func(c calendar.Closure) bool {
 			return c.Date == removed.Date && len(c.Hours) == 0
@@ -64,7 +64,7 @@ func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 		}
 	}
 	for _, year := range now.Provisional {
-		// A year that the old calendar did not cover is new, and so not provisional "again".
+		// A year after the end of the old calendar is new, and so not provisional "again".
 		wasFinal := !slices.Contains(old.Provisional, year) && year <= old.To.Year()
 		if wasFinal {
 			parts = append(parts, r.Say("the days off of %d are provisional again", year))
@@ -73,7 +73,8 @@ func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 	return parts
 }
 
-// closures describes each run of days that are closed alike.
+// closures returns one text, which begins with what, for each run of consecutive days in list that are closed for the
+// same reason and the same hours.
 func (r *changeDescriber) closures(what string, list []calendar.Closure) []string {
 	var parts []string
 	for len(list) > 0 {

@@ -28,7 +28,8 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		return oldTitle + r.Say(": wording changed")
 	}
 
-	// So far r.addition is only the last part. It must stand for the whole message.
+	// r.addition is set if the last part gives a detail that was empty before: it is that part without "before: none".
+	// The method lines shows it in place of the whole message, so it needs the title and the earlier parts too.
 	if r.addition != "" {
 		earlier := slices.Clone(parts[:len(parts)-1])
 		r.addition = oldTitle + ": " + strings.Join(append(earlier, r.addition), "; ")
@@ -55,7 +56,7 @@ func (r *changeDescriber) newUnit(title string, unit *organisation.Unit) string 
 	return r.added(r.Say("unit %s added", title) + textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")))
 }
 
-// unitDifferences describes each detail in which two versions of a unit differ, and then each change of its officers.
+// unitDifferences describes how two versions of a unit differ: first in their details, and then in their officers.
 func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string {
 	var parts []string
 	differs := func(msg i18n.Msg, was, is string) {

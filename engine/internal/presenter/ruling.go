@@ -149,9 +149,9 @@ func (c *Case) OfferRulings(doc *view.Account, officer string) {
 // localMinute is the layout of a time in a form.
 const localMinute = "2006-01-02T15:04"
 
-// proposeRuling returns a ruling on a row that an author may make, or nil. It is about the whole row if possible. But
-// other steps may lie between the visits of a row, and it may have passed through units that the author is not above.
-// The ruling is then about the longest span that the author may rule on.
+// proposeRuling returns a ruling on a row that an author may make, or nil. It prefers the period of the whole row, as
+// far as its longest holder had the case. But other steps may lie between the visits of a row, and it may have passed
+// through units that the author is not above. It then tries single spans, the longest first.
 func proposeRuling(a *account.Account, row *account.Row, author string) *casefile.Ruling {
 	var proposals []casefile.Ruling
 	longestFirst := func(x, y *account.Span) int { return cmp.Compare(y.Time, x.Time) }

@@ -49,7 +49,8 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	}
 
 	// A slip shows the values as they are now, so it says when they were last corrected after its issue. A migration
-	// for an earlier receipt counts as a correction. If either changed a clock, a receipt also promises the new date.
+	// for an earlier receipt counts as a correction. If either changed a clock, a receipt also takes the new limit and
+	// due date, although backdatedDue may replace that date below. A step's timer promises the applicant nothing.
 	changesClock := func(change casefile.TimerChange) bool { return change.Timer != procedure.VisitClock }
 	for i := at + 1; i < len(hist.Entries); i++ {
 		later := &hist.Entries[i]
@@ -68,13 +69,13 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	c.addIssuer(&slip, entry)
 	switch kind {
 	case view.SlipReceipt:
-		// The receipt of the opening or of the first step shows a confirmed, earlier time of receipt, and the due date
-		// that follows from it. A receipt of a later step, as for a supplement, must not promise that date again,
-		// because the clock may have paused or restarted since.
+		// If an earlier time of receipt was confirmed, the receipt of the opening or of the first step shows that time,
+		// and the first due date of the clocks that count from it, if they have one. A receipt of a later step, as for
+		// a supplement, must not promise that date again, because the clock may have paused or restarted since.
 		//
-		// Any other receipt after the opening is dated when the applicant came, or else by its own entry. In a case
-		// that replaces a voided one, the receipt of that one stands in for the entry's time, so that the applicant
-		// keeps the original date. This does not distinguish the first receipt from a later one.
+		// Any other receipt after the opening shows when the applicant came, or else the time of its own entry. In a
+		// case that replaces a voided one, the receipt of that one stands in for the entry's time, so that the
+		// applicant keeps the original date. This does not distinguish the first receipt from a later one.
 		if isReception := entry.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
 			due = cmp.Or(c.backdatedDue(), due)
 		} else if entry.Kind != casefile.Opened {
@@ -278,6 +279,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 		HandedOver: day(c.History.HandedOver()),
 	}
 
+	// No date is promised if, for example, the procedure has no clock or states its limit only in words.
 	if due, _ := PromisedDue(c.File.Clocks); !due.IsZero() {
 		note := view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note
@@ -285,7 +287,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 
 	if c.File.Ended() {
 		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
-		// The row has no date of a decision, so the note says when the case ended.
+		// A case that was withdrawn or has lapsed has no date of a decision, so the note says when it ended.
 		if row.Decided == "" {
 			ending += ", " + day(c.File.Visit.Stopped)
 		}
@@ -463,7 +465,8 @@ func (c *Case) handovers() []view.SlipHandover {
 			row.Giver = c.OfficerAt(entry.Actor, entry.At)
 		}
 
-		// The taker is the first officer of the new unit who had the case before it left that unit again.
+		// The taker is the first officer to whom the case passed in the new unit before it left that unit again. There
+		// may be none, as when nobody has claimed the case.
 		isLast := i+1 == len(periods)
 		for _, officer := range hist.HoldingPeriods[history.Officers] {
 			isDuringPeriod := !officer.At.Before(to.At) && (isLast || officer.At.Before(periods[i+1].At))
@@ -473,11 +476,13 @@ func (c *Case) handovers() []view.SlipHandover {
 			}
 		}
 
+		// The move ended a wait for the applicant, and states when they came. The limit of that step was the
+		// applicant's, so it does not tell whether the unit passed the case on in time.
 		if stated := entry.StatedSupply(); !stated.IsZero() {
-			row.Result = "" // the limit was the applicant's, and says nothing of the time until the entry
+			row.Result = ""
 			row.Note += c.say(" (the applicant came at %s)", c.slipTime(hist.Calendar, stated))
 		}
-		if to.Return > 0 {
+		if to.Return > 0 { // the case was sent back; the returns between two units are numbered
 			row.Note += c.say(" (return %d)", to.Return)
 		}
 		rows = append(rows, row)

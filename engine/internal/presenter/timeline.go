@@ -59,7 +59,7 @@ type laneKey struct {
 func sharedUnits(a *account.Account) map[account.Party]bool {
 	holders := map[account.Party][]string{} // for each unit, its officers in turn
 	for _, span := range a.Spans {
-		if span.Reason == account.Held {
+		if span.Reason == account.Held { // the other spans are no officer's time
 			unit := span.Party.WithoutOfficer()
 			holders[unit] = slices.Compact(append(holders[unit], span.Party.Officer))
 		}
@@ -134,7 +134,8 @@ func (b *timelineBuilder) addCourse(summary *view.Case) {
 	}
 }
 
-// addPath adds a segment for each span. Spans that would look alike, as before and after a claim, share one.
+// addPath adds the segments of the case's own spans. Adjacent spans of one visit that would look alike, as before and
+// after a claim, share one.
 func (b *timelineBuilder) addPath() {
 	var before *account.Span
 	for i := range b.shown.Spans {
@@ -145,7 +146,8 @@ func (b *timelineBuilder) addPath() {
 		}
 
 		segment := b.newSegment(span, key)
-		if segment.Kind == swimlane.SegmentHeld { // a wait is drawn in the holder's lane, but is nobody's time
+		// A span without a party, such as a wait for the applicant, is drawn in the holder's lane but is not its time.
+		if segment.Kind == swimlane.SegmentHeld {
 			b.Lanes[segment.Lane].Used += span.Time
 		}
 
@@ -169,11 +171,12 @@ func (b *timelineBuilder) keyOfSpan(span *account.Span) laneKey {
 	if party != (account.Party{}) && !isHiddenVacancy {
 		return b.keyOf(party)
 	}
-	if span.Holder.Unit == "" {
+	if span.Holder.Unit == "" { // as in the time of a replaced case that cannot be read
 		return laneKey{}
 	}
 
-	// A wait stays in the lane of the officer who began it.
+	// If the previous segment is in the holder's unit, the span stays in that lane. Where the officers have lanes of
+	// their own, a wait would otherwise look like a handover from the officer to the unit.
 	unit := account.Party{Kind: account.UnitParty, District: b.c.History.DistrictAt(span.To), Unit: span.Holder.Unit}
 	if n := len(b.Segments); n > 0 {
 		if last := b.keys[b.Segments[n-1].Lane]; last.party.WithoutOfficer() == unit {
@@ -193,7 +196,7 @@ func (b *timelineBuilder) newSegment(span *account.Span, key laneKey) swimlane.S
 		Title: b.c.stepTitle(span),
 		Entry: span.Entry,
 	}
-	if span.Reason == account.Waiting {
+	if span.Reason == account.Waiting { // nobody works on the step, so the title says what the case waited for
 		segment.Title = b.c.waitTitle(span)
 	}
 	if b.hidesStaff { // the rest would reveal leave, vacancies and charges
@@ -206,7 +209,8 @@ func (b *timelineBuilder) newSegment(span *account.Span, key laneKey) swimlane.S
 		segment.Title += " (" + b.c.reasonText(span) + ")"
 	}
 
-	// A step may be over its time without the party of this lane being charged for that. A span of waiting has no row.
+	// The segment is marked as over its time if the step's excess began before the span ended, and this lane's party is
+	// charged for some of it: the excess may be wholly another's. A span whose reason is Waiting has no row.
 	row := rowOf(b.shown, span)
 	isOfLane := func(charge account.Charge) bool { return b.keyOf(charge.Party) == key }
 	if row != nil && row.OverAt.Before(span.To) && slices.ContainsFunc(row.Charges, isOfLane) {
@@ -270,8 +274,9 @@ func appendSegment(all []swimlane.Segment, segment swimlane.Segment, mayContinue
 // addRequest draws the spans of a request in the lanes of the offices that had it, or else one bar for all its time.
 func (b *timelineBuilder) addRequest(request *account.Request) {
 	var segments []swimlane.Segment
-	// The spans of a request show its excess, and put a vacancy in the lane of the unit above. The picture without
-	// staff must reveal neither.
+	// showsStepsOf is false if the request cannot be read, or is confidential while this case is not. The spans of a
+	// request also show its excess, and put a vacancy in the lane of the unit above. The picture without staff must
+	// reveal neither.
 	if b.c.showsStepsOf(request) && !b.hidesStaff {
 		segments = b.requestSegments(request)
 	}
@@ -300,7 +305,7 @@ func (b *timelineBuilder) addRequest(request *account.Request) {
 func (b *timelineBuilder) requestSegments(request *account.Request) (segments []swimlane.Segment) {
 	for i := range request.Account.Spans {
 		span := &request.Account.Spans[i]
-		if span.Reason == account.Waiting {
+		if span.Reason == account.Waiting { // such as a wait for the applicant, which is not the office's time
 			continue
 		}
 
@@ -314,6 +319,7 @@ func (b *timelineBuilder) requestSegments(request *account.Request) (segments []
 		lane := b.laneOf(laneKey{party: party, isAsked: true}, span.To)
 		b.Lanes[lane].Used += span.Time
 		segment := swimlane.Segment{Lane: lane, From: span.From, To: span.To}
+		// A span that ended before its step went over its time is not marked. OverAt is zero if the step never did.
 		if overAt := rowOf(request.Account, span).OverAt; overAt.Before(span.To) {
 			segment.OverAt = overAt
 		}
@@ -381,7 +387,8 @@ func (b *timelineBuilder) addLoops() {
 			b.Loops = b.Loops[:last]
 		}
 
-		// A finding counts the returns to one party, or whole rounds, so its frame may contain more returns.
+		// A finding counts the returns to one party, or whole rounds, so its frame may contain more returns. It may
+		// also show fewer, as when the case was forwarded between officers who share a lane.
 		returns := 0
 		for _, segment := range b.Segments[loop.First : loop.Last+1] {
 			if segment.Returned {
@@ -413,7 +420,7 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 	i := slices.IndexFunc(hist.Case.Clocks, func(t casefile.Timer) bool {
 		return !t.Active && t.Stopped.Equal(hist.Settled) && !t.Due.IsZero()
 	})
-	if i < 0 {
+	if i < 0 { // as while work is still owed; the due date of the summary then stays
 		return
 	}
 
@@ -468,7 +475,7 @@ func (c *Case) timelineHeading() string {
 }
 
 // timeline returns the picture of an external case. Daily lists show who had it on each day, but neither the limits of
-// its steps nor what happened between two lists, so no unit is blamed.
+// its steps nor what happened between two lists, so no unit is blamed. due is zero if the case has no known due date.
 func (d *ExternalCase) timeline(due, now time.Time) swimlane.Timeline {
 	cal := d.Calendar()
 	picture := swimlane.Timeline{IsInDays: true}
@@ -489,7 +496,8 @@ func (d *ExternalCase) timeline(due, now time.Time) swimlane.Timeline {
 			picture.Lanes = append(picture.Lanes, swimlane.Lane{Title: seen.Unit, Short: shortUnitTitle(seen.Unit)})
 		}
 
-		// A list stands for its whole day, but today's segment stops at now, and none may end before it begins.
+		// A list stands for its whole day, but today's segment stops at now. That of a list which is dated after now
+		// gets no length, so that it does not end before it begins.
 		from := cal.Midnight(seen.Day)
 		to := calendar.Later(from, calendar.Sooner(cal.Midnight(seen.Day+1), now))
 		if last := len(picture.Segments) - 1; last >= 0 && cal.Between(picture.Segments[last].To, from) == 0 {

@@ -40,7 +40,7 @@ func (c *Case) fields(values map[string]string) []view.Value {
 	for i := range c.File.Data {
 		datum := &c.File.Data[i]
 		value, ok := values[datum.Name]
-		if !ok { // a personal value that was erased, or that was not read for this reader
+		if !ok { // the caller left it out, or it is personal and was erased or not read for this reader
 			continue
 		}
 

@@ -50,7 +50,8 @@ func AllDamaged(ctx context.Context, s store.Store, district string) ([]uuid.UUI
 		entries += row.Seq
 	}
 
-	// If the rows do not account for the whole log, one of them may be lost. Only the log then has its case.
+	// A row's Seq is the number of its entries. If the rows do not account for the whole log, one of them may be lost,
+	// and the log must tell its case. heads is empty if the district does not exist.
 	if len(heads) > 0 && entries < heads[0].Log {
 		for rec, err := range s.Log(ctx, district, 0) {
 			if err != nil {
@@ -63,7 +64,8 @@ func AllDamaged(ctx context.Context, s store.Store, district string) ([]uuid.UUI
 }
 
 // Vanished returns an error for each of some cases of a district that has a summary, but no row. Call it for cases that
-// were not found. A projection hides the rows of later cases, so s may be one only if no case can be among those.
+// were not found. If s is a projection of the store to an earlier time, none of the cases may have been opened after
+// that time, because the projection hides their rows.
 func Vanished(ctx context.Context, s store.Store, district string, ids []uuid.UUID) ([]*store.CorruptError, error) {
 	// The summaries are read first, so that a case which is opened meanwhile cannot seem to have lost its row.
 	dependents, err := s.Dependents(ctx, district, ids)
@@ -73,7 +75,7 @@ func Vanished(ctx context.Context, s store.Store, district string, ids []uuid.UU
 
 	var summarised []store.Key
 	for i, id := range ids {
-		if dependents[i].Summary.Case != uuid.Nil {
+		if dependents[i].Summary.Case != uuid.Nil { // without a summary, nothing here shows that the case ever existed
 			summarised = append(summarised, store.Key{District: district, Case: id})
 		}
 	}
@@ -89,7 +91,7 @@ func Vanished(ctx context.Context, s store.Store, district string, ids []uuid.UU
 	var vanished []*store.CorruptError
 	why := i18n.T("case lists have the case, but it has no journal")
 	for i, key := range summarised {
-		if rows[i].Seq == 0 {
+		if rows[i].Seq == 0 { // Rows returns a zero Row for a case that has none
 			vanished = append(vanished, &store.CorruptError{District: district, Case: key.Case, Why: why})
 		}
 	}

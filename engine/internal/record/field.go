@@ -33,6 +33,8 @@ func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []sto
 		}
 
 		value := data[i].Input().Text
+		// Lists are filtered by the exact value of a field that is declared searchable. The number of a result needs no
+		// declaration, and gets a value of its own, by which a command finds another case with the same number.
 		if field.Search {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldExactMark + name,

@@ -58,7 +58,7 @@ func IsIntact(stored *store.Loaded) bool {
 
 // checkComplete returns an error unless a case exists, and has as many records as its row says.
 func checkComplete(stored *store.Loaded) error {
-	if stored.Damage != nil {
+	if stored.Damage != nil { // the store has met a value that it never writes, in the row or in a record
 		return stored.Damage
 	}
 	if stored.Seq == 0 {
@@ -70,7 +70,8 @@ func checkComplete(stored *store.Loaded) error {
 		return nil
 	}
 
-	// Name the first entry that is lost. If none is, the row is at fault.
+	// Name the first entry that is lost. If none is, the journal has more entries than the row says, and the row is at
+	// fault.
 	damage := &store.CorruptError{District: stored.District, Case: stored.Case, Seq: 1, Why: journal.Missing}
 	for damage.Seq <= length && stored.Journal[damage.Seq-1].Seq == damage.Seq {
 		damage.Seq++

@@ -59,7 +59,7 @@ func Leaves(
 func yieldLeaves(
 	district string, page []store.Record, rows func([]store.Key) ([]store.Row, error), yield func(Leaf, error) bool,
 ) bool {
-	if len(page) == 0 {
+	if len(page) == 0 { // the log was empty, or ended or failed at the start of a page
 		return true
 	}
 

@@ -157,7 +157,7 @@ func ExtraDocumentWords(extra string) string { return "@" + extra }
 func Commitments(entry *casefile.Entry) map[string]casefile.Commitment {
 	var all map[string]casefile.Commitment // most entries have none
 	add := func(name string, commitment casefile.Commitment) {
-		if commitment.IsZero() {
+		if commitment.IsZero() { // a value that is not personal, or one that the entry does not have, such as a reason
 			return
 		}
 		if all == nil {
@@ -170,7 +170,7 @@ func Commitments(entry *casefile.Entry) map[string]casefile.Commitment {
 	for i := range entry.Data {
 		add(entry.Data[i].Name, entry.Data[i].Commitment)
 	}
-	if !isErasure { // an erasure only lists documents of other entries
+	if !isErasure { // in an erasure, Documents names what was erased, which earlier entries committed to
 		for i := range entry.Documents {
 			add(entry.Documents[i].Name, entry.Documents[i].Commitment)
 		}
@@ -206,8 +206,9 @@ func Salt(b []byte) (salt [32]byte) {
 // maxSearchBytes is the length to which a search value is truncated.
 const maxSearchBytes = 80
 
-// SearchWords splits text into words of lower-case letters and digits without diacritics. A group of digits joins the
-// one before it unless that was typed with a comma or semicolon, so that a spaced telephone number is one word.
+// SearchWords splits text at white space into words of lower-case letters and digits without diacritics. Successive
+// groups of digits are joined, so that a spaced telephone number is one word. A comma or a semicolon that is attached
+// to a group ends the number there.
 func SearchWords(text string) []string {
 	text = strings.ReplaceAll(i18n.Plain(text), "+84", "0") // Viet Nam's country code
 
@@ -215,7 +216,7 @@ func SearchWords(text string) []string {
 	inNumber := false // the previous word is a number that the next may continue
 	for typed := range strings.FieldsSeq(text) {
 		word := i18n.Fold(typed)
-		if word == "" {
+		if word == "" { // it has no letter or digit, like a dash between the groups of a number
 			continue
 		}
 
@@ -368,7 +369,7 @@ func searchValuesOfOne(m *procedure.Machine, e *casefile.Entry, private store.Pr
 		return found
 	}
 
-	field := m.Field(private.Name)
+	field := m.Field(private.Name) // nil for a private value that is no field, such as a reason
 	if field != nil && (field.Type == procedure.String || field.Type == procedure.PersonalNumber) {
 		return SearchValues(private.Name, string(private.Value))
 	}

@@ -57,6 +57,7 @@ func FullSummary(
 	if !counted.IsCounted() {
 		summary.Outcome = store.Uncounted
 	}
+	// There is no result to count if, for example, work is still owed, or the case is a child or had no time limit.
 	if result := counted.Result; !result.At.IsZero() {
 		summary.Settled = result.At
 		summary.SettledLate = result.IsLate
@@ -69,6 +70,7 @@ func FullSummary(
 
 // SetFigures sets Figures, CountsIn and CountedAt in an otherwise complete summary, as of the end of a history.
 func SetFigures(summary *store.Summary, h *history.History) {
+	// An audit passes a copy of a stored summary, whose figures must not survive an early return.
 	summary.Figures = ""
 	summary.CountsIn = ""
 	summary.CountedAt = time.Time{}
@@ -84,7 +86,7 @@ func SetFigures(summary *store.Summary, h *history.History) {
 	}
 
 	summary.Figures = figuresOf(a)
-	if summary.Figures == "" { // such as a request whose whole time was a wait
+	if summary.Figures == "" { // as for a child of the district's own case whose whole time was a wait
 		return
 	}
 	summary.CountsIn = day.String()[:len("2006-01")]
@@ -115,7 +117,7 @@ func awaitedParties(state *register.State, h *history.History, found []finding.F
 		}
 		for _, party := range found[i].Answerable() {
 			parties = append(parties, party.Unit+"/")
-			if party.Officer != "" {
+			if party.Officer != "" { // otherwise the finding concerns the unit as a whole
 				parties = append(parties, party.Officer)
 			}
 		}

@@ -66,7 +66,8 @@ func commitsTo(records []naming, commitment string) bool {
 }
 
 // NameAt returns the name that an officer had at an instant, which is the last one recorded strictly before it. If
-// stored was read before that name was given, its own last name stands in. An erased or unknown name gives "".
+// stored was read before that name was given, the newest name in stored stands in, unless it was erased in between.
+// It returns "" if no stored name applies, as after an erasure.
 //
 // An officer may have acted before they were given a name. The oldest stored name therefore also applies to the time
 // before it, unless the id may have changed hands in between.
@@ -88,13 +89,13 @@ func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string 
 		// next person with their id would appear in that finding.
 		since = inForce.at
 	}
-	if commitsTo(earlier, stored.last) { // the names were read before the newest was stored
+	if commitsTo(earlier, stored.last) { // stored was read before the name in force was given
 		return stored.names[stored.last]
 	}
 
 	// No stored name was in force at that instant, but the oldest may apply in retrospect.
 	for _, rec := range later {
-		if rec.commitment == "" { // an erasure
+		if rec.commitment == "" { // an erasure: a name that was given after it must not be put to the acts before it
 			break
 		}
 		if rec.commitment == stored.first && !s.leftBetween(officer, since, rec.at) {

@@ -155,7 +155,7 @@ func NameChanges(records []Record) map[int64]NameChange {
 		}
 
 		byPosition[rec.Position] = change
-		maps.Copy(known, changes) // an erased name stays known, so that giving another one shows
+		maps.Copy(known, changes) // the id of an erased name stays known, so that a later name counts as Replaced
 	}
 	return byPosition
 }

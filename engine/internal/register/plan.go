@@ -56,8 +56,8 @@ func (s *State) DamagedPlans(stored map[string][]byte) (ids []string) {
 		}
 	}
 
-	// The plans that were never recorded. A district without records does not exist yet, and the plan that will create
-	// it is recorded in another register.
+	// The plans that were never recorded. A district without records does not exist yet, so its own register cannot
+	// have recorded the plan that will create it.
 	for _, id := range slices.Sorted(maps.Keys(stored)) {
 		_, isRecorded := s.schedule[PlanKey(s.District, id)]
 		if !isRecorded && s.Position > 0 {

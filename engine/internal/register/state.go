@@ -117,7 +117,8 @@ func (s *State) With(records []Record) (*State, error) {
 	return &next, nil
 }
 
-// fold verifies and applies the records of one instant. The error is a *journal.ChainError, and leaves s half changed.
+// fold verifies and applies the records of one instant. The error is a *journal.ChainError, and may leave s half
+// changed.
 func (s *State) fold(records []Record) error {
 	var facts []organisation.Fact
 	var factPositions []int64
@@ -192,7 +193,7 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 		return false, rec.readBody(&s.Revision)
 	case GapKind: // it puts nothing in force, but must be well formed
 		return false, rec.readBody(new(Gap))
-	default:
+	default: // an unknown kind is taken for a fact too, and the timeline then refuses it
 		return true, i18n.Text{}
 	}
 }

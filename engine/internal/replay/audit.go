@@ -237,7 +237,8 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 	a.verdict.Dated = a.dated
 	a.verdict.Zone = a.zone
 	a.verdict.Fingerprint = hex.EncodeToString(fingerprint)
-	// The cover says what the seals prove. They prove nothing if the audit has failed, or if none of them has counted.
+	// The cover says what the seals prove. It is left out if a check has failed, or if no seal counts: there may be
+	// none, or a restore may have lost a part of what each of them covers.
 	if a.verdict.OK && a.cover.Count > 0 {
 		a.verdict.Seals = &a.cover
 	}
@@ -250,7 +251,9 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 		a.verdict.FirstDiscrepancy = discrepancy
 	}
 
-	a.verdict, _ = a.verdict.Accept() // no restore has been accepted yet
+	// Without codes, Accept accepts no restore, so one that has lost sealed history fails the verdict. Its second
+	// result lists the unknown codes, of which there can be none.
+	a.verdict, _ = a.verdict.Accept()
 	return a.verdict, nil
 }
 
@@ -285,7 +288,8 @@ func (a *audit) run() error {
 		return err
 	}
 
-	// An empty store must not pass as audited. If a restore has lost sealed history, the verdict reports that instead.
+	// A store with neither entries nor daily lists of external cases must not pass as audited. If a restore has lost
+	// sealed history, the verdict reports that instead.
 	if a.verdict.Entries+a.verdict.Lists == 0 && len(a.verdict.Losses) == 0 {
 		return a.discrepancy("", 0, i18n.T("there are no cases, so nothing was audited"))
 	}

@@ -124,7 +124,7 @@ func (ca *caseAudit) readersBefore(entry *casefile.Entry) []string {
 }
 
 // liftingActs returns the changes of the calendar after which finished work was no longer late. The journal shows their
-// effect, so they need no recount. Steps have a line of their own, because a late step does not make a case late.
+// effect, so they need no recount. Steps have a line of their own, because a late step need not make a case late.
 func (ca *caseAudit) liftingActs() []act {
 	var acts []act
 	changes := ca.limitChanges.calendars
@@ -167,7 +167,8 @@ func (ca *caseAudit) isRecountedBy(rec *register.Record) bool {
 	})
 }
 
-// calendarActs returns the calendars that changed a date on which the case was open, and that have reached it.
+// calendarActs returns the changes of the calendar that concern a date on which the case was open, and that may have
+// moved its due dates.
 func (ca *caseAudit) calendarActs() []act {
 	// A case that replaces a voided one counts from the receipt of that one.
 	from := cmp.Or(ca.c.Predecessor.Receipt, ca.c.Arrived)
@@ -180,7 +181,7 @@ func (ca *caseAudit) calendarActs() []act {
 	var changes []*calendarChange
 	for i := range ca.limitChanges.calendars {
 		change := &ca.limitChanges.calendars[i]
-		// A calendar that was recorded after the case ended has reached it only if it moved a due date of finished work.
+		// A calendar that was recorded after the case ended matters only if it moved a due date of finished work.
 		hasReachedCase := change.record.At.Before(to) || ca.isRecountedBy(change.record)
 		if hasReachedCase && change.touches(from, to) {
 			changes = append(changes, change)
@@ -207,7 +208,8 @@ func (ca *caseAudit) versionActs() []act {
 	opening := &ca.entries[0]
 	choice := ca.versionByReceipt()
 
-	// Only the adoptions that were in force before the opening can have given the case its version.
+	// An adoption is a record that put a version in force. Only those before the opening can have given the case the
+	// version that it began with.
 	adoptions := ca.limitChanges.adoptions[ca.c.Procedure]
 	for len(adoptions) > 0 && !adoptions[len(adoptions)-1].record.At.Before(opening.At) {
 		adoptions = adoptions[:len(adoptions)-1]
@@ -294,7 +296,7 @@ func (ca *caseAudit) adoptionActs(adoptions []adoption, pinned *procedure.Machin
 // migrationActs returns the migrations of the case in order, except those that follow from its time of receipt.
 func (ca *caseAudit) migrationActs() []act {
 	var acts []act
-	former := ca.former // one for each migration
+	former := ca.former // the version before each migration, in order
 	for i := range ca.entries {
 		entry := &ca.entries[i]
 		migration := entry.Migration
@@ -454,7 +456,7 @@ func (ca *caseAudit) noteAct(i int) {
 // maxActCases is how many of its cases the line of an act names. The JSON has all.
 const maxActCases = 20
 
-// reportActs adds one line for each act of the district, in the order of time.
+// reportActs adds the district's acts to the verdict, in the order of time. Those with the same actKey share a line.
 func (a *audit) reportActs() {
 	keys := slices.SortedFunc(maps.Keys(a.actLines), func(x, y actKey) int {
 		return cmp.Or(

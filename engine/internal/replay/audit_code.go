@@ -43,7 +43,8 @@ func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 		for _, name := range namesByCode[code] {
 			adopted := firstAdoption[[2]string{name, code}]
 			for _, other := range namesByCode[code] {
-				// This also skips the procedure itself, whose earlier versions did not have the code.
+				// The other is no original if it had not been adopted before then, or did not have the code at that
+				// time. This also skips the procedure itself, whose earlier versions did not have the code.
 				original := adoptedBefore(adoptions[other], adopted)
 				if original == nil || !slices.Contains(strings.Split(original.Code, ", "), code) {
 					continue

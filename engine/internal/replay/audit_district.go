@@ -374,7 +374,7 @@ func upTo(end int64, log iter.Seq2[store.Record, error]) iter.Seq2[store.Record,
 // reads differently. It also adds the district to the fingerprint, and records what auditSeals and auditTimes need.
 func (a *audit) auditLog() error {
 	fmt.Fprintf(a.fingerprint, "district %q\n", a.district.Name)
-	head := a.state.HeadBeforeEpochs() // so that a restore or a move keeps the fingerprint
+	head := a.state.HeadBeforeEpochs() // so that the record of a restore or a move does not change the fingerprint
 	a.fingerprint.Write(head[:])
 
 	roots := newRootChecker(a.seals)
@@ -384,8 +384,8 @@ func (a *audit) auditLog() error {
 	var inLog entrySet
 
 	err := a.readLog(func(leaf *record.Leaf) error {
-		// An entry beyond the end of the log was moved there, so it is reported instead of the gap that it left.
-		// That is why reading goes on after a discrepancy that auditLogEntry has found.
+		// An entry beyond the end of the log may have been moved there, so it is reported instead of any gap that it
+		// left. That is why reading goes on after a discrepancy that auditLogEntry has found.
 		if leaf.Position > a.district.Log {
 			return a.entryDiscrepancy(leaf, journal.Differs("position", leaf.Position, a.district.Log))
 		}
@@ -519,7 +519,8 @@ func (a *audit) auditMetadata() error {
 		return a.attribute(err, "", 0)
 	}
 
-	// Queries ignore metadata that is unreadable or of another position, so that can mislead nobody.
+	// Queries ignore an item that is missing, unreadable or not of the register's current position, and read the
+	// register instead. So such an item is no discrepancy.
 	var got register.Metadata
 	if err := json.Unmarshal(stored, &got); err != nil {
 		return nil

@@ -19,9 +19,9 @@ func (ca *caseAudit) figuresDifference(got store.Summary, now time.Time, allowed
 	instants := ca.summaryInstants(got.Seq, validUntil(&got, now))
 	switch {
 	case !got.CountedAt.IsZero():
-		// Only an open case has CountedAt, and its figures are recounted as of that instant. Figures of an earlier day
-		// are right only while they await their renewal. Otherwise a forger could stop the excess of a late case from
-		// growing.
+		// The figures of an open case are recounted as of CountedAt, which cannot be before the summary's last entry,
+		// nor further ahead of now than clocks may differ. Figures of an earlier day are right only while they await
+		// their renewal. Otherwise a forger could stop the excess of a late case from growing.
 		isPossible := !got.CountedAt.Before(got.Changed) && !got.CountedAt.After(now.Add(ClockTolerance))
 		isRenewedDaily := !got.RefreshAt.IsZero() && got.RefreshAt.Sub(got.CountedAt) <= longestDay
 		if !isPossible || !isRenewedDaily {

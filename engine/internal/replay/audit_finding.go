@@ -41,7 +41,7 @@ func (t *tally) list(limit int) string {
 }
 
 // noteFindings adds the case's acts to those of the district. It counts its entries from the command line, and those
-// that services made under an officer's name. In both, the caller can name any officer.
+// that services made under an officer's name. In both, only the caller's word says which officer acted.
 func (ca *caseAudit) noteFindings() {
 	for i := range ca.acts {
 		ca.noteAct(i)
@@ -127,7 +127,8 @@ func (a *audit) reportRecord(check view.Check, rec *register.Record, affected *t
 func (a *audit) reportCases() {
 	a.reportActs()
 
-	// If the summaries have no later work either, then perhaps no node has run since, and no case was singled out.
+	// A lag is suspicious only if the summaries have counted later work. Otherwise perhaps no node has run since, and
+	// no case was singled out.
 	countsLaterWork := a.countedUntil.After(a.uncountedSince)
 	if cases := &a.uncounted; cases.count > 0 && countsLaterWork {
 		message := i18n.T("late cases that the stored totals have not counted for more than a day: %d%s",
@@ -179,7 +180,8 @@ func (a *audit) reportRegister() {
 		case register.FrameworkKind:
 			indicators := a.state.Framework(rec.Position)
 			if register.IsEditionOf(indicators, a.ShippedFramework("standard")) {
-				needsStandard = true // a district cannot shed a part of them by moving its calendar abroad
+				// A district that has had the standard indicators must not shed some by moving its calendar abroad.
+				needsStandard = true
 			} else if needsStandard || !register.IsEditionOf(indicators, a.ShippedFramework("general")) {
 				what := i18n.T("put in force indicators named «%s» that differ from motcua's standard ones, so lists and the overview may lack findings", indicators.Data().Name)
 				a.reportRecord(view.CheckIndicators, rec, &tally{}, what)
@@ -220,6 +222,7 @@ func (a *audit) reportRestore(rec *register.Record, epoch register.Epoch) {
 	if len(a.seals) > 0 {
 		what = i18n.T("%v; sealed entries gone: %d", what, gone)
 	}
+	// A seal whose end is lost no longer matches the log, so it cannot prove the part that survived either.
 	if unchecked := a.unchecked(epoch); unchecked > 0 {
 		a.cover.Unchecked += unchecked
 		what = i18n.T("%v; entries before that which their seal can no longer check: %d", what, unchecked)

@@ -121,7 +121,8 @@ func (ca *caseAudit) leeways(got *store.Summary, now time.Time) (all []leeway, e
 		}
 	}
 
-	// The findings of a punctual case do not depend on its requests.
+	// A case begins with the spans of one that it replaces, so those matter even if it is punctual. Requests shift
+	// the blame for lateness, so they excuse different findings only in a case that has missed a limit.
 	if changed.forReplaced || (changed.forRequest && past.Case.HasMissedLimit()) {
 		changed.indicators = ca.accountIndicators()
 	}
@@ -129,6 +130,7 @@ func (ca *caseAudit) leeways(got *store.Summary, now time.Time) (all []leeway, e
 		all = append(all, changed)
 	}
 
+	// Even if no relative has changed, the node that wrote the summary may have lacked the journals of other districts.
 	for _, blind := range blindSpots(others, isRenewedSoon(got, now)) {
 		allowed := changed
 		allowed.blind = blind
@@ -155,15 +157,16 @@ func blindSpots(districts []string, isDue bool) (all []blindSpot) {
 	return all
 }
 
-// mayHaveSeenOtherwise reports whether the journal of a relative is missing, or may have changed since a summary was
-// written.
+// mayHaveSeenOtherwise reports whether the journal of a relative is missing, or whether its account may have changed
+// since a summary was written.
 func (ca *caseAudit) mayHaveSeenOtherwise(r relative, got *store.Summary, now time.Time) (bool, error) {
 	key, err := record.RelativeKey(store.Key{}, r.District, r.Case)
 	if err != nil { // a forged journal may name something that is no case, which excuses nothing
 		return false, nil
 	}
 	if r.isForeign {
-		writtenFrom := cmp.Or(got.CountedAt, got.Changed) // the summary of an ended case does not say when it was written
+		// Without CountedAt, which an ended case lacks, a summary shows only that it was written after its last entry.
+		writtenFrom := cmp.Or(got.CountedAt, got.Changed)
 		return r.history == nil || r.hasChangedSince(writtenFrom, now), nil
 	}
 
@@ -194,13 +197,14 @@ func (r *relative) hasChangedSince(at, now time.Time) bool {
 	// The parent has recorded the end of this request, so the request's entries up to that end were stored by then,
 	// however recent they are. Only later ones can be new.
 	if r.asked != nil && !r.asked.Open() {
-		if !r.history.Case.Ended() { // it was reopened, or a restore has lost its answer
+		if !r.history.Case.Ended() { // as when it was reopened, or a restore has lost its answer
 			return true
 		}
 		seenUntil = calendar.Later(seenUntil, r.asked.EndedAt)
 	}
 
-	// A request in another district passes on only its total excess, which no ruling changes.
+	// Rulings are heeded only in a replaced case, with whose spans the audited one begins. A request in another
+	// district passes on only its total excess, which no ruling changes.
 	heedsRulings := r.isReplaced
 	return slices.ContainsFunc(r.history.Entries, func(e history.Entry) bool {
 		return e.At.After(seenUntil) && (heedsRulings || e.Kind != casefile.Ruled)

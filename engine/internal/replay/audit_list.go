@@ -12,8 +12,8 @@ import (
 // auditLists checks the lists of external cases, which other systems have exported. Every list that the register
 // records must be stored, have its digest, and be of the system and day that the record states.
 //
-// It reports each list that is not the first of its system and day, because only one of those counts, and each that
-// gives an external case to another system.
+// It reports each list that is not the first of its system and day, because it may replace an earlier one or override
+// its rows. It also reports each that gives an external case to another system.
 func (a *audit) auditLists() error {
 	lastOfDay := map[string]register.List{} // by system and day
 	systemOfCase := map[string]string{}     // by the code of an external case

@@ -10,8 +10,8 @@ import (
 
 // noteLosses adds what each restore of the district has lost of its sealed history to the verdict.
 //
-// The code by which an auditor accepts a restore derives from the hashes of its records in the districts with a loss.
-// The id of the epoch would not do, because the operator can give it to a later restore as well.
+// The code by which an auditor accepts a restore derives from the hash of its record. The id of the epoch would not do,
+// because the operator can give it to a later restore as well.
 func (a *audit) noteLosses() {
 	for _, epoch := range a.state.Epochs() {
 		lostEntries := a.sealedAndLost(epoch)
@@ -22,11 +22,12 @@ func (a *audit) noteLosses() {
 				lostRecords = max(lostRecords, held.Register.N-epoch.Record+1)
 			}
 		}
-		if lostEntries+lostRecords == 0 {
+		if lostEntries+lostRecords == 0 { // as after a move, or a restore that has lost only unsealed work
 			continue
 		}
 
-		// A restore of several districts is one loss.
+		// Epochs with the same id are merged into one loss, whose code then covers all their records. The engine draws
+		// a new id for each epoch of each district, so the epochs that it has written are not merged.
 		i := slices.IndexFunc(a.verdict.Losses, func(loss view.Loss) bool { return loss.Epoch == epoch.ID })
 		if i < 0 {
 			i = len(a.verdict.Losses)

@@ -12,7 +12,7 @@ import (
 
 // auditRequest checks the opening of an opinion against what must have preceded it: the request in its parent's journal
 // or, if another district asked, the consent of this one. An opinion is a child case in which an office is asked to
-// agree or object. No other case has askers.
+// agree or object. Its askers are the officers who may not give it because they asked for it. No other case has any.
 func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 	opening := entry.Opening
 	if !ca.m.IsOpinion() {

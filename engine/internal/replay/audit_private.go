@@ -31,7 +31,8 @@ func (ca *caseAudit) auditPrivate() error {
 			continue
 		}
 
-		// A row without its salt or its content counts as erased. It is not marked as present, so collectAbsent lists it.
+		// An erasure deletes the row, but one that lacks its salt or its content counts as absent too. It is not marked
+		// as present, so collectAbsent lists it. A row to which no entry commits is a discrepancy even if it is empty.
 		commitment, isRecorded := ca.commitments[value.Seq][value.Name]
 		isErased := len(value.Salt) == 0 || len(value.Value) == 0
 		if isRecorded && isErased {
@@ -48,8 +49,9 @@ func (ca *caseAudit) auditPrivate() error {
 	}
 	ca.collectAbsent(present)
 
-	// If a value is missing, that is the discrepancy, and not the search values that it has left behind. notePrivate
-	// follows it up. An audit copy lacks its values by design, so there an absence is no reason to stop.
+	// A missing value must be reported as such, and not by the search values that it has left behind. So if this
+	// journal does not record its erasure, the check stops, and notePrivate follows it up. An audit copy lacks its
+	// values by design, so there an absence is no reason to stop.
 	isUnexplained := func(absent absentValue) bool { return !ca.recordsErasure(absent.commitment) }
 	if !ca.isAuditCopy && slices.ContainsFunc(ca.absent, isUnexplained) {
 		return nil
@@ -124,8 +126,7 @@ func (ca *caseAudit) notePrivate() {
 }
 
 // auditAttachment compares the files of a document, if available, with the digests that were handed in. It does nothing
-// for a value that is not a document. A document whose value is not a list of files is a discrepancy. A document that a
-// child got from its parent is checked again.
+// for a value that is not a document. A document whose value is not a list of files is a discrepancy.
 func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefile.Commitment) error {
 	inEntry, isDocument := ca.attachments[commitment]
 	if !isDocument {
@@ -171,6 +172,7 @@ func isForSearch(p store.PrivateValue) bool {
 func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	unmatched := ca.deriveSearchValues(values)
 	for _, stored := range values {
+		// A search value without content counts as absent. If the case should have it, it stays in unmatched.
 		isErased := len(stored.Value) == 0
 		if !isForSearch(stored) || isErased {
 			continue
@@ -219,7 +221,8 @@ func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.Pri
 	}
 
 	// A child's opening commits to the applicant too, but the value and its handle are stored with the parent. So even
-	// if a copy of the value turns up under the child, no handle is expected there.
+	// if a copy of the value turns up under the child, no handle is expected there. Nor is one expected for a value
+	// without content, which counts as erased.
 	isChild := ca.c.Parent.Case != ""
 	for _, value := range values {
 		if value.Name == record.ApplicantName && len(value.Value) > 0 && !isChild {
@@ -247,7 +250,8 @@ func (ca *caseAudit) noteMissing() {
 			ca.verdict.FirstMissingAttachment = ca.discrepancy(gone.seq, i18n.Verbatim(gone.name))
 		}
 
-		// An auditor who was not given the attachments cannot tell that one is lost.
+		// An auditor who was not given the attachments cannot tell that one is lost. The files of a document whose
+		// erasure is recorded are meant to be gone.
 		if ca.HasAttachments() && !ca.erased[gone.commitment] {
 			lost++
 		}

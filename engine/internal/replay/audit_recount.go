@@ -32,8 +32,8 @@ func (ca *caseAudit) newRecount() *recount {
 }
 
 // decisiveActs returns the acts for which isWorseWithout holds, with at most one of versions, which are the acts that
-// chose the case's version, the latest first. If no act worsens the result when it is undone alone, it returns several
-// that do so together, or nil if it finds none.
+// chose the case's version. If no act worsens the result when it is undone alone, it returns several that do so
+// together, or nil if it finds none.
 func (r *recount) decisiveActs(versions, others []act) []act {
 	var decisive []act
 	for _, other := range others {
@@ -42,7 +42,8 @@ func (r *recount) decisiveActs(versions, others []act) []act {
 		}
 	}
 
-	// Without one version the case would have the one before, so only the latest that matters is named.
+	// Undoing any of these gives the case another version, so they are alternatives, and only the first that matters is
+	// named. versionActs puts the latest first.
 	for _, versionAct := range versions {
 		if r.isWorseWithout(versionAct) {
 			decisive = append(decisive, versionAct)

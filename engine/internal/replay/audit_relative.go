@@ -16,7 +16,8 @@ import (
 // This file checks what a journal says of other cases, its predecessor and its children, against their own journals.
 
 // auditPredecessor checks an opening's description of an earlier case against that case's journal. The earlier case is
-// either the one that it follows, or a namesake. For one that it follows, it also sets ca.predecessor and ca.earlier.
+// either the one that it follows, or a namesake, which only the applicant's name links to it. For one that it follows,
+// it also sets ca.predecessor and ca.earlier.
 func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 	opening := entry.Opening
 
@@ -156,8 +157,8 @@ func (ca *caseAudit) auditSilence() error {
 	return nil
 }
 
-// endingOf returns the entry of a child that its parent's ChildEnded entry reports. It returns nil if the audit cannot
-// read that entry: the child may be in another database, or a restore may have lost the entry.
+// endingOf returns the entry of a child that its parent's ChildEnded entry reports. It returns nil if it does not find
+// that entry intact: the child may be in another database, or a restore may have lost the entry.
 func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *casefile.Entry) (*casefile.Entry, error) {
 	row, err := ca.rowOfChild(child, childEnded.Seq)
 	if err != nil {

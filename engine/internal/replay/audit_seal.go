@@ -66,11 +66,12 @@ func (a *audit) readSeals() error {
 }
 
 // newHeldSeal finds the recorded restores that have lost a part of what a seal covers. A restore explains a seal
-// only if it came after it, and only beyond the positions that it says survived.
+// only if it may have come after it, and only beyond the positions that it says survived.
 func (a *audit) newHeldSeal(kept seal.Kept) heldSeal {
 	held := heldSeal{Kept: kept, survived: kept.Log.N}
 
-	// If the register lacks the seal's epoch, any of its epochs may be later than the seal.
+	// own is -1 if the seal is older than the first epoch, or if the register lacks its epoch. Any epoch may then be
+	// later than the seal.
 	epochs := a.state.Epochs()
 	own := slices.IndexFunc(epochs, func(epoch register.Epoch) bool { return epoch.ID == kept.Epoch })
 
@@ -78,6 +79,7 @@ func (a *audit) newHeldSeal(kept seal.Kept) heldSeal {
 	for _, epoch := range slices.Backward(epochs[own+1:]) {
 		// On a virtual clock, the date of an epoch cannot be compared with the time at which the witness got the seal.
 		isBeforeSeal := !a.state.Virtual && kept.Received.Sub(epoch.At) > ClockTolerance
+		// A move between databases is an epoch too, but it loses nothing, and so explains no difference.
 		if !epoch.Cause.IsLoss() || isBeforeSeal {
 			continue
 		}
@@ -210,12 +212,12 @@ func (a *audit) hasOtherKey() bool {
 	return again.Key != a.seals[0].Key
 }
 
-// auditTree reports the first seal that a tree contradicts: which entries it is about and, as far as the seals show,
-// when they changed.
+// auditTree returns a discrepancy for the first seal that a tree contradicts. It says which entries that is about and,
+// as far as the seals show, when they changed.
 func (a *audit) auditTree(tree *sealedTree) error {
 	// The change happened after the last seal that disagrees, and before the next one that agrees, if there is one.
 	var firstBad, lastBad, nextGood *heldSeal
-	var intact int64 // how much the last seal before firstBad covers
+	var intact int64 // how much the last good seal before firstBad covers
 	for i := range a.seals {
 		held := &a.seals[i]
 		size, matches, isLost := tree.read(held)
@@ -249,7 +251,7 @@ func (a *audit) auditTree(tree *sealedTree) error {
 	if a.hasOtherKey() {
 		d.Message = i18n.T("%v; or these are the seals of another database, since their key differs", d.Message)
 	}
-	// A copy lacks what was sealed after it was made. On a virtual clock, its date cannot rule that out.
+	// A copy may lack what was sealed after it was made. On a virtual clock, its date cannot rule that out.
 	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.dated.Before(firstBad.Received))
 	if hasShrunk && mayBeOlderCopy {
 		d.Message = i18n.T("%v, unless this copy was made before then; in that case leave out the seals that are newer", d.Message)

@@ -82,9 +82,9 @@ func (ca *caseAudit) summaryOf(
 	return summary, nil
 }
 
-// historyAt returns the case after its first seq entries, and their history up to an instant, with its relatives
-// outside a blind spot. The node that wrote a stored summary may have lacked the journals of other districts, and the
-// blind spot lets a recount leave out the same ones.
+// historyAt returns the case after its first seq entries, and their history up to an instant or to the last of them,
+// whichever is later. The history has its relatives outside a blind spot: the node that wrote a stored summary may have
+// lacked the journals of other districts, and the blind spot lets a recount leave out the same ones.
 func (ca *caseAudit) historyAt(seq int64, at time.Time, blind blindSpot) (*casefile.Case, *history.History, error) {
 	folded := ca.c
 	machine := ca.m
@@ -116,7 +116,7 @@ func (ca *caseAudit) historyAt(seq int64, at time.Time, blind blindSpot) (*casef
 
 // auditSummary compares the case's stored summary with the rebuilt one.
 func (ca *caseAudit) auditSummary() error {
-	// Summaries are written in the background. They must reflect only the entries that their cursor has passed.
+	// Summaries are written in the background, so they need not reflect the entries that their cursor has not passed.
 	passed := ca.c.Seq
 	for passed > 0 && ca.stored.Journal[passed-1].Position > ca.summarised.Log {
 		passed--
@@ -142,7 +142,8 @@ func (ca *caseAudit) auditSummary() error {
 		return ca.wrongSummary(i18n.T("the case is marked as computed by an older release, although all cases have been computed again"))
 	}
 
-	// The journal was read after the summary, so the summary cannot be ahead of it.
+	// A summary must have the opening, and each entry that the cursor has passed. The journal was read after the
+	// summary, so the summary cannot be ahead of it.
 	if got.Seq < max(1, passed) || got.Seq > ca.c.Seq {
 		return ca.wrongSummary(journal.Differs("seq", got.Seq, ca.c.Seq))
 	}
@@ -155,15 +156,16 @@ func (ca *caseAudit) auditSummary() error {
 
 // auditEarlierSummary checks a summary that is not the present one. It must have been right when it was last
 // renewed, and be marked for renewal since: by the cursor of the log, by its RefreshAt, or by a record of the register.
-// Any summary passes if a virtual clock was set back, or if the register has grown during the audit.
+// The case's relatives can excuse a difference too. Any summary passes if a virtual clock is behind the case's last
+// entry, or if the register has grown during the audit.
 func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	// The clock is read again, because a node may have renewed the summary since the audit began.
 	now, isVirtual, err := ca.Clock()
 	if err != nil {
 		return err
 	}
-	// A virtual clock is never behind an entry unless it was set back. The fault is then the clock's, which auditClock
-	// reports in an audit of the whole store. A real clock may be behind by ClockTolerance, so that excuses nothing.
+	// If a virtual clock is behind an entry, as when it was set back, the fault is the clock's. auditClock reports that
+	// in an audit of the whole store. A real clock may be behind by ClockTolerance, so that excuses nothing.
 	if isVirtual && now.Before(ca.c.At) {
 		return nil
 	}
@@ -393,8 +395,9 @@ func (ca *caseAudit) isLatenessUncounted() bool {
 	return firstUncounted.At.Before(cutoff) && wasLate(&ca.summary) && !wasLate(stored)
 }
 
-// auditTotals has the store check what it derives itself, such as the totals of the summaries. Unless the store is
-// live, it also checks that those totals count no summary beyond the ones that were compared with their cases.
+// auditTotals has the store check what it derives itself, such as the totals of the summaries, and adds the district's
+// figures to the verdict. Unless the store is live, it also checks the cursor of the summaries, and that the totals
+// count no summary beyond the ones that were compared with their cases.
 func (a *audit) auditTotals() error {
 	err := a.attribute(a.CheckDistrict(a.district.Name), "", 0)
 	if damage, ok := errors.AsType[*view.Discrepancy](err); ok {

@@ -97,7 +97,8 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	times := &a.times
 	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > ClockTolerance }
 
-	// times.seal is the latest seal that does not cover the command, so the command cannot be older than it.
+	// times.seal is the latest intact seal that does not cover the command, so the command cannot be older than it. It
+	// is nil on a virtual clock, and until the log has passed a seal.
 	if times.seal != nil && isDatedBefore(times.seal.Received) {
 		covers := func(held *heldSeal) bool { return held.lostLog == 0 && held.Log.N >= leaf.Position }
 		if err := a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.seal, covers); err != nil {
@@ -114,6 +115,8 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 		}
 	}
 
+	// A command that the log has after a restore or a move cannot be older than that. If the log has passed none,
+	// times.epoch is zero, and no date is before it.
 	if isDatedBefore(times.epoch) {
 		why := i18n.T("it is dated %s, but was entered after the restore of %s", a.minute(dated), a.minute(times.epoch))
 		if err := failed(view.CheckRestore, a.entryDiscrepancy(leaf, why)); err != nil {

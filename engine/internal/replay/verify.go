@@ -128,11 +128,11 @@ func (v *verifier) parse() error {
 
 	// Write the proof again, and compare the canonical forms (RFC 8785) of both texts.
 	got, err := jcs.Transform(v.file)
-	if err != nil {
+	if err != nil { // as for a key that occurs twice, which Unmarshal accepts
 		return errMalformedProof
 	}
 	rewritten, _ := json.Marshal(&v.proof) // strings, bytes and integers cannot fail
-	want, _ := jcs.Transform(rewritten)
+	want, _ := jcs.Transform(rewritten)    // after a failure, want would differ from got
 	if !bytes.Equal(got, want) {
 		return errMalformedProof
 	}
@@ -174,6 +174,7 @@ func (v *verifier) checkEntries() error {
 			if err := v.checkOpening(entry.Opening); err != nil {
 				return err
 			}
+			// Apply sets these too. Setting them first lets an error about the opening itself name the case.
 			folded.ID = entry.Opening.Case
 			folded.District = entry.Opening.District
 		}
@@ -188,7 +189,7 @@ func (v *verifier) checkEntries() error {
 		v.entries = append(v.entries, entry)
 		v.doc.Entries = append(v.doc.Entries, verifiedEntry(&entry, &folded))
 	}
-	if len(v.entries) == 0 {
+	if len(v.entries) == 0 { // the loop has then checked nothing against the seal
 		return i18n.NewError("it has no entries")
 	}
 
@@ -272,6 +273,8 @@ func (v *verifier) checkRecords() error {
 			wantKind = string(organisation.UnitFact)
 		}
 
+		// Bytes that cannot be decoded are no record of the register, and neither calendar nor unit. A record of
+		// another kind may well be sealed, but must not pass for one of these.
 		rec, err := register.Decode(leaf.Bytes)
 		if err != nil {
 			return notCovered(leaf.Position)

@@ -66,7 +66,8 @@ func Backup(
 		return c.result, err
 	}
 
-	// Whoever first writes to the copy must begin an epoch. An audit copy is never written to.
+	// The restore item makes whoever first writes to the copy begin an epoch. With the cause Left, the districts stay
+	// closed instead, and a restore treats them as moving. An audit copy is only for reading, and gets no such item.
 	if !opts.ForAudit {
 		pending := register.Epoch{Cause: cause, Since: c.result.At}
 		if err := epoch.WriteRestoreItem(ctx, to, pending); err != nil {
@@ -153,7 +154,8 @@ type copiedCase struct {
 	seqAtStart int64
 }
 
-// readStart reads the data that must not be newer than the logs: the cursors, how far each case is, and the items.
+// readStart reads the data that must not be newer than the logs: the cursors, how far each case is, and the items. It
+// runs before the ends of the copy are fixed, so that, for example, no cursor points beyond a copied log.
 func (c *copier) readStart(ctx context.Context) error {
 	districts, err := c.from.Store.Districts(ctx, c.districts...)
 	if err != nil {
@@ -324,7 +326,8 @@ func (c *copier) finish(ctx context.Context) error {
 		c.result.Sum = c.logs[name].sum.chain(c.result.Sum, name)
 	}
 
-	// A virtual clock does not move by itself, and must not be behind the copied entries.
+	// A virtual clock may have been advanced beyond the last entry, and the copy's must be advanced as far. A real
+	// clock is not part of the data.
 	if !c.from.Virtual {
 		return nil
 	}
@@ -337,6 +340,7 @@ func (c *copier) finish(ctx context.Context) error {
 
 // finishDistrict writes what depends on the log of one district.
 func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
+	// An audit copy can neither sign a seal nor check how the original is stored, so it is given both results.
 	if c.options.ForAudit {
 		if err := cmp.Or(c.sealCopy(ctx, log.District), c.copyDamage(ctx, log.Name)); err != nil {
 			return err
@@ -349,11 +353,12 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 		return err
 	}
 
-	// Without these cursors, background work would start again from the beginning of the log or register. An audit
-	// copy does no such work, and gets no cursors of subscriptions. It does need the engine's: the audit reads which
-	// corrections must have reached the cases, and a projection which messages have been delivered.
+	// With these cursors, background work goes on from where it was. An audit copy does no such work, and gets no
+	// cursors of subscriptions. It does need the engine's: the audit reads which corrections must have reached the
+	// cases, and a projection which messages have been delivered.
 	//
-	// copySummaries has dealt with the summary cursor. The cursors of renewal are not copied here.
+	// The cursors of the summaries and of their renewal are left to copySummaries. The cursor of the epochs that were
+	// queued for a subscription is not copied: without it, the subscription goes by its position in the log.
 	for reader, position := range log.cursors {
 		isOfEngine := reader == store.DeliveryCursor || reader == store.CorrectionCursor
 		isCopiedSubscription := subscription.IsCursor(reader) && !c.options.ForAudit
@@ -446,14 +451,15 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	}
 
 	// The audit reads from this cursor how much of the register the summaries claim to reflect. Another copy does
-	// without it, which makes the first node that works on it renew the summaries of the open cases.
+	// without it, because a node that finds it missing or behind renews the summaries of the open cases.
 	if c.options.ForAudit {
 		if err := c.moveCursor(ctx, log.Name, store.RenewalCursor, log.cursors[store.RenewalCursor]); err != nil {
 			return err
 		}
 	}
 
-	// If the cursor stays where the original's was, queries read the later cases themselves.
+	// If every case has its summary, the cursor moves to the end of the log. Otherwise, and in an audit copy, it stays
+	// where the original's was, and queries read the later cases themselves.
 	summarised := log.cursors[store.SummaryCursor]
 	if isComplete && !c.options.ForAudit {
 		summarised = log.Log
@@ -464,7 +470,8 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 // copyStoredSummaries copies those summaries of the original that fit the copy. It returns the cases whose summaries
 // must be rebuilt.
 func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toRebuild map[uuid.UUID]bool, err error) {
-	// A summary that the original lacks is rebuilt too, except in an audit copy.
+	// A summary that the original lacks is rebuilt too, except in an audit copy, which must not repair anything. seq is
+	// 0 if readStart saw a row of which the log has no entry, and then there is nothing to summarise.
 	toRebuild = map[uuid.UUID]bool{}
 	for id, copied := range log.cases {
 		if copied.seq > 0 && !c.options.ForAudit {
@@ -478,6 +485,7 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 		if err != nil {
 			return nil, err
 		}
+		// The key of the next page is taken before the sort below changes the order. The last page may be empty.
 		if len(page) > 0 {
 			query.After = new(page[len(page)-1].PageKey(query.Order))
 		}
@@ -524,6 +532,8 @@ func (c *copier) summaryFits(
 		return c.options.ForAudit && summary.CountedAt.After(now), nil
 	}
 
+	// A backup takes only the summary of the last copied entry. An audit copy also takes one that is behind, because it
+	// must show the summaries as they are.
 	if !c.options.ForAudit {
 		return summary.Seq == copiedSeq, nil
 	}

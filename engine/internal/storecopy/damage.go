@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// NoteDamaged returns the damaged cases of the named districts, or of all, in s. That is the store of n, or a copy of
-// it. The background work of n then checks those cases, and raises the alert.
+// NoteDamaged returns the damaged cases of the named districts, or of all, in s. That is the store of n, or a backup
+// that was just made of it or restored into it. The background work of n then checks those cases in its own store, and
+// raises the alert if they are damaged there.
 func NoteDamaged(ctx context.Context, n *node.Node, s store.Store, districts []string) (view.Damaged, error) {
 	heads, err := s.Districts(ctx, districts...)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 )
 
 // districtDefinitions returns those of all that the copied districts have run or given opinions on, with the children
-// that they were compiled against. It leaves out what the receiving store has with any texts, so that a district does
-// not reword the procedures of the province that it joins.
+// that they were compiled against. It leaves out rules that the receiving store has already, even with other texts, so
+// that a district does not reword the procedures of the province that it joins.
 func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) ([]store.Definition, error) {
 	isNeeded := map[catalogue.Version]bool{}
 	for _, district := range c.districts {
@@ -25,7 +25,7 @@ func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition
 		}
 		addAdoptedVersions(records, isNeeded)
 
-		// This reads the whole log, so it is skipped for a district that nobody can have asked.
+		// This reads the whole log, so it is skipped for a district that no other district can have asked.
 		if slices.ContainsFunc(records, admitsRequests) {
 			if err := addAskingVersions(ctx, c.from.Store, district, isNeeded); err != nil {
 				return nil, err
@@ -96,6 +96,7 @@ func addAskingVersions(ctx context.Context, s store.Store, district string, vers
 			continue
 		}
 
+		// An opinion's procedure is named after the one that asks for it. For any other name, opinion is "".
 		if asking, opinion := procedure.SplitOpinion(opening.Procedure); opinion != "" {
 			versions[catalogue.Version{Name: asking, Number: opening.Version}] = true
 		}

@@ -75,8 +75,8 @@ func (c *copier) copyAttachments(ctx context.Context, entry *casefile.Entry) err
 	return nil
 }
 
-// copyAttachment copies an attachment unless an earlier backup has copied all of it. One that is in neither place is
-// added to c.missing.
+// copyAttachment copies an attachment unless the receiving side has all of it already, as from an earlier backup. One
+// that is in neither place is added to c.missing.
 func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitment) error {
 	name := txn.AttachmentName(commitment)
 	copiedSize, err := c.copiedSize(ctx, name)
@@ -96,7 +96,7 @@ func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitm
 	}
 	defer original.Close()
 
-	// A longer file is never replaced, because then the original is the truncated one.
+	// A shorter copy is incomplete. A longer one is kept, because then the original is the truncated one.
 	if copiedSize >= original.Size {
 		return nil
 	}
@@ -109,6 +109,7 @@ func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitm
 		return err
 	}
 	c.result.Attachments++
+	// An engine removes files that stay unattached.
 	return c.options.Attachments.Attach(ctx, name)
 }
 
@@ -165,7 +166,7 @@ func (s *copiedChange) seq() int64 { return s.entries[len(s.entries)-1].Seq }
 // commit commits a batch of changes to the copy, and checks that they get the same positions and numbers as in the
 // original.
 func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChange, total int64) error {
-	if len(batch) == 0 {
+	if len(batch) == 0 { // the log had no entries left to copy
 		return nil
 	}
 
@@ -194,6 +195,8 @@ func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChang
 			return &store.CorruptError{District: log.Name, Case: copied.id, Seq: seq, Why: why}
 		}
 
+		// The original has accepted the same entries in the same order, so another outcome is reported as damage. A
+		// case gets its number when it is opened, so that is compared only then.
 		switch {
 		case outcome.Kind != store.Won:
 			return errors.Join(corrupt(copied.seq(), journal.Differs("copy", outcome.Kind, store.Won)), outcome.Err)
@@ -278,7 +281,7 @@ func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedCh
 		change := &batch[i]
 		original := &originals[k]
 		switch {
-		case change.seq() < log.cases[change.id].seqAtStart: // a later change will overwrite the row
+		case change.seq() < log.cases[change.id].seqAtStart: // a new case, whose row a later change will overwrite
 			rows[i].Number = original.Number
 		case original.Seq == change.seq():
 			rows[i] = *original

@@ -49,8 +49,9 @@ var ErrAhead = errors.New("the backup is dated in the future")
 var ErrDiffers = fmt.Errorf("%w: the copy differs from the original", store.ErrCorrupt)
 
 // Restore copies the store of the node from into that of owner in one transaction, verifies it, and begins an epoch in
-// each district that is open afterwards. It copies the named districts, or all into an empty store. A district that has
-// left the store of owner goes on from where it was closed. A repeat copies only the attachments that are missing.
+// each restored district that is open afterwards. It copies the named districts, or all into an empty store. A district
+// that returns to the store of owner goes on from where it was closed there. A repeat of a restore copies only the
+// attachments that are missing.
 //
 // It returns the registers of the restored districts that are open, or none for a repeat.
 func Restore(
@@ -74,7 +75,7 @@ func Restore(
 	if err != nil {
 		return result, nil, err
 	}
-	if !result.IsRepeat {
+	if !result.IsRepeat { // the owner's caches, and its trust in the clock, date from before the restore
 		return result, begun, owner.Epochs.AfterRestore(ctx)
 	}
 
@@ -116,13 +117,15 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 // beginEpochs begins the epochs of the restore, and returns the registers of the restored districts that are open. A
 // district that is closed in the backup stays closed, unless this restore is a move.
 func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*register.State, err error) {
-	// Any store can be restored from, and only a backup has the item. The minute is a timeout for reading it.
+	// The source need not be a backup, and so may lack the restore item. The minute is a timeout for reading it.
 	next, err := epoch.ReadRestoreItem(ctx, c.from.Store, time.Minute)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
 	}
 
-	// A district moves between databases if the caller has named it, or if it was closed for the backup.
+	// The restore is taken for a move between databases if the caller has named the districts, or if they were closed
+	// for the backup. Reopened and Joined both open a closed district, but only Reopened says that work may be lost.
+	// BeginRestored may still correct the cause, as for a district that is open in the backup.
 	isMove := c.districts != nil || next.Cause == register.Left
 	switch {
 	case isMove && c.isCalledOff:
@@ -186,6 +189,7 @@ func (c *copier) compareStores(ctx context.Context) (hasOthers bool, err error) 
 			restored = append(restored, district.Name)
 		}
 	}
+	// This is no repeat. existing has only districts that are to be copied, so any further one in listed is untouched.
 	if len(restored) == 0 {
 		return len(listed) > len(existing), nil
 	}
@@ -219,7 +223,8 @@ func (c *copier) compareDistrict(
 		return false, err
 	}
 
-	// An epoch's id is random, so a register that has it descends from the one in which it began.
+	// A district that has left can return only from a backup that continues its history here. An epoch's id is random,
+	// so a register that has it descends from the one in which it began.
 	isDescendant := slices.ContainsFunc(inBackup.Epochs(), func(e register.Epoch) bool { return e.ID == here.Epoch().ID })
 	if here.HasLeft() && isDescendant {
 		// A backup of a whole store can have the district closed, too. It is not returning then, and must stay closed.
@@ -237,7 +242,8 @@ func (c *copier) compareDistrict(
 		return false, c.resume(ctx, existing, here)
 	}
 
-	// A restore leaves the log of the backup, and its register with an epoch added.
+	// After a restore, the log is as long as the backup's, and only epochs and approvals have been added to the
+	// register. Any other district has data that the restore would have to overwrite.
 	hasAddedEpoch := here.Position > inBackup.Position && here.HeadBeforeEpochs() == inBackup.HeadBeforeEpochs()
 	if existing.Log == wanted[i].Log && hasAddedEpoch {
 		return true, nil
@@ -245,8 +251,8 @@ func (c *copier) compareDistrict(
 	return false, &OccupiedError{District: existing.Name}
 }
 
-// describeRepeat fills the result of a restore that has been done before. Equal lengths do not
-// prove that, so it compares the logs.
+// describeRepeat fills the result of a restore that has been done before. Equal lengths do not prove that, so it
+// compares the registers and logs up to the backup's ends, and returns an *OccupiedError if they differ.
 func (c *copier) describeRepeat(ctx context.Context, districts []store.District) (err error) {
 	for _, district := range districts {
 		inBackup := newLogSum()
@@ -327,6 +333,7 @@ func (c *copier) restoredAttachments(
 	isKept := map[casefile.Commitment]bool{}
 	for _, district := range districts {
 		err := eachEntry(ctx, c.to.Store, district.Name, 0, func(rec store.Record, entry *casefile.Entry) error {
+			// The backup cannot supply what was handed in after it ended. An erasure counts wherever it is in the log.
 			isInBackup := rec.Position <= district.Log
 			for _, file := range record.FilesOf(entry.Documents) {
 				_, isSeen := isKept[file]
@@ -383,8 +390,8 @@ func (c *copier) resume(ctx context.Context, existing store.District, state *reg
 		c.result.Cases++
 	}
 
-	// What the district has deleted meanwhile, such as a token or a name, must not return. Children that
-	// others have asked of it still wait.
+	// The backup's items take the place of these, because what the district has deleted meanwhile, such as a token or a
+	// name, must not return. Only the requests for child cases that wait here are kept.
 	if err := kv.Clear(ctx, c.to.Store, existing.Name, kv.Child); err != nil {
 		return err
 	}
@@ -393,11 +400,11 @@ func (c *copier) resume(ctx context.Context, existing store.District, state *reg
 	return log.sum.read(ctx, c.from.Store, existing)
 }
 
-// leave closes districts that move to another database. It checks them all first, and closes none if it returns a
-// *TiedError.
+// leave closes districts that move to another database. It first checks all that are still open, and closes none if it
+// returns a *TiedError.
 func leave(ctx context.Context, n *node.Node, districts []string) error {
 	for _, name := range districts {
-		if n.Registers.HasLeft(ctx, name) { // as after a backup that failed
+		if n.Registers.HasLeft(ctx, name) { // as after a failed backup; a check could no longer keep it open
 			continue
 		}
 		openCases := store.All(ctx, n.Store, store.Query{District: name, Status: store.Open})

@@ -202,8 +202,9 @@ func keepOpening(long *node) *node {
 		short.put(key, long.get(key))
 	}
 
-	// Keep the documents and fields under the opening's own key needs. Each name is declared in at most one of the two
-	// sections. A field that a parent case sets is dropped: no form asks for it, and the rules that read it are lost.
+	// Keep the documents and fields that open.needs names; a short file has no such key, and keeps none. Each name is
+	// declared in at most one of the two sections. A field with the key from_parent is taken to be set by a parent
+	// case, and is dropped: no form asks for it, and the rules that read it are lost.
 	var needs []string
 	for _, section := range []string{"documents", "data"} {
 		kept := &node{kind: mapNode}
@@ -224,6 +225,7 @@ func keepOpening(long *node) *node {
 
 // amendSteps replaces the steps of a file by the rows of a table.
 func (a *Amendment) amendSteps(root, table *node, notes comments) {
+	// What keepOpening leaves of a file has no steps, so every row is new there.
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	steps := &node{kind: mapNode}
 	continued := alignRows(old.pairs, table.pairs)
@@ -272,6 +274,8 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 	within := row.get("within")
 	duty := bothLanguages(row.get("duty")).VI
 	lastImport := notes.restate(step.key, RowComment, tidy(within.String()+" | "+duty))
+	// A step without a RowComment, such as one written by hand, does not tell what the table said before. No
+	// difference then counts as a correction.
 	lastTime, lastDuty, wasImported := strings.Cut(lastImport, "|")
 	timeIsUnchanged := wasImported && isSameLimit(strings.TrimSpace(lastTime), within.String())
 	dutyIsUnchanged := wasImported && i18n.Fold(lastDuty) == i18n.Fold(duty)
@@ -285,6 +289,7 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 	switch {
 	case within == nil || isSameLimit(within.String(), presentTime): // the row states no time, or the same
 	case timeIsUnchanged: // so the step was corrected by hand
+		// The dash stands for a time that the correction has removed.
 		a.Kept = append(a.Kept, i18n.T("the time of the step «%s» (%s)", duty, cmp.Or(presentTime, "–")))
 	default:
 		step.value.put("within", within)
@@ -300,8 +305,8 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 		step.value.put("duty", row.get("duty"))
 	}
 
-	// The key written holds the table's words for who acts, from which the import derives the owner. While those words
-	// stay the same, so does the owner, which somebody may have corrected.
+	// The key written holds the table's words for who acts, from which the import derives the owner and, for an outside
+	// body, waits_for. While those words stay the same, so do both keys, which somebody may have corrected.
 	if !isSameText(step.value, row, "written") {
 		for _, key := range []string{"owner", "written", "waits_for"} {
 			step.value.put(key, row.get(key))
@@ -309,13 +314,14 @@ func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string,
 	}
 }
 
-// reportDropped adds to a.Lost what is lost with a step that no row continues. old and steps are the steps of the
-// file before and after the amendment.
+// reportDropped adds to a.Lost a step that no row continues, if it seems to have been added by hand. In any case it
+// adds the step's needs, not_by and back_to, and the not_by of other steps that name it. old and steps are the steps of
+// the file before and after the amendment.
 func (a *Amendment) reportDropped(dropped pair, old, steps *node) {
 	duty := bothLanguages(dropped.value.get("duty"))
 
 	// An imported step has the key written, unless the table does not say who acts. So a step without it among
-	// imported ones is taken to have been added by hand.
+	// imported ones is taken to have been added by hand. If no step has the key, its absence tells nothing.
 	fileWasImported := slices.ContainsFunc(old.pairs, func(p pair) bool { return p.value.hasKey("written") })
 	if fileWasImported && !dropped.value.hasKey("written") {
 		a.Lost = append(a.Lost, i18n.T("the step «%v», which was added by hand", duty))
@@ -455,6 +461,7 @@ func rowLikeness(old, row pair) int {
 	// Two rows that both lack the key written would compare as equal, which says nothing about their roles. The owner
 	// needs no such test, because a valid step has one.
 	sameWritten := old.value.get("written") != nil && isSameText(old.value, row.value, "written")
+	// Either match will do: somebody may have corrected the owner, or the table may word the same owner differently.
 	sameRole := sameWritten || isSameText(old.value, row.value, "owner")
 
 	// The same duty and role weigh most, then the duty alone, then the role alone. The same time breaks ties in the

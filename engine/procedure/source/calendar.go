@@ -33,7 +33,7 @@ var wantZone = i18n.T("the IANA name of a time zone, such as Europe/London").Str
 //	source: [where the data comes from]
 //
 // The zone's changes of offset are copied into the calendar, from the machine's zone database or
-// else from Go's. roll_forward is Vietnamese law, so it is false by default in any other named zone.
+// else from Go's. roll_forward is Vietnamese law, so it is false by default in a named zone outside Viet Nam.
 func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	stated := calendarFile{Data: calendar.Data{Offset: noOffset}}
 	r, _ := decodeFile(file, b, calendarKeys(&stated))
@@ -106,8 +106,8 @@ func (d *calendarFile) setLocalTime(r *reader) {
 		}
 	}
 
-	// Moving a deadline to the next open day is Vietnamese law, so it is not the default in other named zones. A fixed
-	// offset names no country, and keeps it.
+	// Moving a deadline to the next open day is Vietnamese law, so it is the default except in a named zone outside
+	// Viet Nam. A fixed offset names no country, and so gets that default.
 	if d.rollForward != nil {
 		d.NoRollForward = !*d.rollForward
 	} else {
@@ -125,6 +125,7 @@ func calendarKeys(d *calendarFile) mapping {
 		required("title", text(&d.Title)),
 		key("zone", textValue(&d.zone, wantZone)),
 		key("roll_forward", decodeFunc(func(r *reader, n *node, path string) {
+			// The pointer tells false from an absent key, whose default depends on the zone.
 			d.rollForward = new(r.boolean(n, path))
 		})),
 		key("dates", textValue(&d.Dates, i18n.T("dmy, mdy or ymd").String())),

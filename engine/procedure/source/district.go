@@ -238,11 +238,12 @@ func (r *reader) closures(n *node, path string) []calendar.Closure {
 		closureKeys(&closure, &last).decode(r, item, at)
 
 		lastPath := at + ".to"
+		// A closure without the key to lasts one day. The key is tested, since last is also unset if it is unreadable.
 		if !r.positions.has(lastPath) {
 			last = closure.Date
 		}
 		if last < closure.Date || last-closure.Date > maxRangeDays {
-			// A date that could not be read has been reported already.
+			// A date that is missing or could not be read has been reported already.
 			if !r.hasFault(at, lastPath) && !r.hasFault(at, at+".date") {
 				r.fault("C04", lastPath, "to", i18n.T("a date later than the date key, by at most a year").String())
 			}

@@ -29,10 +29,11 @@ func CheckAdoption(org *organisation.View, machine *procedure.Machine, def *proc
 		case len(VacantUnits(machine, role.Name, units, check.unit)) > 0:
 			obstacles.Vacant = append(obstacles.Vacant, role.Name)
 		}
+		// The district may have bound the role to another district's unit under a version in which it moved no cases.
 		check.checkLocal(role.Name, machine, role.Name, units)
 	}
 
-	// Rebuild the entry that the district's file would have for this version.
+	// checkTightened takes a procedure's entry in a district file, so build one with the limits that are in force.
 	entry := &organisation.Procedure{Name: machine.Name, Version: machine.Version}
 	for _, name := range org.TightenedNames(machine.Name) {
 		// checkTightened would take such a name for a misspelling, although it may be right for another version.

@@ -350,8 +350,8 @@ func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organi
 	fault.Warning = true
 }
 
-// boundUnits returns the path of a role's binding and its units. A binding under the procedure
-// overrides the district's, and that of a role the one of its body. For a role without a binding it
+// boundUnits returns the path of a role's binding and its units. A binding under the procedure overrides the
+// district's. In either place, the binding of a role overrides that of its body. For a role without a binding it
 // returns the path of the procedure and no units.
 func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path string, units []string) {
 	_, body := procedure.SplitRole(role)

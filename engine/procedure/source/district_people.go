@@ -51,6 +51,7 @@ func VacantUnits(
 	}
 
 	// A role that holds cases needs an officer in each of its units, because a case waits in the unit that holds it.
+	// A role that neither holds nor moves cases needs none: it can only say where a child case goes.
 	anotherUnitCanMove := len(vacant) < len(units) && !holds(m, role)
 	if anotherUnitCanMove || !acts(m, role) {
 		return nil
@@ -86,13 +87,14 @@ func (c *districtCheck) unit(id string) *organisation.Unit {
 	return nil
 }
 
-// checkSeparation warns about a move with not_by that only one officer can make, if that
-// officer can also make the earlier move. Nobody would be left to make it then. Each event gets at most one warning.
+// checkSeparation warns about a move with not_by that only one officer can make, if that officer can also make the
+// earlier move, after which no officer would be left for it. An event gets one warning, however many states have it.
 func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.Machine) {
 	reported := map[string]bool{}
 	for _, state := range m.States {
 		for _, move := range state.Moves {
-			// If the applicant may make the move too, the case can go on without the barred officer.
+			// If the applicant may make the move too, the case can go on without the barred officer. A move of the
+			// parent case needs no such test, because it cannot have not_by.
 			applicantMayMove := slices.Contains(move.By, procedure.ByApplicant)
 			if len(move.NotBy) == 0 || reported[move.Event] || applicantMayMove {
 				continue
@@ -219,7 +221,8 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 			continue
 		}
 
-		// Another successor is no obstacle if this district continues that one too.
+		// A district can have only one successor, which may be this one, from an earlier load. Another successor is
+		// no obstacle if this district continues that one too.
 		successor := before.ContinuedBy()
 		hasOtherSuccessor := successor != "" && successor != c.file.District
 		if hasOtherSuccessor && !slices.Contains(c.file.Continues, successor) {

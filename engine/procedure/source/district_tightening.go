@@ -41,7 +41,8 @@ func (c *districtCheck) checkTightening(at string, t organisation.Tightening, m 
 		c.fault("C03", at, excerpt(t.Name)).Hint = didYouMean(t.Name, tightenableNames(m))
 		return false
 	}
-	// The time of a wait is not the office's own, and the other fixed allowances have no amount to shorten.
+	// The time of a wait is not the office's own. The other fixed allowances have no limit, or have one that is no
+	// amount of time.
 	if fixed {
 		c.report(at, "a district cannot tighten the limit of «%s» (it is a wait, an until limit or a text); remove it", t.Name)
 		return false

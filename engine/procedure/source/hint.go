@@ -67,7 +67,7 @@ func (r *reader) textHint(n *node) i18n.Text {
 	switch {
 	case n.splitByComma:
 		return hintComma
-	case n.kind == mapNode || n.kind == listNode:
+	case n.kind == mapNode || n.kind == listNode: // YAML reads an unquoted text in [ ] or { } as a list or a map
 		return hintBracket
 	case strings.Contains(n.text, "\n"):
 		return hintLines
@@ -129,9 +129,9 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 		return hintUnclosed
 	case opensWithBracket && endsWithBracket: // a real list or map, in which a colon is normal
 		return i18n.Text{}
-	case opensWithBracket: // words follow the closing bracket, as in "[Draft] Permit", so a text was probably meant
+	case opensWithBracket: // more follows the closing bracket, as in "[Draft] Permit", so a text was probably meant
 		return hintBracket
-	case strings.ContainsRune("!%&*@`|>", first):
+	case strings.ContainsRune("!%&*@`|>", first): // YAML reserves these at the start of a value
 		return hintSpecialMark
 	case !isQuoted && strings.Contains(value, ": "):
 		return hintColon
@@ -238,7 +238,7 @@ func didYouMean(name string, candidates []string) i18n.Text {
 }
 
 // nearest returns the candidate, other than name itself, with the smallest edit distance from name. It returns "" if
-// all differ in more than a third of its letters, or if name is too long to be valid. Ties go to the first in
+// all differ in more than a third of its letters, or if name is longer than maxName. Ties go to the first in
 // alphabetical order.
 func nearest(name string, candidates []string) string {
 	length := utf8.RuneCountInString(name)

@@ -38,7 +38,7 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	}
 
 	limit, ok := r.limit(n, path, want)
-	if !ok { // r.limit has reported it
+	if !ok { // the fault is recorded
 		return procedure.AllowanceDef{}
 	}
 	return allowanceOfLimit(limit)

@@ -45,7 +45,7 @@ func (m mapping) keys() []string {
 	return keys
 }
 
-// decode decodes each key of a map, and reports unknown keys (C01) and missing ones (C04).
+// decode decodes each key of a map. It reports unknown keys (C01), and required ones that are missing (C04).
 func (m mapping) decode(r *reader, n *node, path string) {
 	if !r.isMap(n, path) {
 		return

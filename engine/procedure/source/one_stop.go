@@ -263,7 +263,7 @@ func (x *expansion) addOpening() {
 		return
 	}
 
-	// Here the receipt comes with the acceptance. A part skips that, and so gets no receipt of its own.
+	// Here the receipt comes with the acceptance. A part skips the acceptance, and with it that receipt.
 	def.Open = &procedure.MoveDef{
 		Title:  i18n.Text{VI: "Nộp hồ sơ", EN: "File"},
 		By:     []string{procedure.ByApplicant, deskRole, procedure.ByParent},
@@ -318,7 +318,7 @@ func (x *expansion) addRow(i int) {
 		next = x.steps[i+1].state.Name
 	}
 
-	// The issuing step takes the signed result. The last officer before a signature may attach a draft for it.
+	// The move of the issuing step issues the result. The last officer before a signature may attach a draft for it.
 	forward := x.forward(i, next)
 	if i == x.issuing {
 		forward = decide(forward, procedure.Result, "done")
@@ -528,10 +528,10 @@ func (x *expansion) existing(names ...string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return x.def.State(name) == nil })
 }
 
-// addEverywhere adds the withdrawal, until the result or the refusal is signed, and the apology, except where the clock
-// has not started or has stopped.
+// addEverywhere adds the withdrawal and the apology, each with the states in which it is not offered.
 func (x *expansion) addEverywhere() {
-	// Once the decision is signed, it can only be issued and handed over, and there is no application left to withdraw.
+	// In the states that follow the signature of the result or the refusal, the application has its answer and cannot
+	// be withdrawn. Not every procedure has a state for sealing a refusal, and Compile rejects an unknown name.
 	signed := x.existing(sealRefusalState, collectState, collectRefusalState)
 	for _, row := range x.steps[x.deciding+1:] {
 		signed = append(signed, row.state.Name)
@@ -545,8 +545,9 @@ func (x *expansion) addEverywhere() {
 		To:     "withdrawn",
 	}
 
-	// An apology is for a due date that will be missed, and there is none before the clock starts or after it stops. It
-	// starts only at the first counted step. shortForm.check has made sure that there is one.
+	// An apology is for a due date that will be missed, and there is none before the clock starts or after it stops.
+	// The clock starts at the first step that does not pause it, and shortForm.check has made sure that there is one.
+	// Before the steps comes arrivedState, if the procedure is online.
 	clockOff := slices.Concat(x.def.Clocks[0].Stops, x.existing(arrivedState))
 	for i := 0; x.steps[i].pauses; i++ {
 		clockOff = append(clockOff, x.steps[i].state.Name)

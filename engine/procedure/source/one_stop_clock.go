@@ -32,7 +32,8 @@ func (x *expansion) addClock() {
 	afterReissue := x.firstCountedFrom(x.reissuingStep())
 	for _, row := range x.steps {
 		name := row.state.Name
-		// A supplied case returns to the step that asked, so each asker that is counted starts the clock too.
+		// A supplied case and a wrong result both come from a state that has stopped the clock. The first returns to
+		// the step that asked, and the second is counted from afterReissue, so those steps start the clock too.
 		switch {
 		case row.pauses:
 			clock.PausedIn = append(clock.PausedIn, name)
@@ -59,7 +60,7 @@ func (x *expansion) firstCountedFrom(name string) string {
 // defaultWarning warns a day before the due, when an apology must be sent at the latest. It
 // warns half way through a limit of a day or less in hours, and a month before a limit in
 // months. It returns no warning for "same day", a single day or month, an until limit, or limits in several units.
-// Of several limits, the shortest decides.
+// Of several limits, the shortest decides. limits must not be empty.
 func defaultWarning(limits []procedure.LimitDef) []procedure.Warning {
 	byAmount := func(a, b procedure.LimitDef) int { return cmp.Compare(a.Limit.N, b.Limit.N) }
 	shortest := slices.MinFunc(limits, byAmount).Limit
@@ -70,6 +71,7 @@ func defaultWarning(limits []procedure.LimitDef) []procedure.Warning {
 		}
 	}
 
+	// The lead is one day or one month. A limit in hours is held in minutes, so its day must be converted.
 	lead := calendar.Limit{N: 1, Unit: shortest.Unit}
 	switch shortest.Unit {
 	case calendar.WorkingMinute:

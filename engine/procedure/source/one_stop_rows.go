@@ -24,11 +24,12 @@ func (s *shortForm) declaredTitle(name string) i18n.Text {
 	return i18n.Text{}
 }
 
-// titleRoles declares the roles that the file leaves undeclared. Each is titled as the first of its rows writes it, or
-// else by its rank and body. addStandardRoles later declares the desk, and any standard role that is still undeclared.
-// Any other name stays undeclared, since it may be misspelt.
+// titleRoles declares the owners of steps that the file leaves undeclared. Each gets its title from the first of its
+// rows that has the key written, or else from its rank and body. addStandardRoles later declares the desk, and the
+// standard roles among the remaining owners. Any other owner stays undeclared, since it may be misspelt.
 func (s *shortForm) titleRoles() {
 	// The desk keeps its standard title, because the template gives it states of its own, which no row's words describe.
+	// title is zero for a row without the key written.
 	declare := func(role string, title i18n.Text) {
 		if role != deskRole && !title.IsZero() && s.declaredTitle(role).IsZero() {
 			s.def.Roles = append(s.def.Roles, procedure.Named{Name: role, Title: title})

@@ -52,6 +52,7 @@ func Read(b []byte) *Parsed {
 		return parsed
 	}
 
+	// Either key of a form identifies it, so that a file that lacks the other one is told what is missing.
 	switch {
 	case root.kind != mapNode:
 		r.expected(root, "", wantMap)
@@ -81,8 +82,8 @@ func (p *Parsed) Compile(
 		return nil, def, faults.sorted()
 	}
 
-	// The compiler reports no consequences of the faults that it is told about. A misspelt key is passed
-	// under its right name, so that it is not also reported as missing.
+	// The compiler is told of the reader's faults, so that it reports nothing more at their paths. A misspelt key is
+	// passed under its right name, so that it is not also reported as missing.
 	readFaults := make([]procedure.Fault, 0, len(faults)+len(p.reader.misspelt))
 	for _, f := range faults {
 		readFaults = append(readFaults, f.Fault)

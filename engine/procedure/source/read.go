@@ -191,8 +191,9 @@ func (r *reader) names(n *node, path string) (list []string) {
 	return list
 }
 
-// strings reads a list of strings. An item with a comma must be quoted: in [ ] the comma would split it, and separate
-// an article from its law. A list with dashes would keep such an item whole, but the language has one rule for both.
+// strings reads a list of strings. An item with a comma between its words must be quoted: in [ ] the comma would split
+// it, and separate an article from its law. A list with dashes would keep such an item whole, but the language has one
+// rule for both.
 func (r *reader) strings(n *node, path string) []string {
 	if n.kind != listNode {
 		r.expected(n, path, wantList)
@@ -202,7 +203,7 @@ func (r *reader) strings(n *node, path string) []string {
 	var list []string
 	r.oneOrList(n, path, func(item *node, at string) {
 		s := r.str(item, at, wantString)
-		if item.plain && item.kind == textNode {
+		if item.plain && item.kind == textNode { // an item of any other kind has a fault already
 			// In [ ], YAML has already split the item at its comma, so only the wording of the second part shows it.
 			wasSplitOff := len(list) > 0 && n.flow && startsProvision(s)
 			if wasSplitOff || strings.Contains(s, ", ") {

@@ -82,7 +82,7 @@ func (r *reader) readShort(root *node, def *procedure.Definition) *shortForm {
 	}}
 
 	short.keys().decode(r, short.withTotalFirst(root), "")
-	if r.faults.ErrorCount() > 0 {
+	if r.faults.ErrorCount() > 0 { // check could report a value that could not be read a second time, as missing
 		return nil
 	}
 
@@ -271,8 +271,9 @@ func (s *shortForm) checkStepNames(r *reader) {
 		// The template's names are reserved, except that the last step may describe the hand-over.
 		isHandOver := name == collectState && i == len(s.steps)-1
 		hasTime := len(row.state.Within.Limits) > 0 || row.state.Within.As != ""
-		// The template makes the hand-over a wait for the applicant, with no limit and one move. It would silently lose
-		// a time, a back_to or a wait for an agency. A pause loses nothing, because the clock has stopped there.
+		// The template makes the hand-over a wait for the applicant, with no limit and with moves of its own. It would
+		// silently lose a time, a back_to or a wait for an agency. A pause loses nothing, because the clock has stopped
+		// there.
 		switch {
 		case isHandOver && (hasTime || row.backTo != "" || row.isOutside()):
 			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")

@@ -84,7 +84,7 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 }
 
 // readSteps sets t.Roles to the titles of the roles, and t.Steps to the cells of each step. A step's note joins its key
-// written and the comments above it.
+// written and the comments above it, except a [RowComment].
 func (t *Table) readSteps(root *node, notes comments) {
 	roles := rolesOf(root)
 	for _, role := range roles {
@@ -102,7 +102,8 @@ func (t *Table) readSteps(root *node, notes comments) {
 			Decides: step.value.isTrue("decides"),
 		}
 
-		// A table shows a role by its title, and another step by its number.
+		// A table shows a role by its title, and another step by its number. An unknown name, which may be misspelt,
+		// is shown as the file has it.
 		if i := indexOfNamed(roles, row.Who); i >= 0 {
 			row.Who = t.Roles[i]
 		}
@@ -111,7 +112,7 @@ func (t *Table) readSteps(root *node, notes comments) {
 		}
 
 		for _, comment := range notes.above[step.key] {
-			if !strings.HasPrefix(comment, RowComment) { // that one repeats the row's other cells
+			if !strings.HasPrefix(comment, RowComment) { // that one only records the time and the duty as imported
 				row.Note = strings.TrimSpace(row.Note + " " + strings.TrimLeft(comment, "# "))
 			}
 		}
@@ -129,8 +130,9 @@ func (t *Table) readDecider(root *node) {
 	step := root.get("steps").get(t.Steps[i].Name)
 	owner := step.get("owner").String()
 
-	// The expansion also has titles for the roles that the file leaves undeclared. The fallbacks below are for an
-	// outside body, whose role the expansion does not keep, and for a file that an error keeps from being expanded.
+	// The expansion also has titles for roles that the file leaves undeclared. The fallbacks below are for an outside
+	// body, whose role the expansion does not keep, for a misspelt owner, and for a file that an error keeps from being
+	// expanded.
 	var roleTitle string
 	for _, role := range Read(t.text).Definition.Roles {
 		if role.Name == owner {
@@ -160,6 +162,7 @@ func fitsTable(root *node) bool {
 		return false
 	}
 
+	// A section may be absent. One that is there must be a map, because Table.File edits it by key.
 	for _, key := range []string{"legal", "roles", "documents", "data", "steps"} {
 		if section := root.get(key); section != nil && section.kind != mapNode {
 			return false
@@ -253,10 +256,10 @@ func mapsWithNeeds(root *node) []*node {
 	return list
 }
 
-// Sum adds up the limits of the steps as a decision does, where any day is 8 hours, and formats the sum
-// in the unit of the total. order is negative, zero or positive if the sum is less than, equal to or
-// more than the total. ok is false unless the total and every limit are days, hours or minutes, and some step has a
-// limit.
+// Sum adds up the limits of the steps as a decision does, where a whole day is 8 hours, and formats the sum in the unit
+// of the total. order is negative, zero or positive if the sum is less than, equal to or more than the total. ok is
+// false if the total cannot be counted in minutes, if a step has a limit in months or "same day", or if no step adds
+// any time.
 func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 	total, totalIsCounted := officeMinutes(t.Total)
 	// The minutes of one unit of the total, such as 480 for "3 ngày", divide the sum below, and so must be known.
@@ -268,8 +271,8 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 
 	var stepMinutes int64
 	for _, step := range t.Steps {
-		// A cell that is no limit, such as "as step 2", adds nothing. A limit that cannot be counted in minutes, such
-		// as one in months or "same day", makes the sum unknown.
+		// A cell that parseLimit rejects, such as an empty one or "as step 2", adds nothing. One that it accepts but
+		// that cannot be counted in minutes makes the sum unknown.
 		minutes, isCounted := officeMinutes(step.Within)
 		_, isLimit := parseLimit(step.Within)
 		if isCounted != isLimit {
@@ -277,7 +280,7 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 		}
 		stepMinutes += minutes
 	}
-	if stepMinutes == 0 { // no step has a limit, and a sum of 0 would read as if the steps fell short of the total
+	if stepMinutes == 0 { // a sum of 0 would read as if the steps fell short of the total
 		return i18n.Text{}, 0, false
 	}
 

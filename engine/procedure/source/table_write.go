@@ -16,12 +16,14 @@ import (
 // File returns the file of a table that came from [ReadTable]. If writing the cells changes no key, it is the file that
 // was read, byte for byte. Otherwise the keys that remain keep their comments, but the spacing is lost.
 //
-// A changed text replaces both languages; "Việt | English" gives two. A removed item is also removed from the keys that
-// refer to it: back_to, not_by, needs and roles. A Who that matches no role and is not written rank@body becomes a
-// role's title; classify maps its words to a role, or returns "". The desk, a role with a body, or one that is still
-// free takes the title, and otherwise a role is added.
+// A changed text replaces both languages; "Việt | English" gives two. A removed step is also removed from back_to and
+// not_by, and a removed document or field from needs. A role that loses its last step loses its declaration.
+//
+// A Who that has changed, is not empty, matches no role and is not written rank@body becomes a role's title; classify
+// maps its words to a role, or returns "". That role takes the title if it is the desk, has a body, or owns no other
+// step. Otherwise a role is added.
 func (t *Table) File(classify func(who string) (role string)) []byte {
-	r, root := parseYAML("", t.text)
+	r, root := parseYAML("", t.text) // ReadTable has parsed the same text without a fault
 	notes := commentsOf(root, r.lines)
 	before := notes.file(root)
 
@@ -124,7 +126,7 @@ func (n *node) take(name string) pair {
 	return entry
 }
 
-// putSteps writes the steps and their owners, and removes what refers to a removed step.
+// putSteps writes the steps, their owners and which of them decides. It takes a removed step out of back_to and not_by.
 func (t *Table) putSteps(root *node, classify func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	formerOwners := ownersOf(old)
@@ -164,7 +166,7 @@ func (t *Table) takeRows(old *node) []pair {
 		if cells.Name == collectState && !t.canBeHandOver(i) {
 			row.key.text = "" // it becomes an ordinary step, and needs another name
 		}
-		if row.key.text == "" {
+		if row.key.text == "" { // a new step, or the former hand-over
 			row.key.text = nameFor(cells.Duty, "buoc", isTaken)
 			taken.pairs = append(taken.pairs, row)
 		}
@@ -235,8 +237,8 @@ func ownersOf(steps *node) (roles []string) {
 	return roles
 }
 
-// putOwners gives each row the role that its Who names. New titles come last, when it is known which
-// roles are free.
+// putOwners gives each row the role that its Who names. It takes two passes, because a new title may go to a role that
+// no step uses, and the first pass finds out which are used.
 func (t *Table) putOwners(root *node, rows []pair, classify func(string) string) {
 	used := map[string]bool{}
 	for _, mayDeclare := range []bool{false, true} {
@@ -249,7 +251,7 @@ func (t *Table) putOwners(root *node, rows []pair, classify func(string) string)
 			who := tidy(cells.Who)
 			role := findRole(rolesOf(root), who, step.get("owner").String())
 			switch {
-			case role != "" || who == "": // a known role, or an empty cell
+			case role != "" || who == "": // a known role or the present owner; an empty cell removes the owner
 			case strings.Contains(who, "@"): // the name of a role, written rank@body
 				role = who
 			case mayDeclare:
@@ -333,6 +335,7 @@ func (t *Table) putSection(root *node, key, noun string, items []TableItem, chan
 	before := t.items(root, key)
 	section := cmp.Or(root.get(key), &node{kind: mapNode})
 	root.put(key, section) // so that isTaken sees the new items too
+	// Documents and fields share one namespace, because needs names both.
 	isTaken := func(name string) bool {
 		return root.get("documents").get(name) != nil || root.get("data").get(name) != nil
 	}

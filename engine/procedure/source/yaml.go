@@ -212,7 +212,7 @@ func (r *reader) buildDocument(f *ast.File) *node {
 			r.faultAt(position(doc.Start), "C38 document", "").Hint = hintDocument
 		case body != nil && doc.Body != nil: // after "...", a document needs no "---"
 			r.faultAt(position(doc.Body.GetToken()), "C38 document", "").Hint = hintDocument
-		case doc.Body != nil:
+		case doc.Body != nil: // the first document with content; one of only comments has no body
 			body = doc.Body
 		}
 	}
@@ -390,9 +390,9 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 	switch parsed := parsed.(type) {
 	case *ast.StringNode:
 		value.text = parsed.Value
-		value.plain = tok.Type == token.StringType
+		value.plain = tok.Type == token.StringType // a quoted text has a token of another type
 	case *ast.LiteralNode:
-		// A block written with | or > ends in a line break that is not part of the author's text.
+		// The line breaks at the end of a block written with | or > are not part of the author's text.
 		value.text = strings.TrimRight(parsed.Value.Value, "\n")
 	case *ast.NullNode:
 		if tok.Type == token.ImplicitNullType { // nothing is written, not even null or ~
@@ -403,6 +403,7 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 		value.plain = true // a written null or ~, which classifyScalar rejects as ambiguous
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
 		value.plain = true
+	// A tag or an alias would make the engine read something other than what the reviewer of the file sees there.
 	case *ast.TagNode:
 		r.rejectScalar(value, path).Hint = hintTag
 		return value
@@ -424,8 +425,6 @@ func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 	const yamlIndicators = "!%&*@`|>{}[]#\"',"
 	firstByte := n.text[:min(1, len(n.text))]
 
-	// YAML forbids an unquoted text that begins with an indicator or has a colon before a space or at its end. This
-	// parser lets some through, such as {title: Step 1: sign}, which other readers would refuse.
 	switch {
 	case n.plain && isDecimal(n.text):
 		n.kind = intNode
@@ -433,6 +432,8 @@ func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 		n.kind = boolNode
 	case n.plain && isAmbiguous(n.text):
 		r.rejectScalar(n, path).Hint = hintQuote(n.text)
+	// YAML forbids an unquoted text that begins with an indicator or has a colon before a space or at its end. This
+	// parser lets some through, such as {title: Step 1: sign}, which other readers would refuse.
 	case n.plain && strings.ContainsAny(firstByte, yamlIndicators):
 		r.rejectScalar(n, path).Hint = hintQuote(n.text)
 	case n.plain && (strings.Contains(n.text, ": ") || strings.HasSuffix(n.text, ":")):

@@ -36,7 +36,7 @@ func (z zoneName) copyTo(data *calendar.Data) bool {
 
 	for offsetSeconds%60 == 0 {
 		_, nextChange := at.ZoneBounds()
-		if nextChange.IsZero() || nextChange.After(end) {
+		if nextChange.IsZero() || nextChange.After(end) { // it is zero if the zone never changes again
 			return true
 		}
 

@@ -162,6 +162,7 @@ func commitAgainstRegister(t testing.TB, db store.Store) {
 		if outcome.Kind != test.want {
 			t.Errorf("%s: %v, want %v", test.name, outcome.Kind, test.want)
 		}
+		// A conflict reports the register's last position, whichever position the change knew.
 		if outcome.Kind == store.Conflict && outcome.Register != 4 {
 			t.Errorf("%s: conflict names register position %d, want 4", test.name, outcome.Register)
 		}
@@ -262,8 +263,8 @@ func wantGapless(t testing.TB, s store.Store, district string, n int64) {
 	}
 }
 
-// checkPoison puts each kind of malformed change into a batch of valid ones: first, in the middle or last, in turn. It
-// must fail alone: the others win, and leave no gap in the log.
+// checkPoison applies each of the malformations to one change in a batch of valid ones: the first, a middle one or the
+// last, in turn. That change must fail alone: the others win, and leave no gap in the log.
 func checkPoison(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 
@@ -439,7 +440,8 @@ func commitConcurrently(t testing.TB, s store.Store, changes []store.Change) []s
 	return outcomes
 }
 
-// raceRegister has several callers append at the same positions. Each position must be acknowledged exactly once.
+// raceRegister has several callers append at the same positions. Each record that is stored must have been acknowledged
+// exactly once, and each that was acknowledged must be stored.
 func raceRegister(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 

@@ -24,6 +24,7 @@ func checkHead(t testing.TB, db store.Store) {
 	win(t, db, change("busy", id(3), 0, 7, uuid.Nil))
 	setWake(t, db, "other", 1, 0, hour(10))
 
+	// The head has no field for the cursor "feed", which must not show in any other.
 	cursors := map[string]int64{
 		store.DeliveryCursor: 2, store.SummaryCursor: 3, store.CorrectionCursor: 4, store.RenewalCursor: 9 << 40,
 		"feed": 5,
@@ -33,6 +34,7 @@ func checkHead(t testing.TB, db store.Store) {
 	}
 	ok(t, db.SetCursor(ctx, "other", store.SummaryCursor, 0, 1))
 
+	// The head shows the lowest edition and the earliest refresh within it, so the refresh of edition 8 must not count.
 	setRenewal(t, db, "busy", 1, 7, hour(50))
 	setRenewal(t, db, "busy", 2, 7, hour(40))
 	setRenewal(t, db, "busy", 3, 8, hour(5))
@@ -102,6 +104,8 @@ func checkHeadOfSummaries(t testing.TB, s store.Store) {
 	}
 
 	compare()
+	// Each step adds a summary that changes the head's lowest edition, or the earliest refresh within it. The last has
+	// edition 0, which the head must not confuse with having no summary.
 	steps := []struct {
 		edition   int64
 		refreshAt time.Time

@@ -55,7 +55,8 @@ func checkLinearizable(t testing.TB, s store.Store) {
 	}
 }
 
-// runCallers runs the callers against an empty store and returns the history of their calls.
+// runCallers runs the callers against an empty store and returns the history of their calls. Meanwhile one reader
+// follows each log, to catch a gap that a later commit would fill.
 func runCallers(t testing.TB, s store.Store) []porcupine.Operation {
 	enrol(t, s, linearDistricts...)
 	shared := &workload{s: s, begun: time.Now()}
@@ -265,7 +266,7 @@ func (c *caller) commit() error {
 	const failure = "commit: %d outcomes of %d changes: %w"
 
 	size := 1
-	if c.rnd.Intn(3) == 0 {
+	if c.rnd.Intn(3) == 0 { // the changes of a batch can also collide with each other
 		size = 2 + c.rnd.Intn(3)
 	}
 	batch := make([]store.Change, size)

@@ -73,7 +73,7 @@ func checkLoadIsOfOneMoment(t testing.TB, s store.Store) {
 				t.Error(err)
 				return
 			}
-			time.Sleep(100 * time.Microsecond) // a store in memory would otherwise finish before the first read
+			time.Sleep(100 * time.Microsecond) // a store in memory could otherwise finish before the first read
 		}
 	})
 

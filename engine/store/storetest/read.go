@@ -175,6 +175,7 @@ func checkList(t testing.TB, db store.Store) {
 	var rows []store.Row
 	for i := range 40 {
 		ch := change("d1", id(i), 0, 1, uuid.Nil)
+		// One case in four has ended, so that each status selects some rows and leaves out others.
 		if i%4 == 0 {
 			ch.Row.Outcome = "granted"
 		}
@@ -410,6 +411,7 @@ func sweep(t testing.TB, s store.Store, district string, now time.Time, limit in
 			return all
 		}
 
+		// A page may be empty although more follow, but the key must advance, or this loop would never end.
 		if next == mark {
 			t.Fatal("there is more, and the mark stands still")
 		}

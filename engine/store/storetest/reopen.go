@@ -71,7 +71,8 @@ func checkReopen(t *testing.T, db store.Store, reopen func(testing.TB, store.Sto
 	}
 }
 
-// checkCorrupt damages one entry and reads it through both streams.
+// checkCorrupt damages the second of three entries. Reading the journal and reading the log must each fail with an
+// error that names that entry.
 func checkCorrupt(t *testing.T, s store.Store, damage func(testing.TB, store.Store, string, int64)) {
 	enrol(t, s, "d1")
 	win(t, s, change("d1", id(1), 0, 3, cmd(1)))

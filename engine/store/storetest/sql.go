@@ -38,6 +38,8 @@ func Upgrade(
 	third := withMigration(next, allowing(next))
 	undeclared := withMigration(third, "select 1;")
 
+	// opens opens the database as a release would, and fails the test unless the error is want. If an error is wanted,
+	// there is no store to close.
 	opens := func(release fstest.MapFS, reading bool, want error) store.Store {
 		t.Helper()
 		s, err := open(release, reading)
@@ -52,7 +54,7 @@ func Upgrade(
 
 	running := opens(this, false, nil)
 	enrol(t, running, "d1")
-	opens(next, true, store.ErrOlder) // reading changes nothing
+	opens(next, true, store.ErrOlder) // a read-only store does not migrate, so it finds the schema too old
 
 	// The next release migrates while this one commits.
 	migrated := make(chan struct{})
@@ -121,8 +123,8 @@ func withMigration(release fstest.MapFS, statements string) fstest.MapFS {
 	return next
 }
 
-// Statements returns the SQL statements of a store by name, with white space collapsed. They are
-// the constants in the given Go files whose names begin with "sql" or "SQL". A statement may be
+// Statements returns the SQL statements of a store by name, with white space collapsed. They are the constants and
+// variables in the given Go files whose names begin with "sql", in upper or lower case. A statement may be
 // concatenated from other constants of those files.
 func Statements(t *testing.T, files ...string) map[string]string {
 	t.Helper()
@@ -132,7 +134,7 @@ func Statements(t *testing.T, files ...string) map[string]string {
 		ok(t, err)
 
 		for node := range ast.Preorder(file) {
-			// This matches a variable as well as a constant.
+			// This matches a variable as well as a constant. One that is declared without a value has no text to read.
 			spec, isValue := node.(*ast.ValueSpec)
 			if isValue && len(spec.Values) > 0 {
 				constants[spec.Names[0].Name] = spec.Values[0]
@@ -178,7 +180,8 @@ func concatenate(t *testing.T, expr ast.Expr, constants map[string]ast.Expr) str
 }
 
 // DamageIsContained writes two cases to an empty SQL store, and lets damage alter a row of one. Load and Districts must
-// go on working, and the head must still show the work of the other case. It returns the damaged case as it is loaded.
+// go on working, and the district's head (its [store.District]) must still show the pending work of the other case. It
+// returns the damaged case as it is loaded.
 func DamageIsContained(t *testing.T, s store.Store, damage func(id uuid.UUID)) store.Loaded {
 	t.Helper()
 	enrol(t, s, "d1", "d2")
@@ -199,6 +202,7 @@ func DamageIsContained(t *testing.T, s store.Store, damage func(id uuid.UUID)) s
 	heads, err := s.Districts(ctx)
 	ok(t, err)
 	wantHeads(t, s, heads...)
+	// The first head is that of d1. At hour 20 the undamaged case has a timer that is due and a summary to refresh.
 	if !heads[0].MayHaveDue(hour(20)) || !heads[0].HasOutdated(1, hour(20)) {
 		t.Errorf("the head hides the work of the other case: %+v", heads[0])
 	}

@@ -81,7 +81,8 @@ var summaryChecks = []Check{
 	{Name: "summaries of an earlier edition, or past their refresh time, are outdated", Run: checkOutdated},
 }
 
-// checkSummarise checks that summaries and their reader's cursor are stored together, and that a row never goes back.
+// checkSummarise checks that summaries and their reader's cursor are stored together, and that a summary does not
+// replace one with a greater Seq.
 func checkSummarise(t testing.TB, db store.Store) {
 	wantStored := func(want ...store.Summary) {
 		t.Helper()
@@ -103,6 +104,8 @@ func checkSummarise(t testing.TB, db store.Store) {
 	ok(t, err)
 	same(t, "asked", asked, map[uuid.UUID]string{first.Case: first.AwaitsAnswerFrom})
 
+	// A refused call must store neither rows nor cursor. The faults are a cursor that is not at from, an unknown
+	// district, a cursor that would go back, and a case that is given twice.
 	later := summary(2, 4)
 	later.Opened = hour(1)
 	wantError(t, db.Summarise(ctx, "d1", "summary", 0, 9, []store.Summary{later}), store.ErrConflict)
@@ -137,6 +140,7 @@ func checkSummaryQueries(t testing.TB, db store.Store) {
 		row.Changed = hour(int64(10 + i%4))
 		row.Received = hour(int64(-i % 7))
 
+		// One case in five has ended, for the filters by status and outcome, and so that some rows have no due date.
 		if i%5 == 0 {
 			endSummary(&row, "granted")
 		}
@@ -229,7 +233,7 @@ func wantGroups(t testing.TB, s store.Store, by store.Grouping, groups int) {
 		cases += count.Cases
 		late += count.Late
 
-		// A group has only the fields that were asked for. An ended case has no unit.
+		// Besides its outcome, a group has only the fields that were asked for. An ended case has no unit.
 		wrongMonth := (count.Month == "2026-03") != by.Month
 		wrongProcedure := (count.Procedure != "") != by.Procedure
 		wrongUnit := (count.Unit != "") != (by.Unit && count.Outcome == "")
@@ -264,6 +268,7 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 		row := summary(i, 1)
 		row.Opened = hour(int64(i * 7 % 10))
 		row.Due = hour(int64(i * 3 % 7))
+		// One case in three has ended, for the search that also asks for open cases.
 		if i%3 == 2 {
 			endSummary(&row, "granted")
 		}
@@ -271,7 +276,7 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	}
 
 	win(t, db, cases...)
-	other := opening("d2", 0, "A-1201-")
+	other := opening("d2", 0, "A-1201-") // must be in no result of d1
 	other.Private = cases[0].Private
 	win(t, db, other)
 	ok(t, db.Summarise(ctx, "d1", "r", 0, 1, rows))
@@ -369,7 +374,7 @@ func checkCounts(t testing.TB, s store.Store) {
 			}
 			want := countRows(rows, now, by)
 			same(t, fmt.Sprintf("by %+v", by), got, want)
-			same(t, "groups", len(all[district]), len(want))
+			same(t, "groups", len(all[district]), len(want)) // got would hide a group that is returned twice
 		}
 	}
 }
@@ -392,11 +397,12 @@ func randomSummaries(rnd *rand.Rand) []store.Summary {
 		row.Found = oneOf(rnd, "", "idle", "idle overdue")
 		row.Late = hour(rnd.Int64N(9))
 
+		// About one case in three has ended, so that a write can also move a case to another outcome.
 		if rnd.IntN(3) == 0 {
 			endSummary(&row, oneOf(rnd, "granted", "refused"))
 		}
-		// Every row from summary is settled late, even an open one, as when its result is ready. Some become settled on
-		// time, open or ended, so that Settled and SettledLate differ in the counts.
+		// An ended case is settled, and so are some open ones, as when a result waits to be collected. Either may have
+		// been settled on time or late, so that Settled and SettledLate differ in the counts.
 		if row.Outcome != "" || rnd.IntN(3) == 0 {
 			row.Settled = hour(7)
 			row.SettledLate = rnd.IntN(2) == 0
@@ -420,6 +426,8 @@ func countRows(rows []store.Summary, now time.Time, by store.Grouping) map[store
 		count.Group = group
 		count.Cases++
 
+		// A row without a Late time, such as that of an ended case, is never late. LateSince is the earliest such time
+		// among the late rows of the group, and is zero until the first of them.
 		if !row.Late.IsZero() && row.Late.Before(now) {
 			count.Late++
 			if count.LateSince.IsZero() || row.Late.Before(count.LateSince) {

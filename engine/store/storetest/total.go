@@ -68,6 +68,7 @@ type figuredCase struct {
 func randomFigures(rnd *rand.Rand, n int) figuredCase {
 	var figures []store.Figure
 	for _, step := range []string{"", "check", "ký"} {
+		// Each step is left out half of the time, so that a later write can take its figures out of the totals.
 		if rnd.IntN(2) == 0 {
 			continue
 		}
@@ -76,7 +77,7 @@ func randomFigures(rnd *rand.Rand, n int) figuredCase {
 			Over:    rnd.Int64N(3),
 			Excused: rnd.Int64N(3),
 			Refused: rnd.Int64N(2),
-			Excess:  rnd.Int64N(3) << 32,
+			Excess:  rnd.Int64N(3) << 32, // does not fit in 32 bits, unless it is 0
 		}
 		party := oneOf(rnd, "", "một-cửa", "an \"odd\"\t<one>\\")
 		figures = append(figures, store.Figure{Step: step, Party: party, Amounts: amounts})

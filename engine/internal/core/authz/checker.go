@@ -63,11 +63,13 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 	if right == nil { // an operation that the table of rights lacks is refused, not left open
 		return errmap.Denied(i18n.Verbatim(string(op)))
 	}
+	// The check of the post below would refuse this too, but would not say that the right is closed to all services.
 	if c.Who.Service != nil && !auth.IsOpenToServices(op) {
 		return errs.New(errs.ErrDenied, "no service has this right: %s", right.Title)
 	}
 
-	// A credential that was issued with a token could outlive that token.
+	// A credential that was issued with a token could outlive that token. OpTokenService is not among these, because it
+	// also covers listing and revoking. Issuing the token of a service needs OpTokenNew as well.
 	issuesCredential := op == auth.OpTokenNew || op == auth.OpPasswordReset
 	if issuesCredential && c.Who.Channel == auth.WithToken {
 		return errs.New(errs.ErrDenied, "a token cannot be used to issue tokens or password links; sign in instead")
@@ -102,8 +104,8 @@ func findRight(op auth.Operation) *auth.Right {
 }
 
 // CheckServing returns ErrDenied if the caller is not a serving officer of their own district, as after a typing error
-// in a program. For them no case exists, but that would not tell them why. The operator is no officer, and
-// CheckCaller has checked whom a service acts for, so both pass.
+// in a program. It is called when a case is not found, because "no such case" would not tell such a caller what is
+// wrong. The operator is no officer, and CheckCaller has checked whom a service acts for, so both pass.
 func (c *Checker) CheckServing(ctx context.Context) error {
 	who := c.Who
 	if c.IsOperator || who.Service != nil {
@@ -138,7 +140,7 @@ func (c *Checker) districtsConcerned(
 
 	// An operation on the whole store needs the right in every district.
 	if district == "" || right.Administrator == auth.ReachAllDistricts {
-		// A caller who lacks the right at home is refused there, so that no other district is read.
+		// A caller who lacks the right at home is refused there, which saves reading all districts.
 		post, err := c.post(ctx, home)
 		if err != nil {
 			return nil, err
@@ -156,6 +158,7 @@ func (c *Checker) districtsConcerned(
 
 	// Resetting a password or erasing a login can be a step in taking over an account. That account is also good in
 	// the districts where the officer is a delegated auditor or administrator, so the caller needs the right there too.
+	// Without an officer the account is the caller's own, so there is nothing to take over.
 	affectsSignIn := right.Operation == auth.OpPasswordReset || right.Operation == auth.OpDistrictErase
 	if affectsSignIn && officer != "" {
 		delegating, err := c.Today.Districts.DelegatingDistricts(ctx, district, officer)
@@ -196,7 +199,7 @@ func (c *Checker) Allowed(ctx context.Context, op auth.Operation, districts []st
 }
 
 // DistrictsFor returns the districts that a call is about, if the caller may perform op there: the request's district
-// or, if it has none, all in which they may.
+// or, if it has none, those that answer and in which they may.
 func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string, error) {
 	if district := c.Within; district != "" {
 		if err := c.Check(ctx, op, district, ""); err != nil {
@@ -236,8 +239,8 @@ func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, e
 	return district, c.Check(ctx, op, district, "")
 }
 
-// DistrictsToReport is DistrictsFor for a report. As of a date before the request's district existed, it
-// returns the districts that it has continued since.
+// DistrictsToReport is DistrictsFor for a report. As of a date before the request's district existed, it returns the
+// districts of that date which it has continued since, if there are any.
 func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	districts, err := c.DistrictsFor(ctx, auth.OpReport)
 	if err != nil {
@@ -288,7 +291,7 @@ func (c *Checker) severalDistrictsError(ctx context.Context, all []string) error
 	var titles []i18n.Text
 	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
 		title := c.Districts.DistrictTitle(ctx, name)
-		if title.VI != name { // a title that is only the id would show the id twice
+		if title.VI != name { // DistrictTitle falls back on the id, which must not be shown twice
 			title = i18n.T("%s: %v", name, title)
 		}
 		titles = append(titles, title)

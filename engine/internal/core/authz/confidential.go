@@ -46,7 +46,7 @@ func (c *Checker) actorIn(ctx context.Context, district string) string {
 
 // IsHidden reports whether a case must seem not to exist to the caller. That is so in three situations:
 //
-//   - the caller is a service, and the case is none of its own;
+//   - the caller is a service, and the case is not among those that [auth.Service] lets it see;
 //   - the caller is only a receiving desk in the case's district, and did not take the case in;
 //   - the case is confidential, and the caller is an officer who may not read it and is no auditor of the district.
 //
@@ -98,6 +98,7 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 // seesAll reports whether no case of a district is hidden from the caller, who is then its auditor or the operator.
 func (c *Checker) seesAll(ctx context.Context, district string) (bool, error) {
 	if c.actor == "" {
+		// The right to export journals is that of auditors and the operator, and covers confidential cases.
 		reach, err := c.Reach(ctx, auth.OpAuditExport, district)
 		return reach > auth.ReachNothing, err
 	}
@@ -130,6 +131,7 @@ func (c *Checker) Hides(ctx context.Context, key store.Key) (bool, error) {
 		return false, nil
 	}
 
+	// A query about the past reads the case as it is today, because today's rights apply.
 	stored, err := c.ForLookup().LoadCase(ctx, key)
 	if errors.Is(err, errs.ErrNotFound) && c.IsPast {
 		// A child case whose opening is due but not yet written exists only in the query's projection. For a query about

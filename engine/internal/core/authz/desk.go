@@ -177,6 +177,7 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 		return nil, err
 	}
 	province := ours.Timeline.Latest().Province()
+	// As in ReceiverFor, a desk receives neither for its own lineage nor for one that has left the database.
 	others := slices.DeleteFunc(all, func(meta *register.Metadata) bool {
 		return meta.Province != province || meta.District == ours.District || meta.HasLeft
 	})

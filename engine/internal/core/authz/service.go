@@ -46,7 +46,8 @@ func (c *Checker) checkService(ctx context.Context) error {
 	return nil
 }
 
-// checkServedOfficer refuses a service that acts for somebody who works on no cases, or for a head without the grant.
+// checkServedOfficer refuses a service that acts for somebody who works on no cases. Unless the service has ForHeads,
+// it also refuses one that acts for a head or a head's substitute.
 func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	who := c.Who
 	post, err := c.post(ctx, who.District)
@@ -89,6 +90,7 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 	if home != who.District {
 		return post{}, nil
 	}
+	// Unlike an officer, a service is never a delegate in another lineage.
 	if district != home && !slices.Contains(org.Continues(), district) {
 		return post{}, nil
 	}
@@ -156,7 +158,7 @@ func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, file *case
 	}
 }
 
-// hasBeenAtOwnTask reports whether a case has ever been in a state whose task the caller's service does.
+// hasBeenAtOwnTask reports whether a case has been in a state whose task, according to m, the caller's service does.
 func (c *Checker) hasBeenAtOwnTask(ctx context.Context, m *procedure.Machine, file *casefile.Case) (bool, error) {
 	var visited []string
 	for entry, err := range c.Journal(ctx, record.CaseKey(file.District, file.ID), 0) {

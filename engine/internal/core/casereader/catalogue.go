@@ -23,7 +23,7 @@ func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
 		return view.Catalogue{}, errmap.Wrap(err)
 	}
 
-	// A confined request learns nothing from other districts. It sees the withdrawals in its own register, below.
+	// A confined request does not read all registers for the withdrawals. It sees those in its own register, below.
 	var withdrawals districts.Withdrawals
 	if !r.IsConfined {
 		// Districts that do not answer are tolerated, because the registers of the others record these withdrawals too.
@@ -91,7 +91,8 @@ func (r *Reader) addAdoptions(
 		}
 
 		adoption := view.Adoption{DistrictTitle: district.Title, Since: district.Adopted(run)}
-		// Compile the procedure only where it is needed: a province's whole catalogue would take seconds.
+		// Describing the limits that a district has shortened takes the compiled procedure. It is compiled only then,
+		// because a province's whole catalogue would take seconds.
 		if run.Tightened != nil {
 			m, err := r.Node.Machines.Get(ctx, version.RulesHash)
 			if err != nil {

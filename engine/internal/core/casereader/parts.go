@@ -32,11 +32,12 @@ func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 func (r *Reader) addPartsFrom(
 	ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string,
 ) error {
-	// A request that has ended, or was dropped or replaced by a later one, asks nothing more of the applicant.
+	// A child that has ended, or was dropped or replaced by a later one, asks nothing more of the applicant.
 	if !child.Open() || !parent.IsCurrent(child) {
 		return nil
 	}
-	// A district that cannot be read now does not fail the call. The case is marked as incomplete instead.
+	// Another district that cannot be read now does not fail the call. The case is marked as incomplete instead. The
+	// root's own district has just been read, so it is not asked.
 	if child.District != root.File.District && !r.Answers(ctx, child.District) {
 		root.HasUnreadParts = true
 		return nil
@@ -44,7 +45,7 @@ func (r *Reader) addPartsFrom(
 
 	key := record.CaseKey(child.District, child.ID)
 	stored, err := r.LoadCase(ctx, key)
-	if errors.Is(err, errs.ErrNotFound) { // it has not been opened yet
+	if errors.Is(err, errs.ErrNotFound) { // it has not been opened yet, or is kept in another database
 		return nil
 	}
 	if errors.Is(err, errs.ErrCorrupt) { // like an unreachable part, a damaged one does not fail the call

@@ -47,8 +47,9 @@ func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 }
 
 // LoadPrivate reads the private values of those of some cases that the caller may read, with one read for each
-// district. A query keeps them, so that [Reader.AddPrivate] need not read them again. It gives the caller no value, and
-// so logs no look. The cases must be distinct. Outside a query it does nothing.
+// district. A query keeps the values that it has read lately, so that [Reader.AddPrivate] need not read them again.
+// Any other call keeps none, so there LoadPrivate does nothing. It gives the caller no value, and so writes nothing to
+// the access log. The cases must be distinct.
 func (r *Reader) LoadPrivate(ctx context.Context, page []*presenter.Case) error {
 	if !r.IsQuery() {
 		return nil

@@ -97,7 +97,7 @@ func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former 
 		entries = journal.Entries
 	}
 
-	// The opening and each migration pin a version. Stop before the last of them, which pins the present one.
+	// The opening and each migration pin a version. Stop before the entry that pins c.Machine, which is no former one.
 	for i := 0; i < len(entries) && len(former) < migrations; i++ {
 		if entries[i].Pins() == "" {
 			continue

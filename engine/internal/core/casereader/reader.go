@@ -71,6 +71,7 @@ func (r *Reader) CasesForAccounts(ctx context.Context, page []store.Key) ([]*pre
 	if err := r.ProjectCases(ctx, page...); err != nil {
 		return nil, err
 	}
+	// Projecting skips the cases that are up to date already, which the query may no longer keep.
 	if err := r.LoadWithRelatives(ctx, page); err != nil {
 		return nil, err
 	}
@@ -121,8 +122,8 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 	return c, r.AddProcedure(ctx, c)
 }
 
-// AddEntries adds the entries of a case, redacted for a receiving desk, and its procedure. In a query they come from the
-// journal that the case was folded from. Any other call reads the journal again, and the case becomes its fold.
+// AddEntries adds the entries of a case, redacted for a receiving desk, and its procedure. It also sets c.File to the
+// state after those entries, which outside a query may be newer than the one that the case had.
 func (r *Reader) AddEntries(ctx context.Context, c *presenter.Case) (err error) {
 	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 	if err != nil {
@@ -274,6 +275,7 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		doc.Zone, _ = r.Zone(ctx, district)
 	}
 
+	// Cases that are damaged, or could not be brought up to the time of the query, do not fail the response.
 	var damage error
 	doc.Damaged, damage = r.DamagedCases()
 	doc.Unsettled = errors.Join(r.ProjectionError(), damage)

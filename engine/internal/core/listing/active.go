@@ -27,15 +27,16 @@ type Activity struct {
 	WithUncounted bool
 }
 
-// EachActive visits the own cases of a district's lineage that are open now, and those that were received by the end
-// of a period and have changed since it began. Every case that counts in the period is among them, because a result, an
-// ending and a missed due date each add an entry. [presenter.Case.CountsOn] tells which do.
+// EachActive visits the own cases of a district's lineage that are open at the time of the query, and those that were
+// received by the end of a period and have changed since it began, as far as they pass the other filters of the
+// activity. A result, an ending and a missed due date each add an entry, so this covers the cases that count in the
+// period. [presenter.Case.CountsOn] tells which do.
 //
 // Each case has its history and its account, and is visited once. It leaves out the damaged cases, which the response
-// then names. The caller must have checked the right to the figures.
+// then reports. The caller must have checked the right to the figures.
 //
-// Summaries only select the cases. Their journals are read a page at a time, so the figures are exact at any time, and
-// the cost grows with the period but not with the district's history.
+// Summaries only select the cases. Their journals are read a page at a time, so the figures are exact even while the
+// summaries are behind.
 func (l *Lister) EachActive(ctx context.Context, district string, of Activity, visit func(*presenter.Case)) error {
 	logs, err := l.Districts.Logs(ctx, district)
 	if err != nil {
@@ -116,7 +117,8 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 	}
 
 	for _, c := range cases {
-		// Whether a case was replaced takes a read, and matters only if it was late when it was voided.
+		// A voided case can count only if it was already late, and then not if its replacement counts in its place.
+		// Looking for the replacement takes a read, so it is done only for a case that would count otherwise.
 		if c.File.Voided && c.IsCounted() {
 			c.Replacement, err = l.Node.Cases.ReplacementOf(ctx, c.Register, c.File)
 			if err != nil && !errors.Is(err, store.ErrCorrupt) { // a damaged follower replaces nothing

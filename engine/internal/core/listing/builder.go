@@ -150,7 +150,8 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 		b.directBudget = snapshot.PageSize
 		return b.collectByText
 	case len(query.Values) > 0:
-		field := slices.Min(slices.Collect(maps.Keys(query.Values))) // the other fields only filter
+		// A case must have all the values, so a search for one finds every candidate. matchesValues checks them all.
+		field := slices.Min(slices.Collect(maps.Keys(query.Values)))
 		b.search.Prefixes[0] = record.FieldSearchText(field, query.Values[field])
 		b.directBudget = snapshot.PageSize
 		return b.collectByText
@@ -243,7 +244,7 @@ func (b *builder) collectAll(ctx context.Context, district string) error {
 }
 
 // collectFromSummaries adds the streams of a district's summaries. It loads the cases whose summaries are out of date,
-// and those that withKeyed finds.
+// and those whose key is Query.Text.
 func (b *builder) collectFromSummaries(ctx context.Context, district string) error {
 	if err := b.ProjectDistrict(ctx, district); err != nil {
 		return err
@@ -372,7 +373,7 @@ func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, erro
 		switch {
 		case errors.Is(read.Err, store.ErrNotFound):
 			missing[keys[i].District] = append(missing[keys[i].District], keys[i].Case)
-		case read.Err != nil:
+		case read.Err != nil: // the only other error of a single case is store.ErrCorrupt
 			err = b.leaveOutDamaged(ctx, keys[i], read)
 		default:
 			items[i], err = b.newItem(ctx, read.Stored())
@@ -382,6 +383,7 @@ func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, erro
 		}
 	}
 
+	// A missing case may have lost its journal, and must then be reported as damaged.
 	for _, district := range slices.Sorted(maps.Keys(missing)) {
 		if err := b.leaveOutVanished(ctx, district, missing[district]); err != nil {
 			return nil, err

@@ -207,7 +207,8 @@ func (b *builder) keepDesksWork(ctx context.Context, home string, from int) erro
 			return err
 		}
 
-		// The desk's only work in such a case is to serve the applicant. A suspended case must be resumed first.
+		// Once such a case is received, the desk can move it only while it waits for the applicant. A suspended case
+		// must be resumed first.
 		waitsForApplicant := deref(item.View.WaitsFor) == string(procedure.WaitsForApplicant)
 		if isAtDesk && waitsForApplicant && !item.View.Suspended {
 			item.View.Why = new(view.WhyWaiting)

@@ -126,13 +126,15 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 }
 
 // matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For Query.Settled it
-// adds to the item when it was settled.
+// also puts the time of the settlement into the item's view.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	own := item.Own
 	if own == nil {
 		return b.matchesExternalFigure(item), nil
 	}
 
+	// The list must agree with the figure that it explains. Reports leave out confidential cases, even for those who
+	// may read them, unless an auditor asks for their procedure by name.
 	if own.Machine.Confidential {
 		reach, err := b.rights.Reach(ctx, auth.OpAuditExport, own.File.District)
 		if err != nil {
@@ -144,7 +146,7 @@ func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 		}
 	}
 
-	if !needsJournal(b.query) {
+	if !needsJournal(b.query) { // the only figure asked for is ResultOverdue, which matchesQuery has applied
 		return true, nil
 	}
 	if err := b.read.AddJournal(ctx, own); err != nil {

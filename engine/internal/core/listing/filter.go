@@ -12,7 +12,7 @@ import (
 // AsksForLoops reports whether a query selects only the cases that are in a loop.
 func AsksForLoops(q *view.Query) bool { return q.Circulating || q.Between != [2]string{} }
 
-// matchesItem reports whether an item belongs in the list. It applies the filters that may read the store last. Some
+// matchesItem reports whether an item belongs in the list. The filters that may have to read the store come last. Some
 // filters also add to the item's view what they have found out.
 func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 	if item.View == nil { // the case is missing, hidden or damaged
@@ -63,18 +63,18 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 // fits reports whether a value passes a filter, which is "" if it is not set.
 func fits(want, got string) bool { return want == "" || want == got }
 
-// matchesFlags is the part of matchesQuery for the boolean filters. Open and Ended together cancel each other out.
+// matchesFlags is the part of matchesQuery for the boolean filters.
 func matchesFlags(q *view.Query, c *view.Case) bool {
 	isEnded := c.Outcome != nil
 	isExternal := c.External != nil
 	switch {
-	case q.Open != q.Ended && q.Ended != isEnded:
+	case q.Open != q.Ended && q.Ended != isEnded: // one of Open and Ended is set, and the case is the opposite
 		return false
 	case q.Overdue && !c.Overdue:
 		return false
 	case q.ResultOverdue && !c.ResultOverdue:
 		return false
-	case q.Pending && isEnded:
+	case q.Pending && isEnded: // an open case may have its result already, which matchesFigure tests
 		return false
 	case q.Suspended && !c.Suspended:
 		return false

@@ -22,7 +22,7 @@ func (b *builder) merge(ctx context.Context, yield func(Item) bool) error {
 			return err
 		}
 
-		// A search by text compares the private values of many cases; see matchesText.
+		// matchesText may compare the private values of each case, so those of the batch are read together first.
 		if b.query.Text != "" {
 			if err := b.read.LoadPrivate(ctx, OwnCases(batch)); err != nil {
 				return err
@@ -63,8 +63,8 @@ func (b *builder) nextBatch(ctx context.Context) ([]Item, error) {
 	return batch, nil
 }
 
-// loadBatch loads, with one read, the items of a batch that came from a stream and so have no view yet. The item of a
-// missing or hidden case stays without one.
+// loadBatch loads together the items of a batch that came from a stream and so have no view yet. The item of a missing,
+// hidden or damaged case stays without one.
 func (b *builder) loadBatch(ctx context.Context, batch []Item) error {
 	var keys []store.Key
 	for i := range batch {
@@ -114,9 +114,10 @@ func (b *builder) next(ctx context.Context) (first Item, ok bool, err error) {
 		if err := stream.fill(ctx, b.Store); err != nil {
 			return first, false, err
 		}
-		if len(stream.positions) == 0 {
+		if len(stream.positions) == 0 { // even after fill, so the stream is exhausted
 			continue
 		}
+		// The stream's head is taken if it is the first candidate, or comes before the best one so far.
 		if head := stream.positions[0]; !ok || b.follows(head, first.position) {
 			first = Item{position: head, workload: stream.workload}
 			ok = true

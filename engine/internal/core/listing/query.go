@@ -29,6 +29,7 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	if err != nil {
 		return "", err
 	}
+	// A step is a state, and is resolved as one. The call above had room only for Query.State.
 	if query.Step != "" {
 		err = l.find.ResolveFilters(ctx, district, &query.Procedure, &query.Step, new(""), new(""))
 		if err != nil {
@@ -68,6 +69,7 @@ func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (distric
 		return district, nil
 	}
 
+	// This only checks the right. The list selects its logs itself.
 	if _, err := l.rights.DistrictsFor(ctx, auth.OpCaseList); err != nil {
 		return "", err
 	}
@@ -76,7 +78,7 @@ func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (distric
 		return l.Within, nil
 	}
 
-	// An officer's id means something only within their district.
+	// An officer's id means something only within their district. ResolveQuery resolves the id there afterwards.
 	district, _, err = l.find.ResolveOfficer(ctx, query.Officer)
 	if err != nil {
 		return "", errmap.AsInvalid(err)
@@ -92,15 +94,18 @@ const officerMark = "officer:"
 func (l *Lister) resolveCharged(ctx context.Context, district string, query *view.Query) (string, error) {
 	typed := strings.TrimSpace(query.Charged)
 	unit, unitErr := l.find.Resolve(ctx, errs.NounUnit, district, "", typed)
+	// The id of a unit prevails over any officer. unit is "" after an error, so a blank text ends here with that error.
 	if unit == typed {
 		query.Charged = unit
 		return district, errmap.AsInvalid(unitErr)
 	}
 
-	// A part of a name is enough to find a unit, so the id of an officer such as "lan" may also fit the unit "Land".
+	// Officers are searched even if a unit was found, because the id of an officer may also be the title of a unit.
 	officersDistrict, officer, officerErr := l.resolveOfficerIn(ctx, district, typed)
 	fitsNoUnit := errors.Is(unitErr, errs.ErrNotFound)
 	fitsNoOfficer := errors.Is(officerErr, errs.ErrNotFound)
+	// The text means an officer if it is their id. If it fits no unit, any result for officers but "not found" stands,
+	// such as the error for an ambiguous name. Otherwise the unit stands, or the error of looking for it.
 	meansOfficer := officer == typed || (fitsNoUnit && !fitsNoOfficer)
 	if !meansOfficer {
 		query.Charged = unit
@@ -195,8 +200,9 @@ func needsOfficer(q *view.Query) bool {
 	return picksCases || namesStaff || asksForFindings || asksForExtras
 }
 
-// applicantsCases returns the ids of the cases that may be those of the caller's applicant. Without an error the result
-// is never nil, because a nil Query.IDs selects all cases.
+// applicantsCases returns the ids of the cases that may be those of the caller's applicant. The list then hides those
+// that this service did not open for them. Without an error the result is never nil, because a nil Query.IDs selects
+// all cases.
 func (l *Lister) applicantsCases(ctx context.Context) ([]string, error) {
 	who := l.Who
 	logs, err := l.Districts.Logs(ctx, who.District)
@@ -212,6 +218,7 @@ func (l *Lister) applicantsCases(ctx context.Context) ([]string, error) {
 		}
 
 		for _, name := range who.Service.Procedures {
+			// The store indexes a case by a keyed hash of its procedure and applicant, under the secret of its log.
 			handle := record.Handle(secret, name, who.Applicant)
 			ids, err := l.Store.CasesByHandle(ctx, log, handle, maxPortalCases)
 			if err != nil {
@@ -265,7 +272,8 @@ func (b *builder) parseOrder() error {
 		}
 	}
 	if query.Order == view.ByUrgency {
-		b.order = store.ByDue // see collectPastDeadline
+		// The store cannot sort by urgency. collectPastDeadline loads the cases for which the two orders differ.
+		b.order = store.ByDue
 		return nil
 	}
 
@@ -285,6 +293,7 @@ func (b *builder) parseOrder() error {
 	return nil
 }
 
+// checkFilters returns an ErrInvalid for a mistake that would otherwise give a misleading list.
 func checkFilters(q *view.Query) error {
 	if q.Open && q.Ended {
 		return errs.New(errs.ErrInvalid, "a case cannot be both open and ended; choose one")

@@ -66,7 +66,8 @@ func (b *builder) withKeyed(ctx context.Context, district string, ids []uuid.UUI
 		return ids, nil
 	}
 
-	// Start from every log of the lineage: a replacement may have taken the key of an earlier district's case.
+	// Look for the key's first case also in the logs that the district continues: a replacement here may have taken the
+	// key from a voided case there.
 	logs, err := b.Districts.Logs(ctx, district)
 	if err != nil {
 		return nil, err
@@ -85,7 +86,8 @@ func (b *builder) withKeyed(ctx context.Context, district string, ids []uuid.UUI
 		if err != nil {
 			return nil, err
 		}
-		// A holder in another log is left to the call for that log.
+		// A holder in another log is left to the call for that log. A holder that the search has found already must
+		// not be listed twice.
 		for _, holder := range holders {
 			if holder.District == district && !slices.Contains(ids, holder.Case) {
 				ids = append(ids, holder.Case)
@@ -130,7 +132,7 @@ func (b *builder) searchIDs(ctx context.Context, district string, limit int) (id
 		return []uuid.UUID{id}, nil
 	}
 
-	if b.search.NumberEnd.Count > 0 {
+	if b.search.NumberEnd.Count > 0 { // the text can be read as the end of a number
 		ids, err = b.Store.CasesByNumberEnd(ctx, district, b.search.NumberEnd, limit)
 		if err != nil {
 			return nil, errmap.Wrap(err)
@@ -218,6 +220,7 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 	if err != nil {
 		return false, errmap.Wrap(err)
 	}
+	// The current values of the searchable fields were compared above, so only a personal value can still count.
 	personal := slices.DeleteFunc(private, record.IsFieldSearchValue)
 	return slices.ContainsFunc(personal, b.search.Matches), nil
 }

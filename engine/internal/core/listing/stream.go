@@ -30,7 +30,8 @@ func (s *summaryStream) includes(summary *store.Summary) bool {
 	return s.workload == nil || s.workload.mayInclude(summary)
 }
 
-// fill reads more pages while the stream has no position left.
+// fill reads pages until the stream has a position or the store has no more. It may take several, because includes can
+// reject a whole page.
 func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 	for len(s.positions) == 0 && s.more {
 		page, err := from.Summaries(ctx, s.SummaryQuery)
@@ -46,8 +47,9 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 			}
 		}
 
+		// A page that is not full is the last. The pages grow, so that a filter that rejects much needs few queries.
 		s.more = len(page) == s.Limit
-		s.Limit = min(2*s.Limit, snapshot.PageSize) // if another page is needed, this one was too small
+		s.Limit = min(2*s.Limit, snapshot.PageSize)
 	}
 	return nil
 }
@@ -93,12 +95,15 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		filter.Status = store.Ended
 	}
 	if filter.Outcome == string(procedure.Cancelled) {
-		filter.Outcome = "" // a voided case may be stored as uncounted, so matchesSummary decides
+		filter.Outcome = "" // a voided case may be stored as uncounted, which matchesSummary lets pass too
 	}
 
+	// A summary has one time from which an office is late, whether with the step or with the result, so it serves both
+	// filters. An ended case has no such time.
 	if query.Overdue || query.ResultOverdue {
 		filter.Late = b.At
 	}
+	// Each period that the query names rules out some cases by their dates. One that it does not name changes nothing.
 	for _, p := range []period{b.settledIn, b.missedIn, b.excessIn} {
 		p.narrow(&filter)
 	}
@@ -118,9 +123,11 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 		return nil
 	}
 
-	pastDue := stream.SummaryQuery // includes a missed target, which makes nobody late
+	// Neither query finds all of them. The first also finds a case that has missed only the district's own target,
+	// which makes nobody late. The second also finds a late case that is suspended, and so has no due date.
+	pastDue := stream.SummaryQuery
 	pastDue.Due.Until = calendar.Sooner(pastDue.Due.Until, b.At)
-	late := stream.SummaryQuery // includes a suspended case, which has no due date
+	late := stream.SummaryQuery
 	late.Late = b.At
 
 	var ids []uuid.UUID
@@ -129,6 +136,7 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 			if err != nil {
 				return errmap.Wrap(err)
 			}
+			// Marking a case as loaded takes it out of the stream, and keeps the second query from adding it again.
 			if stream.includes(&summary) {
 				stream.loaded[summary.Case] = true
 				ids = append(ids, summary.Case)

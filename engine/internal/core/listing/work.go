@@ -240,21 +240,22 @@ func (w *workload) whyWithoutOwner(item *Item) view.Why {
 	officer := deref(holder.Officer)
 	isOpen := c.Outcome == nil
 	awaitsClaim := isOpen && officer == "" && c.WaitsFor == nil && !c.Suspended
-	// A colleague's case that is not locked is open to the others in the role. While it waits there is nothing to
-	// take over, so it then counts only if the colleague is away without a substitute.
+	// A case that was returned or assigned automatically is not locked to its officer: the others in the role may take
+	// it over. While it waits there is nothing to do, so it then counts only if the officer is away without a
+	// substitute.
 	isUnlocked := holder.Returned || holder.AutoAssigned
 	mayNeedTakeOver := isUnlocked && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
 
-	// Whoever leads the unit sees the cases that would otherwise lie unattended: nobody has the role, the officer is
-	// away without a substitute, or nobody has claimed the case although it is ready to be worked on. The first two
-	// also hold for a leader who asked for this opinion, and who may still assign it. IsCovered is true for an
-	// unclaimed case. An ended case has no holder, and so no leader; isOpen just spells that out.
+	// Whoever leads the unit sees the cases that would otherwise lie unattended: nobody in the unit can claim the case,
+	// its officer is away without a substitute, or nobody has claimed it although it is in no state of waiting. The
+	// first two also hold for a leader who asked for this opinion, and who may still assign it. IsCovered is true for
+	// an unclaimed case. An ended case has no holder, and so no leader; isOpen just spells that out.
 	switch {
 	case holder.Vacant && w.leads(holder.Unit):
 		return view.WhyVacant
 	case isOpen && !w.org.IsCovered(officer, w.now) && w.leads(holder.Unit):
 		return view.WhyAbsent
-	case item.isOpinionAskedBy(w.people[0]): // even as the head: the others in the unit have it in their lists
+	case item.isOpinionAskedBy(w.people[0]): // whoever asked for an opinion cannot give it, even as the unit's head
 		return view.WhyAsked
 	case awaitsClaim && w.leads(holder.Unit):
 		return view.WhyUnclaimed
@@ -302,11 +303,12 @@ func (b *builder) casesAwaitingAnswer(
 	for id, parties := range awaiting {
 		if slices.ContainsFunc(strings.Fields(parties), answersFor) {
 			asked[id] = true
-		} else if strings.HasPrefix(parties, record.AwaitsHead) {
+		} else if strings.HasPrefix(parties, record.AwaitsHead) { // the mark of a pending correction
 			asked[id] = false
 		}
 	}
 
+	// A changed case needs no false entry for a pending correction, because collectWork loads it in any event.
 	for page := range slices.Chunk(changed, snapshot.PageSize) {
 		keys := store.Keys(district, page)
 		if err := b.LoadWithRelatives(ctx, keys); err != nil {

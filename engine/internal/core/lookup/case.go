@@ -53,8 +53,8 @@ func (f Found) ID() string {
 // Case returns the case that ref names, and checks the right to perform op on it. A case that the caller may not see
 // gives the same error as one that does not exist.
 //
-// A ref is an id, a number, a key or the code of an external case. Some callers may shorten it. A ref that fits
-// several cases is an ErrInvalid.
+// A ref is an id, a number, a key or the code of an external case. Some callers may shorten it. An ambiguous ref is an
+// ErrInvalid.
 func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (Found, error) {
 	ref = strings.TrimSpace(ref)
 	matches, err := f.bestMatches(ctx, ref)
@@ -79,7 +79,7 @@ func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (Found
 	switch len(takenIn) {
 	case 0:
 		return Found{}, f.unknownCase(ctx, ref)
-	case 1:
+	case 1: // casesTakenIn has checked the right to perform op
 		return takenIn[0], nil
 	default:
 		return Found{}, f.ambiguousCase(ctx, ref, takenIn)
@@ -196,7 +196,7 @@ func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, distr
 		if err != nil {
 			return nil, err
 		}
-		if reach == auth.ReachNothing {
+		if reach == auth.ReachNothing { // the caller may see no case of that district
 			continue
 		}
 
@@ -317,7 +317,8 @@ func (f *Finder) visibleLogs(ctx context.Context, logs logLister) ([]string, err
 func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	_, parseErr := uuid.Parse(ref)
 	isWholeID := parseErr == nil
-	if isWholeID || len(ref) < MinIDLength { // casesByID has already tried a whole id
+	// casesByID has already tried a whole id, and a very short text would fit ids by accident.
+	if isWholeID || len(ref) < MinIDLength {
 		return nil, nil
 	}
 	names, err := logs()
@@ -341,8 +342,8 @@ func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logListe
 	return found, nil
 }
 
-// ambiguousCase returns the error for a ref that fits several cases. Each has a row and a number, because a look-up
-// finds an external case only as its single match.
+// ambiguousCase returns the error for a ref that fits several cases, which lists them by number. None of them is
+// external, because a look-up finds an external case only as its single match.
 func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []Found) error {
 	var labels []string
 	for _, found := range matches {
@@ -400,7 +401,7 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 	if err != nil {
 		return nil, err
 	}
-	if len(logs) == 0 { // the caller's desk receives for no other district
+	if len(logs) == 0 { // the caller's desk receives for no other district, or none of those answers
 		return nil, nil
 	}
 	// A confined request must not find a case outside the lineage that it names.

@@ -38,12 +38,13 @@ func IsKey(text string) bool {
 // the store refuses a second case as it refuses any repeated command.
 func KeyedID(district, key string) uuid.UUID { return record.KeyID(district, norm.NFC.String(key)) }
 
-// KeyHolders returns the first case of a key, followed by those that have taken the key over, in order.
+// KeyHolders returns the first case of a key, followed by those that have taken the key over, in order. Only the
+// replacement of a voided case can take its key over.
 func (f *Finder) KeyHolders(ctx context.Context, first store.Key, key string) ([]store.Key, error) {
 	holders := []store.Key{first}
 	for {
-		// The id of a replacement follows from the key and the case that it replaces. It is in
-		// the same log as that case, or in that of the district which continues it.
+		// The id of a replacement follows from the key and the case that it replaces. It is looked for in the log of
+		// that case and, since it may have been opened after a merger, in that of the district which continues it.
 		last := holders[len(holders)-1]
 		id := record.ReplacementID(norm.NFC.String(key), last.Case.String())
 		candidates := []store.Key{{District: last.District, Case: id}}
@@ -56,7 +57,7 @@ func (f *Finder) KeyHolders(ctx context.Context, first store.Key, key string) ([
 			return nil, errmap.Wrap(err)
 		}
 		existing := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 })
-		if existing < 0 {
+		if existing < 0 { // neither log has a replacement, so the last holder keeps the key
 			return holders, nil
 		}
 		holders = append(holders, candidates[existing])

@@ -53,6 +53,7 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 			return "", err
 		}
 	}
+	// A name that is ambiguous here is reported as such. Only one that fits nothing is searched further.
 	if id, err := candidates.Find(noun, typed); !errors.Is(err, errs.ErrNotFound) {
 		return id, err
 	}

@@ -115,6 +115,7 @@ func (f *Finder) scanOpenCases(ctx context.Context, number store.Number, logs []
 // casesNumbered returns the cases with a number. Districts that share an office code may each
 // have one. A child case is found through its parent, and may be in another log.
 func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []string) ([]Found, error) {
+	// The store finds only the numbers that it has assigned, and that of a child is derived from its parent's.
 	if parentNumber, _, isChild := number.Parent(); isChild {
 		parents, err := f.casesNumbered(ctx, parentNumber, logs)
 		if err != nil {

@@ -82,7 +82,7 @@ func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found,
 	if err != nil {
 		return nil, err
 	}
-	// Without an office's code there is nothing more to compare, so a case counts only if no other has that ending.
+	// Without an office's code there is nothing more to compare, so a case is accepted if no other has that ending.
 	if lacksOfficeCode && len(candidates) == 1 {
 		return candidates, nil
 	}

@@ -114,7 +114,8 @@ func (s *Source) ParentKey(ctx context.Context, file *casefile.Case) (string, er
 	return parent.Key, nil
 }
 
-// IsFollowed reports whether a case of the lineage follows the given one and was not voided.
+// IsFollowed reports whether a case of the lineage follows the given one, that is, corrects, repeats or appeals it, and
+// is not known to be voided.
 func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
 	logs, err := s.Districts.LineageLogs(ctx, key.District)
 	if err != nil {

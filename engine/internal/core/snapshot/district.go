@@ -69,6 +69,8 @@ func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*pr
 		return nil, err
 	}
 	takenInBy, _ := file.TakenInBy()
+	// takenInBy is "" unless another district's desk opened the case. A district that does not answer must not keep the
+	// case from being shown.
 	if takenInBy == "" || !s.Answers(ctx, takenInBy) {
 		return district, nil
 	}

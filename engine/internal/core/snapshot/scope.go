@@ -20,14 +20,15 @@ import (
 // that its response mentions. A query about many districts omits those that do not answer, and names them. A change
 // that needs all districts fails.
 
-// Scope returns the logs that a query about all districts covers, sorted: those in which the caller may have a post,
-// as far as their lineages answer.
+// Scope returns the logs that a query about all districts covers, sorted: those in which the caller may have a post.
+// For the operator, and for an officer who may be a delegate, it omits the lineages that do not answer.
 func (s *Snapshot) Scope(ctx context.Context) ([]store.District, error) {
-	if s.scoped != nil {
+	if s.scoped != nil { // this call has worked the scope out already
 		return s.scoped, nil
 	}
 
-	// Most officers can have a post only in their own lineage. For them no other district is read.
+	// Most officers can have a post only in their own lineage. For them no other district is read. The operator has
+	// every right everywhere, and so is spared both tests of posts.
 	if !s.IsOperator {
 		own, err := s.Today.onlyLogsOf(ctx, s.Who)
 		if err != nil {
@@ -71,12 +72,13 @@ func (s *Source) onlyLogsOf(ctx context.Context, who Caller) ([]string, error) {
 }
 
 // logsWithPost keeps the logs of the caller's lineage, and of the lineages that delegate to the caller. It also
-// drops the missing districts in which the caller had no post when they were last read.
+// removes from s.missing the districts in which the caller had no post when they were last read.
 func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
 	home, org, err := s.Today.Districts.LineageOf(ctx, s.Who.District)
 	if err != nil {
 		return nil, err
 	}
+	// Only the roles of auditor and administrator can be delegated to another lineage.
 	hasPost := func(meta *register.Metadata) bool {
 		post := districts.DelegatedPost(s.Who.Officer, home, org, meta.Overseers)
 		return meta.District == home || post.IsAuditor || post.IsAdministrator
@@ -130,6 +132,7 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 	}
 	for _, meta := range metadata {
 		lineage := append([]string{meta.District}, meta.Continues...)
+		// If the continuing district is the missing one, only the metadata of its predecessors shows the lineage.
 		if meta.ContinuedBy != "" {
 			lineage = append(lineage, meta.ContinuedBy)
 		}
@@ -190,7 +193,8 @@ func (s *Snapshot) MissingDistricts() view.Missing {
 			continue
 		}
 
-		// A lineage is named once, by the district that continues the others.
+		// Where AnsweringLogs has recorded a whole lineage, it is enough to name the district that continues the
+		// others. last is nil if this node has not read the district, which is then named in any event.
 		last := s.Today.Node.Registers.LastMetadata(name)
 		if last != nil && last.ContinuedBy != "" {
 			continue

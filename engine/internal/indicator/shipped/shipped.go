@@ -28,7 +28,7 @@ func Framework(name string) (*finding.Framework, error) {
 	if cached, ok := shippedFrameworks.Load(name); ok {
 		return cached.(*finding.Framework), nil
 	}
-	// This one has no file. It is derived from "standard", and keeps its own result.
+	// This one has no file. general derives it from "standard" once, so it needs no place in the cache.
 	if name == "general" {
 		return general()
 	}

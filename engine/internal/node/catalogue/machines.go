@@ -263,8 +263,8 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 	return m.get(ctx, rulesHash)
 }
 
-// rulesHashOf returns the rules hash of a stored version, or store.ErrNotFound. It caches the result, because a version
-// never gets other rules (law 6).
+// rulesHashOf returns the rules hash of a stored version, or store.ErrNotFound. It caches the result, because the store
+// refuses other rules for a version that it has.
 func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, error) {
 	m.mu.RLock()
 	cached := m.rulesHashes[version]
@@ -300,6 +300,7 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bo
 		if !list[i].Confidential {
 			continue
 		}
+		// An opinion is as confidential as its parent. The list does not show opinions, so the version is compiled.
 		machine, err := m.Get(ctx, list[i].RulesHash)
 		if err != nil {
 			return nil, false, err

@@ -42,7 +42,8 @@ func (e *LockedError) Text() i18n.Text {
 func (m *Machines) Prepare(
 	ctx context.Context, files []source.File, local, shipped source.Lookup, knownFaults ...source.Fault,
 ) (compiled []Published, put func(context.Context) error, err error) {
-	// The shortcut returns no error, so it must not be taken if the caller has faults to report.
+	// Files that this process has published before need not be compiled or stored again. That shortcut returns no
+	// error, so it must not be taken if the caller has faults to report.
 	if known := m.alreadyPublished(files); known != nil && len(knownFaults) == 0 {
 		putNothing := func(context.Context) error { return nil }
 		return known, putNothing, nil
@@ -178,7 +179,7 @@ func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
 	for _, file := range files {
 		def := p.parse(file.Text).Definition
 		if def.Name == "" {
-			continue // compiling the file reports its faults
+			continue // the file cannot be parsed or names no procedure, which compiling it reports
 		}
 
 		version := Version{Name: def.Name, Number: def.Version}
@@ -188,6 +189,7 @@ func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
 		}
 		declaredIn[version] = file.Name
 
+		// A parent names its child without a version, and is compiled against the highest.
 		if best, ok := highest[def.Name]; !ok || best.version < def.Version {
 			highest[def.Name] = candidate{version: def.Version, text: file.Text}
 		}
@@ -236,7 +238,7 @@ func (p *publication) compile(file source.File) Published {
 // those of all files are reported together.
 func (p *publication) visit(file source.File) (Published, error) {
 	fileHash := sha256.Sum256(file.Text)
-	if published, ok := p.done[fileHash]; ok {
+	if published, ok := p.done[fileHash]; ok { // a child may have several parents, or be among the caller's files too
 		return published, nil
 	}
 

@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ToTransfer returns the definitions that another store needs in order to run some versions: those of all that are
-// needed, and every version of their children that was stored before them. It adds those children to isNeeded. It
-// leaves out what the other store has already with any texts, which is existing.
+// ToTransfer returns those definitions in all that another store needs in order to run the versions in isNeeded: their
+// own, and those of every version of their children that was stored before them. It adds those children to isNeeded.
+// existing are the definitions of the other store. Rules that are among them, with whatever texts, are left out.
 //
 // It returns a *LockedError if a definition contradicts one that exists, or would compile differently there.
 func (m *Machines) ToTransfer(

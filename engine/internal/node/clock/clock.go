@@ -118,6 +118,8 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 			return time.Time{}, err
 		}
 	}
+	// Work that had to wait for a trusted clock, such as the epochs of a restore, is done before anything is decided.
+	// A clock from [Clock.Of] has no such function.
 	if c.whenTrusted != nil {
 		if err := c.whenTrusted(ctx); err != nil {
 			return time.Time{}, err

@@ -62,7 +62,8 @@ func newSource(st store.Store, local func() time.Time, maxSkew time.Duration) *s
 	return s
 }
 
-// now returns the current instant, in UTC and truncated to microseconds.
+// now returns the current instant, in UTC and truncated to microseconds. It returns a *SkewError if the local clock is
+// too far from the store's.
 func (s *source) now(ctx context.Context) (_ time.Time, err error) {
 	if s.wall == nil {
 		return calendar.Truncate(s.local()), nil
@@ -85,8 +86,8 @@ func (s *source) now(ctx context.Context) (_ time.Time, err error) {
 	return calendar.Truncate(now), nil
 }
 
-// refresh reads the store's clock. Only one caller does so at a time. Until the old reading expires, the others use it
-// instead of waiting, and it also stands in for a read that fails.
+// refresh reads the store's clock. Only one caller does so at a time. A caller whose old reading has not expired uses
+// it instead of waiting for another, and also if the read fails. old is nil until the first read has succeeded.
 func (s *source) refresh(ctx context.Context, old *reading) (*reading, error) {
 	oldIsUsable := old != nil && time.Since(old.received) < expireAfter
 	if !oldIsUsable {

@@ -102,11 +102,12 @@ const (
 	witnessed // the clock agrees with that of another machine, which is proof enough
 )
 
-// checkTrust returns an *UntrustedClockError unless a reading of the clock is to be trusted.
+// checkTrust returns nil if a reading of the clock is to be trusted, and an *UntrustedClockError if it is not. Other
+// errors come from reading the store.
 func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
 
-	// Every command comes here, so the usual case takes only the read lock.
+	// Each reading is checked, so the usual case takes only the read lock.
 	trust.mu.RLock()
 	isTrusted := trust.state == witnessed || (trust.state == trusting && trust.anchor.explains(seen))
 	trust.mu.RUnlock()
@@ -129,6 +130,7 @@ func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 // judge updates the state of trust for a reading of the clock. The caller holds the lock.
 func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
+	// untrustedAtStart has no case: its anchor is a stored instant that leaves out the downtime, so the store decides.
 	switch trust.state {
 	case witnessed: // another caller has found that out while this one waited for the lock
 		return nil
@@ -140,7 +142,8 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 		}
 		trust.state = untrustedSinceJump
 	case unjudged:
-		// The source has compared the reading with the store's clock, which may be another machine's.
+		// The source has found that the local clock agrees with the store's. If that is another machine's, it is a
+		// witness, and no further evidence is needed.
 		if c.source.wall != nil {
 			isElsewhere, err := c.source.wall.IsElsewhere(ctx)
 			// A yes can only have come from the store, so it counts even if the call failed after reading it. The error
@@ -174,8 +177,9 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 	}
 	trust.checkedAt = time.Now()
 
-	// Somebody has confirmed the clock, or another node sees the same and trusts it. The record of a jump is no such
-	// evidence: a clock that was set back by ten minutes soon comes near the At of that record, and is still wrong.
+	// A reading near the last trusted instant is trusted, as when somebody has confirmed the clock, or another node
+	// sees the same and trusts it. The record of a jump is no such evidence: a clock that was set back by ten minutes
+	// soon comes near the At of that record, and is still wrong.
 	isTrusted := item.JumpedTo.IsZero() && seen.Sub(item.At).Abs() < MaxJump
 
 	// A gap may be downtime, unless this process has seen the clock jump.
@@ -187,7 +191,7 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 	}
 
 	// A clock that was untrusted before and still is keeps its state and its anchor, from which the trusted instant
-	// goes on running. Only the first judgement has no anchor yet, and takes the stored instant.
+	// goes on running. One that was unjudged takes the stored instant as its anchor.
 	switch {
 	case isTrusted:
 		trust.state = trusting
@@ -199,11 +203,12 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 	return nil
 }
 
-// readTrust returns the store's last trusted instant, which is zero for an empty store, and the
-// district that was written to last. Every entry and record was made at a trusted instant, so a
-// later one replaces the item.
+// readTrust returns the store's last trusted instant, which is zero for an empty store, and the district that was
+// written to last. Entries and records are taken to have been made at trusted instants, so a later one replaces the
+// item.
 func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error) {
-	// A host that is down must not keep the clock from being judged, so the districts that answer have to do.
+	// A host that is down must not keep the clock from being judged, so the districts that answer have to do. If none
+	// answers, the error is not a *directory.MissingError, and is returned.
 	districts, err := c.districts.Logs(ctx)
 	missing, err := directory.Missing(err)
 	if err != nil {
@@ -305,7 +310,8 @@ func (c *Clock) Distrust() {
 }
 
 // Watch records the trusted instant each minute, logs an untrusted clock, and records a jump that this process has
-// seen, until ctx ends. It looks at the clock once in every poll. It returns at once if the clock is never doubted.
+// seen, until ctx ends. It looks at the clock once in every poll. It returns at once if the clock is virtual or
+// Config.Skew is negative, because such a clock is never doubted.
 func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 	var recordedAt time.Time // when the trusted instant was last recorded; zero if that is due at once
 	var loggedAt time.Time   // when the untrusted clock was last logged; zero while the clock is trusted

@@ -86,8 +86,8 @@ type Steps struct {
 	Save func(context.Context) error
 }
 
-// Run takes the lease, does the steps and releases the lease. The caller must have called Await. The
-// lease is lost a period after its last renewal began, whether or not the store answers.
+// Run takes the lease, does the steps and releases the lease. The caller must have called Await. The lease is lost a
+// period after its last successful renewal began, whether or not the store answers the next.
 //
 // If the lease cannot be taken, wasHeld is false and err is that of [Lease.Acquire]. Otherwise err is the
 // error of Load, or the cause for which the context of Work ended, or the error of Save.
@@ -132,6 +132,7 @@ func (s Steps) loadAndWork(
 	var renewer sync.WaitGroup
 	workEnded := make(chan struct{})
 	renewer.Go(func() {
+		// Without a renewal another node may take the lease over, so the work must not go on.
 		if err := keepRenewing(ctx, period, workEnded, lapse, s.Renew); err != nil {
 			stop(err)
 		}

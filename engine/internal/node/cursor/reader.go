@@ -75,7 +75,7 @@ func (r *Reader) DelayRetries(delay time.Duration) { r.retryAt = time.Now().Add(
 // the cursor, but not the records after it. If handle returns an error or loses the
 // cursor to another node, CatchUp stops, and its next call starts at the stored cursor.
 func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []store.Record) error) error {
-	if !r.loaded {
+	if !r.loaded { // as at the first call, or after a page or a move of the cursor has failed
 		if err := r.Load(ctx); err != nil {
 			return err
 		}
@@ -98,15 +98,17 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 		}
 
 		handleErr := r.handlePage(page, handle)
-		if !r.loaded || ctx.Err() != nil { // a failed page and a lost cursor both unload the cursor
+		// A failed page and a lost cursor both unload the cursor. If only ctx has ended, r.read stands just after this
+		// page, and a later call goes on from there.
+		if !r.loaded || ctx.Err() != nil {
 			return errors.Join(readErr, handleErr)
 		}
 		page = nil
 	}
 
 	handleErr := r.handlePage(page, handle)
-	// Progress tells the planning loop that nothing is left up to a position. That is not so after a failed page, or
-	// while a record awaits its retry.
+	// Progress tells the scheduler that nothing is left up to a position. That is not so after a failed page, or while
+	// a record awaits its retry.
 	if r.loaded && len(r.failed) == 0 {
 		r.Progress.AdvanceTo(r.read)
 	}
@@ -152,8 +154,8 @@ func (r *Reader) takeFailed(ctx context.Context) ([]store.Record, error) {
 	return records, errs.Join()
 }
 
-// Unread yields the wanted records after r.read, and advances r.read. It takes this node's own commits from memory,
-// even those beyond end, and reads the log only for what they lack up to end.
+// Unread yields the wanted records after r.read, and advances r.read. It takes this node's own commits from memory for
+// as long as they follow one another, even beyond end. If they stop short of end, it reads the log up to there.
 func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		if !r.yieldOwn(yield) {
@@ -179,7 +181,7 @@ func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, 
 			}
 		}
 
-		// Now that the gap is closed, more of this node's own commits may follow.
+		// More of this node's own commits may follow what was read from the log.
 		r.yieldOwn(yield)
 	}
 }

@@ -81,7 +81,8 @@ func New(s store.Store) *Directory {
 	return &Directory{store: s, unreachableAt: map[string]time.Time{}}
 }
 
-// Names returns the sorted names of all districts, without asking any. Some may not exist.
+// Names returns the sorted names of all districts, without asking any. It may list one that does not exist, because
+// its first record was never stored.
 func (d *Directory) Names(ctx context.Context) ([]string, error) {
 	listings, err := d.store.Directory(ctx)
 	if err != nil {

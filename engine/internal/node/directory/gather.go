@@ -92,12 +92,13 @@ func Gather[T any](ctx context.Context, dir *Directory, names []string, read Rea
 	}
 
 	all := gathered[T]{failed: map[string]error{}}
-	all.fail(errUnreachable, unreachable...)
+	all.fail(errUnreachable, unreachable...) // they have timed out lately, and are not waited for again
 	for range byHost {
 		ofHost := <-results
 		all.values = append(all.values, ofHost.values...)
 		for name, err := range ofHost.failed {
 			all.fail(err, name)
+			// The mark spares later callers a wait, so only a timeout sets it, and not a prompt error.
 			dir.setUnreachable(hasTimedOut(err), name)
 		}
 	}

@@ -19,9 +19,9 @@ import (
 // all would do too.
 const FewDistricts = 16
 
-// ListMetadata returns the metadata of districts, in their order and no older than they are. It adds no register to the
-// cache, and reads one only if neither the cached nor the stored metadata will do. With an error it returns those that
-// it could read.
+// ListMetadata returns the metadata of districts in their order, each as of the district's Register position or a later
+// one. It adds no register to the cache, and reads one only if neither the cached nor the stored metadata will do. With
+// an error it returns those that it could read.
 func (ds *Districts) ListMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
 	// One call that fills the cache is cheaper than many single reads. It fetches the items of every district, though,
 	// which does not pay for a few.
@@ -60,7 +60,7 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 
 	generation := ds.registers.currentCacheGeneration()
 	wanted := ds.registers.withStaleMetadata(districts)
-	if len(wanted) <= FewDistricts {
+	if len(wanted) <= FewDistricts { // another caller has filled the cache since ListMetadata looked
 		return
 	}
 
@@ -69,7 +69,7 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 		return kv.Metadata.Items(ctx, ds.store, "")
 	})
 
-	// There is an item for each district, and requests are waiting, so the decoding is spread over the CPUs.
+	// A store may have many districts, and requests are waiting, so the decoding is spread over the CPUs.
 	var decoding sync.WaitGroup
 	itemsPerCPU := 1 + len(items)/runtime.GOMAXPROCS(0)
 	for chunk := range slices.Chunk(items, itemsPerCPU) {
@@ -148,7 +148,7 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 	}
 	names := map[string]register.Name{}
 	for _, item := range items {
-		// If a name cannot be decoded, SetLogins finds the names incomplete and records no logins.
+		// A name that cannot be decoded is left out. If the register commits to it, SetLogins records no logins.
 		if name, err := kv.Decode[register.Name](item); err == nil {
 			names[item.Name] = name
 		}
@@ -164,8 +164,8 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 		return
 	}
 
-	// Metadata is matched to a register by position alone. That of a lost history must not be
-	// stored, because other records will take its positions.
+	// Metadata is matched to a register by position alone. If the store has lost the end of this register, as by a
+	// restore, other records will take its positions, so its metadata must not be stored.
 	if isStored, _ := ds.IsStored(ctx, state); isStored {
 		_ = kv.Metadata.PutBytes(ctx, ds.store, state.District, "", value)
 	}

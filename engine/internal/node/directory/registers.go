@@ -114,7 +114,8 @@ func (rs *Registers) read(ctx context.Context, name string, shouldCache bool) (*
 	if err != nil {
 		return nil, err
 	}
-	// If the cache was cleared meanwhile, the records may continue another history than that of state.
+	// The cache is cleared when the store may have gone back in time. If that happened meanwhile, the records may
+	// continue another history than that of state.
 	if rs.currentCacheGeneration() != generation {
 		return rs.read(ctx, name, shouldCache)
 	}
@@ -202,8 +203,8 @@ func (rs *Registers) Records(ctx context.Context, name string, after int64) ([]r
 func (rs *Registers) Append(
 	ctx context.Context, state *register.State, records []register.Record,
 ) (_ *register.State, err error) {
-	// Wait until Recent has to read the register again on every node; see CacheTTL. Nobody has a copy of an
-	// empty register, and after a conflict nothing was changed.
+	// Wait until Recent has to read the register again on every node; see CacheTTL. Nobody has a copy of an empty
+	// register, and after a conflict nothing was changed. Another error may have left the records stored.
 	defer func() {
 		if state.Position > 0 && !errors.Is(err, store.ErrConflict) {
 			time.Sleep(rs.ttl)

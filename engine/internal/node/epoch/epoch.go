@@ -23,8 +23,8 @@ import (
 // beginEpochs begins an epoch in those of the named districts, or of all, that lack it. A district that has left stays
 // closed, unless the cause is Joined or Reopened. reconcileWithLast may correct the cause for a district.
 //
-// While the clock is untrusted, nobody knows which day's numbers to mark. The epochs are then dated at
-// the trusted instant, which ends sessions and suspends tokens, and others follow when it is trusted again.
+// While the clock is untrusted, nobody knows which day's numbers to mark. The epochs are then dated at the trusted
+// instant, so that their other effects, such as ending sessions, need not wait. Others follow when it is trusted again.
 func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register.Epoch, names ...string) error {
 	now, isUntrusted, err := k.instantIn(ctx, db)
 	if err != nil {
@@ -40,7 +40,8 @@ func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register
 		if err := WriteRestoreItem(ctx, db, epoch); err != nil {
 			return err
 		}
-		// With a constant occasion, lacksEpoch skips the repeated calls that come while the clock stays untrusted.
+		// With a constant occasion, lacksEpoch skips the repeated calls that come while the clock stays untrusted, and
+		// reconcileWithLast recognises these epochs later. The item has a random occasion of its own.
 		epoch.Occasion = untrustedClockOccasion
 	}
 
@@ -182,7 +183,8 @@ func (k *Keeper) beginEpoch(
 		epoch.Position = end.Log
 		// The last entry has survived, so the loss begins no earlier than that, even if the caller knows no Since.
 		epoch.Since = calendar.Later(epoch.Since, end.Last)
-		// Nothing is known to be missing after a promotion, and a district that leaves loses nothing.
+		// An approval confirms that this database is the one in use, and the district sends nothing until then. After a
+		// promotion nothing is known to be missing, and a district that leaves sends nothing from here anyway.
 		epoch.NeedsApproval = epoch.Cause != register.Promoted && epoch.Cause != register.Left
 		epoch.LastNumber = lastNumber(ctx, db, machines, end)
 		reconcileWithLast(&epoch, state)
@@ -191,7 +193,8 @@ func (k *Keeper) beginEpoch(
 		next, err := appendEpoch(ctx, registers, state, epoch, calendar.Later(req.now, end.Last))
 		switch {
 		case errors.Is(err, store.ErrConflict):
-			// Another writer would have added a record, so the next attempt would read further.
+			// A conflict with another writer makes the next attempt read a longer register. If every attempt conflicts
+			// at the same position, the store's count of the records must be wrong.
 			conflicts[state.Position]++
 			if conflicts[state.Position] > concurrent.Retries {
 				return nil, fmt.Errorf("%w: the register of %q does not have its stored size", store.ErrCorrupt, district)
@@ -207,8 +210,8 @@ func (k *Keeper) beginEpoch(
 	return nil, fmt.Errorf("register of %q: %w", district, concurrent.ErrOvertaken)
 }
 
-// reconcileWithLast corrects the cause of a new epoch, and the start of what it says is lost, in the light of the
-// district's last epoch.
+// reconcileWithLast corrects the cause of a new epoch, and what it says has survived, in the light of the district's
+// last epoch.
 func reconcileWithLast(epoch *register.Epoch, state *register.State) {
 	last := state.Epoch()
 	followsPromotion := last.Cause == register.Promoted
@@ -216,12 +219,14 @@ func reconcileWithLast(epoch *register.Epoch, state *register.State) {
 
 	switch {
 	case followsPromotion && last.Occasion == epoch.Occasion:
-		// The promotion turns out to have lost work. What was done since then is not lost.
+		// The same occasion was recorded as a promotion, and turns out to have lost work. What was done since the
+		// promotion is not lost.
 		epoch.Since = last.Since
 		epoch.LastNumber = last.LastNumber
 	case followsPromotion && epoch.Cause == register.Declared && nothingWrittenSince:
-		// The operator declares a restore that looked like a promotion, so the loss dates from that. With nothing
-		// written since, the last number that was just read is still right.
+		// The operator declares a restore that looked like a promotion, so the loss dates from that. A loss must be
+		// declared before anything else is written, so a promotion that was followed by work is not taken for the same
+		// event. With nothing written since, the last number that was just read is still right.
 		epoch.Since = last.Since
 	case opensDistrict(epoch.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
 		// A restore of named districts is taken for a move, but a district that really moves is closed in its backup.
@@ -229,7 +234,8 @@ func reconcileWithLast(epoch *register.Epoch, state *register.State) {
 		// that was opened while the clock was untrusted, and now gets its second epoch.
 		epoch.Cause = register.Restored
 	case state.HasLeft() && (epoch.Cause == register.Declared || epoch.Cause == register.Reopened):
-		// The district opens again where it had left. What it did elsewhere since then is lost.
+		// The district opens again where it had left, because the operator has named it in a declaration, or the backup
+		// of its move has been restored here. What it did elsewhere since then is lost.
 		epoch.Cause = register.Reopened
 		epoch.Since = last.At
 	}
@@ -305,7 +311,7 @@ func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, 
 			return register.Epoch{}, kv.Restore.Delete(ctx, k.store, kv.WholeStore, inheritableItem)
 		}
 	}
-	if model == "" {
+	if model == "" { // there is no other district, or all have left or cannot be read
 		return register.Epoch{}, nil
 	}
 
@@ -362,7 +368,7 @@ func lastNumber(ctx context.Context, db store.Store, machines *catalogue.Machine
 }
 
 // ordinaryNumber returns the number of a case for an epoch to name. It reports false for a child, which uses up no
-// number, and for a confidential case, because an epoch is shown to people who are not admitted to it. It drops errors
+// number, and for a confidential case, because an epoch is shown to people who may not see that case. It drops errors
 // and reports false for them too, so that [lastNumber] tries an earlier case and the epoch still begins.
 func ordinaryNumber(ctx context.Context, db store.Store, machines *catalogue.Machines, key store.Key) (string, bool) {
 	loaded, err := db.Load(ctx, []store.Key{key})

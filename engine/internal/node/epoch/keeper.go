@@ -120,6 +120,8 @@ func (k *Keeper) IsOutboundPaused(ctx context.Context, district string) (bool, e
 		return true, nil
 	}
 
+	// A district that has left sends from its new database. One that awaits approval may be in a copy that is not in
+	// use.
 	isPaused := func(s *register.State) bool { return s.HasLeft() || s.AwaitsApproval() }
 	for queue := []string{district}; len(queue) > 0; queue = queue[1:] {
 		name := queue[0]

@@ -31,6 +31,7 @@ type highWaterMark struct {
 
 // reconnect implements [store.Reconnect]. It begins the epochs that a restarted or replaced server calls for.
 func (k *Keeper) reconnect(ctx context.Context, db store.Store, rewind store.Rewind) error {
+	// Background work may hold what it has read from a lost history, and must not write that to this server.
 	k.stopWork()
 
 	// The store has no sign of a rollback, but this node may have seen entries or records that it lacks.
@@ -124,10 +125,10 @@ func (k *Keeper) compare(ctx context.Context, db store.Store, isThorough bool) e
 	return err
 }
 
-// losses returns the districts whose log or register in db is shorter than the node has seen it, each with its register
-// as the node knew it then. With isThorough it also looks for those that other nodes have made long enough again. It
-// raises the high-water marks of the other districts whose cached register is complete. With an error it still returns
-// the losses that it has found.
+// losses returns those districts of db whose log or register is shorter than the node has seen it, each with its
+// register as the node knew it then. With isThorough it also looks for those that other nodes have made long enough
+// again, which takes a read of each register. It raises the high-water marks of the other districts whose cached
+// register is as long as the stored one. With an error it still returns the losses that it has found.
 func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (lost []*register.State, err error) {
 	// Copy what the node knows before the ends are read, so that none of it can be ahead of them.
 	k.mu.Lock()
@@ -168,8 +169,8 @@ func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (l
 		case isLost(mark, stored):
 			lost = append(lost, mark.register)
 		case state != nil && state.Position == stored.Register:
-			// Only a complete register will do. Otherwise an epoch that the node does not know
-			// may precede the end of the log.
+			// A cached register that is behind will not do. It may lack a promotion that precedes this end of the log,
+			// which isOverwritten would then take for a loss.
 			k.see(state, stored.Log)
 		}
 	}
@@ -283,8 +284,9 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 	k.takeHighWaterMarks(known.District)
 	k.clearCaches()
 
-	// A district that is created next may have existed in the lost time. This comes last, because
-	// the item may be on a host that is down, which must not keep this district from going on.
+	// A district that is created next may have existed in the lost time, and the item makes it look for an epoch to
+	// inherit. The item may be on a host that is down, which must not keep this district from going on. So it comes
+	// last, and a failure is only logged.
 	if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
 		k.log.ErrorContext(ctx, "an epoch has begun, but a new district may not inherit it",
 			"district", known.District, "error", err)

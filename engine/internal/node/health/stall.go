@@ -71,16 +71,17 @@ func (m *Monitor) record(key stallKey, took time.Duration, err error) {
 		return
 	}
 
-	// A full disk is a stall of Growing, whatever work runs into it.
+	// A full disk is a stall of Growing, whatever work runs into it, so that it lasts until ProbeSpace finds space.
 	if errors.Is(err, store.ErrNoSpace) {
 		key = stallKey{work: Growing, district: key.district}
 		if m.directory.Host(key.district) == "" {
-			key.district = "" // all districts are on that disk
+			key.district = "" // on a store with a single machine, one stall stands for all districts
 		}
 	}
 
 	now := m.localNow()
 	since := now.Add(-took)
+	// After a long time without an attempt, the work may have been possible in between, so a new stall begins.
 	if earlier, ok := m.current[key]; ok && !earlier.isOver(now) {
 		since = earlier.Since
 	}
@@ -173,6 +174,7 @@ func (m *Monitor) Stalls() []Stall {
 		}
 		for i := range call.changes {
 			key := stallKey{work: Committing, district: call.changes[i].Row.District}
+			// If the district's commits were failing already, the stall keeps its error, and dates from the first sign.
 			earlier := all[key]
 			all[key] = Stall{
 				Work:     key.work,

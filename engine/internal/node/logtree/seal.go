@@ -50,7 +50,8 @@ func ReadTrees(ctx context.Context, s store.Store, d store.District) (*Trees, er
 	return t, nil
 }
 
-// readRegister builds the tree over the first size records of the register, and notes the last epoch among them.
+// readRegister builds the tree over the first size records of the register. It notes the last epoch among them, which a
+// seal names.
 func (t *Trees) readRegister(ctx context.Context, s store.Store, size int64) error {
 	for rec, err := range s.Register(ctx, t.District, 0) {
 		if err != nil {
@@ -68,6 +69,7 @@ func (t *Trees) readRegister(ctx context.Context, s store.Store, size int64) err
 		}
 	}
 
+	// The caller has asked for records that should exist, so a shorter register counts as damaged.
 	if t.register.Size() != size {
 		why := journal.Differs("register_size", size, t.register.Size())
 		return &store.CorruptError{District: t.District, Why: why}

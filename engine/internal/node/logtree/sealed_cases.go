@@ -34,8 +34,8 @@ func CasesUpTo(
 			return nil, tlog.Tree{}, err
 		}
 
-		// An entry that was tampered with is no failure to read. It cuts the tree short, so the caller finds that the
-		// log disagrees with the seal.
+		// An entry that fails the tests below is no failure to read. It cuts the tree short, so the caller finds that
+		// the log disagrees with the seal. The row is needed because a leaf includes the number of its case.
 		key := store.Key{District: district, Case: leaf.Case}
 		previousHash, _, err := casefile.DecodeEntry(leaf.Bytes)
 		if err != nil {

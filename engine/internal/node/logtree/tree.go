@@ -48,7 +48,8 @@ func newTree(ctx context.Context, s store.Store, district string, size int64) (*
 		blocks:   map[int64]*merkle.Tree{},
 	}
 
-	// Items are written in the order of their blocks, so the last valid one says how many are kept.
+	// The last blocks may have no item yet, or one from a log that a restore has lost. Items are written in the order
+	// of their blocks, so the last valid one says how many are kept.
 	for t.kept = size / blockSize; t.kept > 0; t.kept-- {
 		isKept, err := t.isKept(t.kept - 1)
 		if err != nil {
@@ -145,7 +146,7 @@ func (t *tree) computeItem(block int64) ([]byte, error) {
 // readBlock returns the tree over the entries of a block, and the hash of the last one.
 func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, err error) {
 	start := block * blockSize
-	size := min(blockSize, t.size-start)
+	size := min(blockSize, t.size-start) // the last block may be incomplete
 	rows := func(keys []store.Key) ([]store.Row, error) { return t.store.Rows(t.ctx, keys) }
 
 	leaves = new(merkle.Tree)

@@ -49,7 +49,8 @@ func (t *caseTree) run(ctx context.Context, key store.Key) error {
 			continue
 		}
 
-		// There is no order to keep, or no timer left.
+		// A case without relatives has no order to keep, so its timers fire in one go. If no timer is due, a change of
+		// the register may still have to be applied.
 		changed, err := t.fireAll(ctx)
 		if err != nil {
 			return err
@@ -76,6 +77,7 @@ func (t *caseTree) nextDue() *member {
 
 // add adds a case and all its relatives. A child that is not opened yet is added by deliver.
 func (t *caseTree) add(ctx context.Context, key store.Key) error {
+	// Relatives name each other, so the recursion comes back to cases that are members already.
 	if slices.ContainsFunc(t.members, func(m member) bool { return m.key == key }) {
 		return nil
 	}
@@ -168,7 +170,8 @@ func (t *caseTree) addRequestedChildren(ctx context.Context, msg *scheduler.Mess
 	return nil
 }
 
-// newMessages returns the undelivered messages that members have written since the last call.
+// newMessages returns the messages among the members' entries that were not checked yet, except those that the
+// delivery cursor of their district has passed.
 func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Message, err error) {
 	for i := range t.members {
 		sender := &t.members[i]
@@ -224,6 +227,7 @@ func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed 
 	if err != nil {
 		return false, err
 	}
+	// This is set even if nothing fired. A wake that was too early would otherwise make run pick the member for ever.
 	m.wake = result.Wake
 	entries := result.Entries
 	if len(entries) == 0 {

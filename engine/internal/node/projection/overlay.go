@@ -77,7 +77,7 @@ func (s *Overlay) Now(context.Context) (time.Time, bool, error) { return s.at, t
 
 // Districts returns the districts as they were when the overlay first used them.
 func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.District, err error) {
-	if len(names) == 0 {
+	if len(names) == 0 { // the caller asks for all districts
 		heads, err := s.Store.Districts(ctx)
 		if err != nil {
 			return nil, err
@@ -101,7 +101,7 @@ func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.D
 		if district.Name == "" {
 			continue
 		}
-		if s.past { // no background work is known of that time, and it has no summaries
+		if s.past { // the other fields describe background work and summaries as they are now, not at the instant
 			district = store.District{Name: name, Log: district.Log, Register: district.Register, Last: district.Last}
 		}
 		all = append(all, district)
@@ -239,7 +239,8 @@ func (s *Overlay) isLater(rec store.Record) bool {
 	return e.At.After(s.at)
 }
 
-// Log implements [store.Cases]. Hidden entries leave gaps in the positions.
+// Log implements [store.Cases]. It yields the stored entries, and then those in memory. Hidden entries leave gaps in
+// the positions.
 func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		for rec, err := range s.storedLog(ctx, district, after) {
@@ -263,7 +264,8 @@ func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Se
 	}
 }
 
-// storedLog yields the log of the store below up to its pinned end, without the entries that are hidden.
+// storedLog yields the log of the store below up to its pinned end. It leaves out the entries that [Overlay.EndAt]
+// hides and, for a past instant, those that are later.
 func (s *Overlay) storedLog(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		head, err := s.head(ctx, district)
@@ -278,13 +280,14 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 
 		for rec, err := range s.Store.Log(ctx, district, after) {
 			if err != nil {
-				// A query about a case as of an earlier entry must not fail over a later record, which it leaves out.
-				if !s.isCutOff(district, rec) { // a corrupt record that is hidden only ends the stored log
+				// EndAt serves a query about a case as of an earlier entry, which must not fail over a damaged record
+				// that it leaves out. The stored log ends here in any case.
+				if !s.isCutOff(district, rec) {
 					yield(rec, err)
 				}
 				return
 			}
-			if rec.Position > end {
+			if rec.Position > end { // it was written since, and the positions after end belong to the log in memory
 				return
 			}
 			if s.isCutOff(district, rec) {

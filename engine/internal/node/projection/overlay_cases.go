@@ -82,6 +82,7 @@ func readThrough[V any](
 		}
 	}
 
+	// The cached values are put again too, because Get does not keep a value from being evicted.
 	for i, key := range keys {
 		recent.Put(key, values[i], 1)
 	}
@@ -134,7 +135,7 @@ func (s *Overlay) asOf(stored store.Loaded) store.Loaded {
 		// case does not exist.
 		return store.Loaded{Row: stored.Row, Damage: err}
 	}
-	row.Number = stored.Number // the store assigns it, so the journal does not have it
+	row.Number = stored.Number // the number is not part of the fold
 	return store.Loaded{Row: row, Journal: visible}
 }
 
@@ -194,7 +195,7 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 	for i, key := range keys {
 		if changed := s.changed(key); changed != nil {
 			rows[i] = changed.Row
-		} else if loaded, isLoaded := s.page.Get(key); isLoaded {
+		} else if loaded, isLoaded := s.page.Get(key); isLoaded { // the page has cases as of the instant already
 			rows[i] = loaded.Row
 		} else {
 			unknown = append(unknown, key)
@@ -205,6 +206,7 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 		return rows, nil
 	}
 
+	// The end of a log is fixed before its cases are read, or a new entry could be both in the log and projected.
 	if err := s.pinHeads(ctx, districtsOf(unknown)...); err != nil {
 		return nil, err
 	}
@@ -254,6 +256,7 @@ func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, err
 	if query.Limit < 1 {
 		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, query.Limit)
 	}
+	// The end of the log is fixed before its cases are read, or a new entry could be both in the log and projected.
 	if err := s.pinHeads(ctx, query.District); err != nil {
 		return nil, err
 	}
@@ -272,7 +275,8 @@ func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, err
 		}
 		found = append(found, unchanged...)
 
-		// The cases in memory are added for the range of ids that the page covers.
+		// The cases in memory are added for the range of ids that the page covers. The last page covers all the
+		// remaining ids, because a child that was opened in memory may have a higher one than any stored case.
 		more = len(page) == below.Limit
 		upTo := uuid.Max
 		if more {

@@ -27,9 +27,9 @@ func NewPreviewer(cases *txn.Cases, s *scheduler.Scheduler) *Previewer {
 	return &Previewer{cases: cases, scheduler: s}
 }
 
-// Preview returns what [scheduler.Scheduler.Correct] would, if the register went from state to next. It adds the
-// open cases that wait for an officer who gets new leave, or that lose the last officer in the holder's role or the
-// last who may make one of the holder's moves. It writes nothing.
+// Preview returns the adjustments that [scheduler.Scheduler.Correct] would make for a change of the register from state
+// to next. It adds the open cases that wait for an officer who gets new leave, or that lose the last officer in the
+// holder's role or the last who may make one of the holder's moves. It writes nothing.
 func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (all []scheduler.Adjustment, err error) {
 	newLeave := addedLeave(state, next)
 	zone := next.LatestCalendar().Zone()
@@ -60,7 +60,8 @@ func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (a
 		}
 		after := step{machine: machine, org: next.Timeline, file: file, at: now}
 
-		// A move that is lost through leave is reported as Blocked, and not as a vacancy.
+		// A case that waits for an officer on new leave is reported for that leave, with the move that it blocks, if
+		// any. It counts as vacant as well only if it loses the last officer in the role.
 		leave, blocked := after.findLeave(newLeave, zone)
 		isVacant := losesLastInRole(before, after) || (leave == nil && losesMove(before, after))
 		if leave == nil && !isVacant {
@@ -185,7 +186,9 @@ func (s step) findLeave(
 			return leave, lost
 		}
 
-		// No move is blocked. An unclaimed case then waits only if no colleague in the role is present.
+		// No move is blocked. A claimed case waits for its holder all the same, but an unclaimed one only if no
+		// colleague in the role is present. The first such leave is kept, and the search goes on for one that blocks a
+		// move.
 		hasColleague := slices.ContainsFunc(present, func(officer string) bool {
 			return org.HasRole(officer, holder.Unit, holder.Role)
 		})

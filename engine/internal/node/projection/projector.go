@@ -122,7 +122,9 @@ func (p *Projector) visitWithRelatives(ctx context.Context, page []store.Key, vi
 			}
 
 			for i := range cases {
-				if cases[i].Err != nil { // projecting the case meets the same error
+				// A missing or damaged case is no error here. This only loads ahead, and whoever needs the case finds
+				// out.
+				if cases[i].Err != nil {
 					continue
 				}
 				visit(&cases[i])
@@ -198,7 +200,8 @@ func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) err
 	}
 
 	for district, ids := range senders {
-		// Damaged values must fail only the delivery that needs them, which then reads them alone.
+		// The overlay keeps the values, so the result is not needed here. Damaged values must fail only the delivery
+		// that needs them, which then reads them alone.
 		_, err := p.store.Private(ctx, district, store.Distinct(ids, len(ids)))
 		if err != nil && !errors.Is(err, store.ErrCorrupt) {
 			return err
@@ -207,8 +210,8 @@ func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) err
 	return nil
 }
 
-// District brings the cases of a district up to the instant. Those that cannot be projected are named in
-// [Projector.Err].
+// District brings the cases of a district up to the instant, unless an earlier call has done so. A failure that
+// concerns only one case tree is not returned, but left to [Projector.Err].
 func (p *Projector) District(ctx context.Context, district string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -350,7 +353,7 @@ func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, 
 // unavailable or ctx has ended. Any other goes to p.errs and leaves the tree as far as it has come, so that the query
 // can go on. That includes a relative in a district that does not answer.
 func (p *Projector) project(ctx context.Context, key store.Key) error {
-	if p.done[key] {
+	if p.done[key] { // it belongs to the tree of an earlier case
 		return nil
 	}
 
@@ -360,7 +363,7 @@ func (p *Projector) project(ctx context.Context, key store.Key) error {
 	for i := range tree.members {
 		p.done[tree.members[i].key] = true
 	}
-	p.done[key] = true
+	p.done[key] = true // a case that could not be read is no member
 	if err == nil {
 		return nil
 	}

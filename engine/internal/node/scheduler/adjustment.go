@@ -53,6 +53,7 @@ func Adjustments(
 		previous := holder
 		holder = entry.Holder
 
+		// A timer that fires is not the register's doing. A lifted expiry is reported with the entry that caused it.
 		isByRegister := entry.Kind == casefile.Reorganised || entry.Kind == casefile.Recomputed
 		if !isByRegister || entry.At.Before(since) {
 			continue
@@ -68,7 +69,7 @@ func Adjustments(
 			Lifted:         liftedDues(m, entry, entries[i+1:]),
 			IsConfidential: m.Confidential,
 		}
-		// An entry that changes neither the holder nor a due has nothing to tell people.
+		// A case records a new calendar even if that moves none of its due dates, which is nothing to tell people.
 		if a.From != a.To || len(a.Dues) > 0 || len(a.Lifted) > 0 {
 			adjustments = append(adjustments, a)
 		}
@@ -105,13 +106,14 @@ func isExpiryLifted(e *casefile.Entry, change *casefile.TimerChange, following [
 	for i := range following {
 		later := &following[i]
 		deadline := &later.Deadline
+		// A warning, or a wait that has run out, does not make the case late.
 		isAboutExpiry := deadline.Timer == change.Timer && deadline.Class == casefile.Overdue
 		if !isAboutExpiry || !later.At.Equal(e.At) {
 			continue
 		}
 
-		// A timer may have run several times. A recount is of one finished run, and a recomputation is of the
-		// current run.
+		// A timer may have run several times. A recount is of one finished run. A recomputation is of the current run,
+		// so the lift of a finished run that e recounts too is not put down to it.
 		if change.Kind == casefile.TimerRecount && deadline.Run != change.Run {
 			continue
 		}

@@ -193,8 +193,8 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 		cmd.Event = casefile.EventChildReopened
 	case entry.Kind == casefile.Moved && entry.Seq != child.EndingSeq():
 		// A move comes here only if it ended the case, and a reopening has undone that ending already. childEndOf
-		// reads the child as it is now, so it would report the wrong outcome. The kind is tested because EndingSeq is
-		// 0 for a case that was voided or ended at its opening, and the parent must learn of those endings.
+		// reads the child as it is now, so it could report the wrong outcome. The kind is tested because EndingSeq is
+		// 0 for a child that ended at its opening, and the parent must learn of that ending.
 		return false, nil
 	case entry.Outcome != "":
 		cmd.Event = casefile.EventChildEnded
@@ -300,8 +300,8 @@ func (co *Courier) excludeFromChild(ctx context.Context, child store.Key, e *cas
 	return errors.Join(ignoreNotFound(sendErr), ignoreNotFound(passErr))
 }
 
-// fetchMissedCorrections gives the case that msg reopens the corrections of its relatives, which it did not take while
-// it had ended. It reports whether there are any.
+// fetchMissedCorrections gives the case that msg reopens the corrections of its relatives, because it has missed those
+// that came while it had ended. It reports whether it sent any.
 func (co *Courier) fetchMissedCorrections(ctx context.Context, msg *Message) (acted bool, err error) {
 	reopened, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
@@ -346,7 +346,7 @@ func (co *Courier) sendCorrections(
 	if err != nil {
 		return false, err
 	}
-	if len(corrections) == 0 {
+	if len(corrections) == 0 { // this spares the reads below
 		return false, nil
 	}
 
@@ -361,7 +361,7 @@ func (co *Courier) sendCorrections(
 
 	for _, correction := range corrections {
 		for _, passed := range casefile.PassOn(sender.Machine, sender.Case, &correction) {
-			if passed.To.Case != to.Case.String() {
+			if passed.To.Case != to.Case.String() { // it is meant for another relative
 				continue
 			}
 

@@ -52,7 +52,8 @@ func (s *Scheduler) correct(
 		return nil, err
 	}
 
-	// A record counts only after its instant. A pass before then would move the cursor without applying it.
+	// A record counts only after its instant, and the last one may be newer than now, which was read before the
+	// register. A pass before then would move the cursor without applying it.
 	now = directory.AfterLastRecord(state, now)
 	if !state.ChangedAt.Before(now) {
 		return nil, nil
@@ -174,7 +175,8 @@ func (s *Scheduler) CasesToRecount(
 
 // endedSince returns the cases of a district that may have ended at or after an instant, sorted by id.
 func (s *Scheduler) endedSince(ctx context.Context, district string, since time.Time) ([]store.Key, error) {
-	// The summaries are read second, so that a case which is summarised in between is among them.
+	// A case without a current summary may have ended at any time, so it is a candidate. The summaries are read second,
+	// so that a case which is summarised in between is among them. A case may thus be found twice.
 	ids, err := s.summaries.Unsummarised(ctx, district)
 	if err != nil {
 		return nil, err
@@ -201,8 +203,8 @@ func (s *Scheduler) endedSince(ctx context.Context, district string, since time.
 	return keys, nil
 }
 
-// correctCases brings the cases of a district up to date with its register. A case that fails is named in the error,
-// and does not hold back the others.
+// correctCases brings the cases of a district up to date with its register. A case that fails does not hold back the
+// others, and the error names the first [concurrent.MaxErrors] of them.
 func (s *Scheduler) correctCases(
 	ctx context.Context, w *districtWorker, state *register.State, now time.Time,
 ) (all []Adjustment, err error) {
@@ -211,6 +213,7 @@ func (s *Scheduler) correctCases(
 		if err != nil {
 			return all, errors.Join(caseErrs.Join(), err)
 		}
+		// A pass over many pages can outlast the lease. If that is lost, the rest is left to the next pass.
 		if err := s.keepLease(ctx, w); err != nil {
 			return all, errors.Join(caseErrs.Join(), err)
 		}

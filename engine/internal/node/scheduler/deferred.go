@@ -210,6 +210,7 @@ func (co *Courier) openDeferredChild(ctx context.Context, item store.Item) error
 	}
 	req := &requests[i]
 
+	// openChild makes this test too, but does not tell whether the child still waits, nor the instant of its opening.
 	at, err := co.acceptedFrom(ctx, msg, req)
 	if err != nil {
 		return err
@@ -262,9 +263,9 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 		return err
 	}
 
-	// No message can reach the child before its opening.
 	missed := slices.Clone(journal.Entries) // caches share the journal
 	missed = slices.DeleteFunc(missed, func(e casefile.Entry) bool { return e.Seq <= msg.Entry.Seq })
+	// No message can reach the child before its opening.
 	for i := range missed {
 		missed[i].At = calendar.Later(missed[i].At, openedAt)
 	}

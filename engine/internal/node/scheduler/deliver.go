@@ -105,13 +105,15 @@ func (s *Scheduler) deliverPage(
 // deliverInOrder delivers the messages of one case, and fills in their attempts. firstFailures has, by case, the
 // position of the first message that failed before.
 //
-// A message that follows a failed one of its case waits for it, because it may mean nothing to a
-// relative that lacks the first. One that is urgent is tried at once, and again in its turn.
+// A message that follows a failed one of its case waits for it, because it may mean nothing to a relative that lacks
+// the first. An erasure or an exclusion is urgent, since personal data stays readable until it arrives. It is tried at
+// once, and again in its turn.
 func (s *Scheduler) deliverInOrder(
 	ctx context.Context, from store.Key, attempts []*deliveryAttempt, firstFailures map[uuid.UUID]int64,
 ) {
 	failedAt, hasFailed := firstFailures[from.Case]
 	for _, attempt := range attempts {
+		// A message that is being retried may precede the known failure, and then need not wait for it.
 		attempt.isBlocked = hasFailed && failedAt < attempt.Position
 		acted, err := s.deliverRecord(ctx, from, attempt.Record, attempt.isBlocked)
 		attempt.err = err

@@ -70,6 +70,7 @@ func (s *Scheduler) repeat(ctx context.Context, job Job, poll time.Duration) {
 		slots <- struct{}{}
 		calls.Go(func() {
 			defer func() { <-slots }()
+			// A call that hangs reports no failure, so the monitor is told of it beforehand.
 			end := s.health.AwaitCall(unfinished)
 			defer end()
 
@@ -112,6 +113,7 @@ func (s *Scheduler) RunOnce(ctx context.Context, summaryLag time.Duration) []err
 			after = append(after, job)
 		}
 	}
+	// runCases repeats by itself until nothing is left, so this step asks for no further call.
 	cases := Job{Do: func(ctx context.Context) (bool, error) { return false, s.runCases(ctx, summaryLag) }}
 	steps := slices.Concat(before, []Job{cases}, after)
 

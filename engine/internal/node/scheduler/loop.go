@@ -292,7 +292,7 @@ func (s *Scheduler) work(
 	worker.unloadOvertaken(&head)
 
 	// Corrections and new children come first, so that the sweep and the delivery of this same pass can take up the
-	// timers and messages that they cause. What those two steps cause in turn needs another pass, and so sets again.
+	// timers and messages that they cause. What the sweep and the delivery cause needs another pass, and so sets again.
 	mayHaveDue := head.MayHaveDue(now)
 	var correctErr, childErr, sweepErr error
 	if worker.needsCorrection() {
@@ -302,7 +302,9 @@ func (s *Scheduler) work(
 	if worker.childrenAreDue(now) {
 		childErr = s.retryChildren(ctx, worker, now)
 		mayHaveDue = true
-		again = childErr == nil // only a new head shows that a child has been opened, and needs its summary
+		// Only a new head shows that a child has been opened, and needs its summary. After a failure the children are
+		// due again at once, so asking for another pass would repeat it without end.
+		again = childErr == nil
 	}
 
 	var fired bool

@@ -93,8 +93,9 @@ func newCourier(config Config, workers *districtWorkers) *Courier {
 	}
 }
 
-// Deliver carries out one message, and reports whether it had a recipient, which an erasure has in its own case. After
-// an error, some of the recipients may have got the message, and it is safe to deliver it again.
+// Deliver carries out one message. acted reports whether it had a recipient, so that the scheduler looks for the work
+// that it may have caused. An erasure counts as having one, because it acts on its own case. After an error, some of
+// the recipients may have got the message, and it is safe to deliver it again.
 func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err error) {
 	entry := &msg.Entry
 	switch entry.Kind {
@@ -167,7 +168,8 @@ func (co *Courier) inDistrict(
 		return part(ctx)
 	}
 
-	// Instant delivery serves a query, which needs a *directory.MissingError to name the district that is down.
+	// Instant delivery is that of a query, which delivers the pending messages in memory. It needs a
+	// *directory.MissingError to name a district that is down.
 	if co.instantDelivery {
 		if err := co.districts.Reach(ctx, district); err != nil {
 			return err

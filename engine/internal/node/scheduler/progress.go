@@ -44,8 +44,8 @@ func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cu
 
 // Lags returns what has been awaited for more than a second: the calls of jobs that have not returned, and the
 // districts whose messages or summaries have not reached the end that the log had at an earlier call. It reads the
-// stored cursors, so it does not matter which node has the work, or why that is late. A cursor with nothing to do may
-// be left unsaved for summaryPause.
+// stored cursors, so it does not matter which node has the work, or why that is late. A short lag is normal, because
+// the scheduler lets entries accumulate for summaryPause.
 //
 // Only a node that runs on a real clock has lags. Districts that do not answer stay as they were.
 func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
@@ -58,8 +58,9 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 	logs, progressErr := s.Progress(ctx)
 	for _, log := range logs {
 		reached := min(log.Delivered, log.Summarised)
-		metadata := s.registers.LastMetadata(log.District) // nil if this node has not read the register yet
-		hasLeft := metadata != nil && metadata.HasLeft     // then no work is done here any more
+		// A district that has moved to another database gets no work here, so its cursors may stay behind for good.
+		metadata := s.registers.LastMetadata(log.District) // nil if this node has none cached
+		hasLeft := metadata != nil && metadata.HasLeft
 		if reached >= log.End || hasLeft {
 			s.health.EndReadersLag(log.District)
 		} else {
@@ -67,6 +68,7 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 		}
 	}
 
+	// It is no error if only some districts do not answer, because the scheduler's loop reports those.
 	_, err := directory.Missing(progressErr)
 	return s.health.Lags(), err
 }

@@ -22,8 +22,8 @@ import (
 const summaryPause = 20 * time.Second
 
 // summarise writes the summaries of the cases that have new entries, and then renews outdated summaries. If all of
-// that succeeds, it calls saveRenewal and extends the Merkle tree over the log. A case that fails is named in the
-// error, and does not hold back the others.
+// that succeeds, it calls saveRenewal and extends the Merkle tree over the log. A case that fails makes it return an
+// error, but does not hold back the others.
 func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now time.Time) error {
 	state, err := s.registers.Refresh(ctx, worker.district)
 	if err != nil {
@@ -42,7 +42,7 @@ func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now t
 
 	edition := record.SummaryEdition(state)
 	if err := s.renew(ctx, worker, state, now, &caseErrs); err != nil {
-		worker.setRenewed(time.Time{}, edition) // so that the next round tries again
+		worker.setRenewed(time.Time{}, edition) // so that the next try need not wait for a pause to pass
 		return errors.Join(caseErrs.Join(), err)
 	}
 	// This is set even if single cases have failed, or one broken case would cause a renewal in every round.
@@ -74,7 +74,8 @@ func (s *Scheduler) summariseNewEntries(
 			firstPositions[rec.Case] = rec.Position
 		}
 
-		// An entry that is lost leaves a gap in the log, which does not say whose it was.
+		// An entry that is lost leaves a gap in the log, which does not say whose it was. So all journals are checked,
+		// and the damaged cases are noted for renew.
 		if reader.TakeGap() {
 			damaged, err := record.AllDamaged(ctx, s.store, worker.district)
 			if err != nil {
@@ -104,8 +105,8 @@ func (s *Scheduler) summariseNewEntries(
 func (s *Scheduler) renew(
 	ctx context.Context, worker *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
 ) error {
-	// A case that was found damaged needs a provisional summary, which raises the alert. One that fails here is in
-	// errs, and is settled all the same, because a pending case would cause a pass in every round.
+	// A case that was found damaged needs a provisional summary, which raises the alert. One that fails here is
+	// reported through errs. It stops being pending all the same, or it would cause a pass in every round.
 	if damaged := worker.pendingDamage(); len(damaged) > 0 {
 		rows, _ := s.summaries.Build(ctx, state, damaged, now, errs)
 		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
@@ -132,8 +133,8 @@ func (s *Scheduler) renew(
 func (s *Scheduler) renewSummaries(
 	ctx context.Context, state *register.State, now time.Time, errs *concurrent.Errors,
 ) (isComplete bool, err error) {
-	// A case that fails or is damaged stays outdated, and is read again with every page. Each page is that much longer,
-	// so that such cases hold back no other.
+	// A case that fails or is damaged stays outdated, so the store may return it in every page. Each page is that much
+	// longer, so that such cases hold back no other.
 	staysOutdated := map[uuid.UUID]bool{}
 	isComplete = true
 	for ctx.Err() == nil {
@@ -166,7 +167,7 @@ func (s *Scheduler) renewSummaries(
 			staysOutdated[id] = true
 		}
 	}
-	return false, nil
+	return false, nil // ctx has ended, and outdated summaries may be left
 }
 
 // replaceSummaries writes summaries without moving the summary cursor.
@@ -181,8 +182,8 @@ func (s *Scheduler) replaceSummaries(ctx context.Context, district string, rows 
 // the last renewal, because findings and figures may depend on who serves now. It writes only those of
 // changedSummaries.
 //
-// isComplete is that of renewSummaries. The cursor moves only if no case has failed there or here, because
-// [summary.NeedsRenewal] takes it to mean that no summary of an older edition is left.
+// isComplete is that of renewSummaries. The renewal cursor moves only if no case has failed there or here, because it
+// tells [summary.NeedsRenewal] that the work is done.
 func (s *Scheduler) renewOpenCases(
 	ctx context.Context, worker *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
 	isComplete bool,
@@ -190,6 +191,8 @@ func (s *Scheduler) renewOpenCases(
 	if err := worker.renewal.Load(ctx); err != nil {
 		return err
 	}
+	// The cursor combines the program's edition with the position of the register at the last complete renewal. The
+	// records after state.Changed concern no case, so they call for no rebuilding.
 	edition := summary.EditionUpTo(state.Changed)
 	if worker.renewal.Value() >= edition {
 		return nil

@@ -56,6 +56,7 @@ type sweepPass struct {
 func (p *sweepPass) startDueCases(ctx context.Context) error {
 	var after store.PageKey
 	for ctx.Err() == nil && !p.fenced.Load() {
+		// A sweep of many pages may take longer than the lease lasts.
 		if err := p.scheduler.keepLease(ctx, p.worker); err != nil {
 			return err
 		}

@@ -272,6 +272,7 @@ func (w *districtWorker) unloadOvertaken(head *store.District) {
 func (s *Scheduler) lease(ctx context.Context, w *districtWorker) error {
 	now := time.Now()
 	renewAt := w.leaseUntil.Add(-s.leasePeriod / 2)
+	// A fence of 0 means that the node holds no lease, whatever leaseUntil still says.
 	if w.fence != 0 && now.Before(renewAt) {
 		return nil
 	}
@@ -282,7 +283,7 @@ func (s *Scheduler) lease(ctx context.Context, w *districtWorker) error {
 		w.fence = 0
 		return err
 	}
-	// A new fencing token means that the lease was not held without a break.
+	// Unless the token is the one that the worker still had, another node may have moved the cursors meanwhile.
 	if fence != w.fence {
 		w.reset()
 	}

@@ -142,7 +142,7 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 	index := map[string][]*Subscription{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		sub := all[name]
-		// A subscription that names no districts reads them all, and subscriptionsOf looks for it under "".
+		// A subscription whose Districts are nil reads them all, and subscriptionsOf looks for it under "".
 		if sub.Districts == nil {
 			index[""] = append(index[""], sub)
 		}
@@ -169,13 +169,15 @@ func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 		return nil
 	}
 
+	// Even one district that does not answer fails the call. Without a cursor, it would be read from its beginning.
 	ends, err := dp.districts.Logs(ctx)
 	if err != nil {
 		return err
 	}
 
-	// Another node may have begun the subscription meanwhile. If the name is still new, no node has promised to
-	// deliver an entry before these ends.
+	// Another node may have begun the subscription meanwhile, at earlier ends. A log that was empty then still has no
+	// cursor, and SkipTo would skip entries that are owed to the subscription. If the name is still new, no node has
+	// promised to deliver an entry before these ends.
 	isKnown, err = kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
 	if err != nil {
 		return err

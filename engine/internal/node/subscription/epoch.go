@@ -71,7 +71,9 @@ func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool
 	if err != nil {
 		return false, err
 	}
-	s.clearDueRetry(now) // the end of the session schedules what stays parked again
+	// A retry that stayed due would start one session after another while the epoch waits. If the epoch stays parked,
+	// [session.run] schedules it again.
+	s.clearDueRetry(now)
 
 	// The entries that are queued already come before the epoch.
 	s.handlers.Wait()
@@ -100,6 +102,7 @@ func (s *session) queueEpochs(ctx context.Context) error {
 		return nil
 	}
 
+	// The loss may be known from the district's metadata, and still be missing from the cached register.
 	state, err = s.dispatcher.registers.Refresh(ctx, s.district)
 	if err != nil {
 		return err
@@ -109,15 +112,16 @@ func (s *session) queueEpochs(ctx context.Context) error {
 		return err
 	}
 
-	// The cursor is missing for a new subscription, and after a restore. The position in the log then stands in for
-	// it, or the handler would be told of every loss in the district's past.
+	// The cursor is missing until the subscription has met its first loss, and after a restore. The position in the log
+	// then stands in for it, or the handler would be told of every loss in the district's past.
 	hasCursor := queued.Value() > 0
 	firstNew := slices.IndexFunc(state.Epochs(), func(e register.Epoch) bool {
 		isUnqueuedLoss := e.Cause.IsLoss() && e.At.UnixMicro() > queued.Value()
 		return isUnqueuedLoss && (hasCursor || e.Position >= s.began)
 	})
 
-	// One parked epoch is enough, because its retry hands over all later ones too.
+	// There may be no new epoch after all, as when the losses are older than a new subscription. One parked epoch is
+	// enough, because its retry hands over the later losses too.
 	if _, isParked := s.parkedRow(uuid.Nil); firstNew >= 0 && !isParked {
 		if err := s.parkEpoch(ctx, int64(firstNew)+1); err != nil {
 			return err

@@ -139,7 +139,8 @@ type journalCache struct {
 	size       int // the entries of young
 }
 
-// extend returns a cached journal up to the entry last, if the cache has that entry or all before it.
+// extend returns the cached journal of a case up to the entry last, which it appends if that is the next one. It
+// reports false if the caller must read the journal from the store.
 func (c *journalCache) extend(key store.Key, last *casefile.Entry) (Journal, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -149,7 +150,8 @@ func (c *journalCache) extend(key store.Key, last *casefile.Entry) (Journal, boo
 		journal, ok = c.old[key]
 	}
 	cached := int64(len(journal.Entries))
-	// Entries are counted from 1, so the test of last.Seq only guards the index below.
+	// The cache may lack entries before last, as when the subscription does not want them. Entries are counted from 1,
+	// so a lower Seq is tested for only to guard the index below.
 	if !ok || last.Seq < 1 || cached < last.Seq-1 {
 		return Journal{}, false
 	}
@@ -160,7 +162,8 @@ func (c *journalCache) extend(key store.Key, last *casefile.Entry) (Journal, boo
 		return journal, true
 	}
 
-	// If the cached entry at that seq has another time, it is from a history that a restore has lost.
+	// The cache has this seq already, as in a retry or when another subscription is ahead. If the cached entry has
+	// another time, it is from a history that a restore has lost.
 	if !journal.Entries[last.Seq-1].At.Equal(last.At) {
 		return Journal{}, false
 	}

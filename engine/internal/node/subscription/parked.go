@@ -78,7 +78,8 @@ func DecodeParked(items []store.Item) (all []Parked, err error) {
 
 	for i := range all {
 		row := &all[i]
-		// Each attempt notes the latest request that it knew, so a different one has come since.
+		// Each attempt notes the latest request that it knew, so a different one has come later. Since lies in the
+		// past, which makes the case due.
 		if row.Request != requests[key{row.District, row.Subscription}] {
 			row.Next = row.Since
 		}
@@ -238,7 +239,7 @@ func (s *session) findDue(ctx context.Context) error {
 		return nil
 	}
 
-	// Both of these errors end the session. The retry stays due, so that another session follows.
+	// Both of these errors end the session. retryBy makes the cleared retry due again, so that another session follows.
 	request, err := kv.Parked.Bytes(ctx, s.dispatcher.store, s.district, s.sub.Name)
 	if err != nil {
 		s.retryBy(now)
@@ -260,7 +261,7 @@ func (s *session) selectDue(now time.Time) {
 
 	var due []Parked
 	for _, row := range s.parked {
-		if row.isQueued {
+		if row.isQueued { // an earlier call has selected it, and that retry has not finished
 			continue
 		}
 		if s.isDue(row, now) {
@@ -275,8 +276,10 @@ func (s *session) selectDue(now time.Time) {
 	slices.SortFunc(due, func(a, b Parked) int {
 		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), record.CompareIDs(a.Case, b.Case))
 	})
+	// enqueueRetries takes maxHandlers cases at a time, and the session may end before it comes to the rest. Keeping
+	// the retry due for them is only a safeguard, because [session.run] ends by scheduling the parked cases again.
 	if len(due) > maxHandlers {
-		s.retryBy(now) // only a safeguard, because [session.run] ends by scheduling the cases that are still parked
+		s.retryBy(now)
 	}
 
 	for _, row := range due {
@@ -312,7 +315,7 @@ func (s *session) retry(ctx context.Context, row Parked) error {
 		if err != nil {
 			return err
 		}
-		if !canGoOn {
+		if !canGoOn { // the case is parked again, at this entry
 			return nil
 		}
 	}
@@ -398,6 +401,7 @@ func (s *session) park(ctx context.Context, row Parked, failure error) error {
 	row.isQueued = false    // so that selectDue can pick the case for its next retry
 
 	reason := ReasonOf(failure)
+	// The handler names the time itself if its destination is paused, or its message is not due yet.
 	if postponed, ok := errors.AsType[*PostponedError](failure); ok {
 		row.Next = postponed.Until
 		reason = postponed.Reason

@@ -60,6 +60,7 @@ func (p *handlerPool) reinforce() {
 	if !p.isWatched {
 		return
 	}
+	// The task for which this call was timed may have started, so that the oldest one left has not waited long enough.
 	if remaining := maxQueueDelay - time.Since(p.queue[0].since); remaining > 0 {
 		time.AfterFunc(remaining, p.reinforce)
 		return

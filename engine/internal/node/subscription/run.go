@@ -42,10 +42,11 @@ type districtSnapshot struct {
 	subscribers []*subscriber
 }
 
-// busySubscribers returns the subscribers that have work in the logs as they were last planned, sorted by district. It
+// busySubscribers returns the subscribers that have work in the logs as they were last observed, sorted by district. It
 // reads the cursors of new ones and the metadata of changed registers, with few calls for all of them. If the cursors
 // of some districts cannot be read, it returns the error beside the subscribers that it knows of.
 func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, err error) {
+	// The node has no subscriptions: the index is nil before the first, and empty once the last has been removed.
 	if index := dp.byDistrict.Load(); index == nil || len(*index) == 0 {
 		return nil, nil
 	}
@@ -59,7 +60,9 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 
 	for _, district := range snapshots {
 		for _, s := range district.subscribers {
-			s.observeLoss(district.state.loss()) // first, so that no session passes the entries after an epoch
+			// The loss is noted before the end of the log. Otherwise a running session could read the entries of a new
+			// epoch before it knows that it must announce that epoch.
+			s.observeLoss(district.state.loss())
 			s.observe(district.ends.Log)
 
 			// A subscriber whose cursor has not been read yet would seem to have the whole log before it.
@@ -113,7 +116,9 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 		for i, name := range names {
 			districts[i] = unread[name].ends
 		}
-		metadata, _ := dp.districts.ListMetadata(ctx, districts) // a session reports a register that cannot be read
+		// A register that cannot be read must not keep the subscribers from getting their cursors. While its metadata
+		// is out of date, snapshotDistricts returns the district as unread again.
+		metadata, _ := dp.districts.ListMetadata(ctx, districts)
 		for _, meta := range metadata {
 			unread[meta.District].state.noteMetadata(meta)
 		}
@@ -151,7 +156,9 @@ func (dp *Dispatcher) Run(ctx context.Context, planned concurrent.Signal) {
 		case <-planned:
 		}
 
-		busy, _ := dp.busySubscribers(ctx) // the scheduler's loop logs a store that does not answer
+		// After an error the subscribers that were found start all the same, and the next signal tries the others. The
+		// scheduler's loop logs a store that does not answer.
+		busy, _ := dp.busySubscribers(ctx)
 		for _, s := range busy {
 			dp.wakeSubscriber(s)
 		}
@@ -205,12 +212,13 @@ func (dp *Dispatcher) RunOnce(ctx context.Context) (handled bool, err error) {
 }
 
 // followAll does the work of all subscriptions once, and reports whether it called a handler. A district that fails
-// stops no other, and all errors are returned together.
+// stops no other. All errors are returned together, and handled is then false.
 func (dp *Dispatcher) followAll(ctx context.Context) (handled bool, err error) {
 	if len(dp.All()) == 0 {
 		return false, nil
 	}
 
+	// The logs may have grown since the scheduler last observed them, as by the commands of a handler.
 	logs, logsErr := dp.districts.Logs(ctx)
 	for _, ends := range logs {
 		dp.District(ends.Name).extendTo(ends)

@@ -52,7 +52,7 @@ type queueItem struct {
 }
 
 // follow runs a session, unless [session.prepare] finds that it need not or cannot run. It reports whether a handler
-// was called. With stayOpen, the session waits a while for more work.
+// was called, or false with an error. With stayOpen, the session waits a while for more work.
 //
 // It calls caughtUp, perhaps several times, to let another session start: before it waits for a held lease, when it has
 // queued its backlog, and on return.
@@ -87,7 +87,7 @@ func (dp *Dispatcher) follow(
 	}
 
 	err = s.run(ctx, caughtUp, stayOpen)
-	// ErrFenced is no failure: another node has taken over, or deliveries were paused.
+	// ErrFenced is no failure: another node has got the lease or moved the cursor, or deliveries were paused.
 	if err != nil && !errors.Is(err, store.ErrFenced) {
 		return false, err
 	}
@@ -151,7 +151,7 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 	_, err := s.lease.Run(outer, cursor.Steps{Load: s.load, Work: work, Renew: s.renew, Save: save})
 
 	// A retry may have been interrupted, so schedule the parked cases again. While an epoch is parked, which it is
-	// under uuid.Nil, the cases wait for it.
+	// under uuid.Nil, the cases wait for it, and scheduling them would start sessions that cannot retry them.
 	for id, row := range s.parked {
 		isEpoch := id == uuid.Nil
 		if isEpoch || !s.awaitsEpoch.Load() {
@@ -191,7 +191,8 @@ func (s *session) load(ctx context.Context) error {
 		return err
 	}
 
-	// Another node may have begun an epoch that pauses the district's messages.
+	// Another node may have begun an epoch that pauses the district's deliveries. handleItem sees that only if the
+	// cached register has it.
 	state, err := s.dispatcher.registers.Refresh(ctx, s.district)
 	if err != nil {
 		return err

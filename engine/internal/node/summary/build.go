@@ -22,11 +22,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Build builds the summaries of some distinct cases, sorted by id. A damaged case gets a provisional one. Build adds
-// the errors to errs, including those of the damaged cases.
+// Build builds the summaries of some distinct cases, and returns them sorted by id. A damaged case gets a provisional
+// one. Build adds the errors to errs, including those of the damaged cases.
 //
 // It also builds the summaries in the same district that these cases change without adding an entry to their journals;
-// see [builder.dependents]. failed has those of ids whose own summary, or one that depends on it, could not be built.
+// see [builder.dependents]. failed has those of ids that need another try: their own summary could not be built, or a
+// dependent one that was wanted because of them.
 func (s *Summariser) Build(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
 ) (rows []store.Summary, failed []uuid.UUID) {
@@ -36,6 +37,7 @@ func (s *Summariser) Build(
 		causes[id] = id
 	}
 
+	// Each round builds the dependents of the last, such as parents and then their parents.
 	for level := ids; len(level) > 0; {
 		b := builder{Summariser: s, state: state, now: now, errs: errs}
 		b.addAll(ctx, level)
@@ -54,6 +56,7 @@ func (s *Summariser) Build(
 			}
 
 			for _, id := range dependents {
+				// A dependent may be among ids itself, or be reached from several cases. It is built once.
 				if _, isBuilt := causes[id]; !isBuilt {
 					causes[id] = cause
 					level = append(level, id)
@@ -175,7 +178,8 @@ func (b *builder) add(ctx context.Context, c *pageCase) error {
 		}
 	}
 
-	// A damaged journal stays damaged, so its case gets a provisional summary instead of holding back the cursor.
+	// Trying again does not mend a damaged journal, so its case gets a provisional summary instead of holding back the
+	// cursor. The node drops its cached copy, on which it would go on accepting commands.
 	if errors.Is(c.err, store.ErrCorrupt) {
 		b.errs.Add(fmt.Errorf("summary of case %s: %w", c.id, c.err))
 		b.cases.Forget(store.Key{District: b.state.District, Case: c.id})
@@ -196,6 +200,7 @@ func (b *builder) add(ctx context.Context, c *pageCase) error {
 	}
 	b.rows = append(b.rows, row)
 
+	// Other cases have no dependents; see [builder.dependents].
 	if file := c.file; file.Parent.Case != "" || file.Follows != "" || file.Voided {
 		b.files = append(b.files, file)
 	}
@@ -237,8 +242,9 @@ func (s *Summariser) provisionalSummary(
 	}
 
 	summary := dependents[0].Summary
-	if summary.Case == uuid.Nil {
-		at := cmp.Or(row.At, time.Unix(0, 0).UTC()) // a summary needs its times, and the row may be damaged too
+	if summary.Case == uuid.Nil { // the case has never been summarised
+		// A summary needs its times and a seq, and the row may be damaged or lost too.
+		at := cmp.Or(row.At, time.Unix(0, 0).UTC())
 		seq := max(row.Seq, 1)
 		summary = store.Summary{Case: id, Seq: seq, Outcome: row.Outcome, Opened: at, Changed: at, Received: at}
 		// Without the mark, a confidential case would count in the totals that everybody sees.
@@ -257,7 +263,8 @@ func (s *Summariser) summaryOf(
 	now := hist.Until
 	findings, nextFinding := finding.FindWithNext(state, hist)
 	replacement, err := s.cases.ReplacementOf(ctx, state, file)
-	// A damaged follower replaces nothing. Its own summary is tried again, and after a repair Build renews this one too.
+	// ErrCorrupt means that a case which follows this one is damaged. It counts as no replacement, and must not keep
+	// this case from its summary.
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return store.Summary{}, err
 	}
@@ -268,7 +275,7 @@ func (s *Summariser) summaryOf(
 	}
 	row.Edition = record.SummaryEdition(state)
 
-	// A case that was already late when it was voided still counts in reports, so that voiding cannot hide lateness,
+	// A case that was already late when it was voided may still count in reports, so that voiding cannot hide lateness,
 	// until another case counts in its place. A replacement in the district that continues this one changes the summary
 	// without an entry in this log. Only a renewal can notice it, so renewals are frequent while one may still come.
 	isLateVoid := file.Voided && finding.RowOf(hist, finding.NotReplaced, time.Time{}, now).IsCounted()
@@ -279,17 +286,18 @@ func (s *Summariser) summaryOf(
 	case dependsOnReplacement && file.MayBeReplaced(state.LatestCalendar(), now):
 		row.RefreshAt = now.Add(RenewalInterval)
 	case !file.Ended(), isLateVoid && isReplaced:
-		// These are renewed every day, which brings the figures of a late case up to date, and bounds the harm of a
-		// detector that fails to say when it could fire.
-		// Whether a late voided case counts can still change, because it
-		// depends on whether the replacing case is answered or becomes late. Findings with UntilReplaced need no such
-		// renewal, because any replacement drops them.
+		// These are renewed at least every day, which brings the figures of a late case up to date, and bounds the harm
+		// of a detector that fails to say when it could fire. Whether a late voided case counts can still change,
+		// because it depends on whether the replacing case is answered or becomes late. Findings with UntilReplaced
+		// need no such renewal, because any replacement drops them.
 		row.RefreshAt = calendar.Sooner(nextMidnight(state, now), nextFinding)
 	default: // the case has ended, so time changes its summary only if a finding is still to come
 		row.RefreshAt = nextFinding
 	}
 
-	// No entry says when a district that could not be reached answers again.
+	// The account is incomplete if it needs a relative that could not be read. No entry says when that relative is
+	// repaired or its district answers again, so the summary is renewed soon. The first test only spares computing the
+	// account of a case without relatives.
 	if len(hist.Relatives) > 0 && account.Of(hist).IsIncomplete {
 		row.RefreshAt = calendar.Sooner(row.RefreshAt, now.Add(RenewalInterval))
 	}

@@ -15,7 +15,8 @@ import (
 )
 
 // Officers returns who holds each open case of a district at now. It leaves out the cases without an officer, and the
-// confidential ones. It reads the journal of a case only if its summary is behind, or one of its timers is due.
+// confidential ones. It takes the officers from the summaries, and from the journals for the cases of
+// unsummarisedOrDue.
 func (s *Summariser) Officers(ctx context.Context, state *register.State, now time.Time) (map[uuid.UUID]string, error) {
 	// These come first. Otherwise a case could be summarised between the two reads, and keep its former officer.
 	behind, err := s.unsummarisedOrDue(ctx, state.District, now)
@@ -40,7 +41,8 @@ func (s *Summariser) Officers(ctx context.Context, state *register.State, now ti
 			return nil, err
 		}
 		for i, read := range cases {
-			// A damaged case must not hold up the others, so its summary stands.
+			// A damaged or missing case must not hold up the others, so its summary stands. For a case that has ended,
+			// officerAt returns "", which overrides the summary and is deleted below.
 			if read.Err == nil && !read.Machine.Confidential {
 				officers[page[i]] = officerAt(state, read.LoadedCase, now)
 			}

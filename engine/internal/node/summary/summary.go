@@ -42,7 +42,8 @@ func New(s store.Store, machines *catalogue.Machines, cases *txn.Cases) *Summari
 }
 
 // Unsummarised returns the cases of a district that have entries after the summary cursor, or a summary that is
-// provisional or that an older program wrote, sorted by id. A query must read these cases themselves.
+// provisional or that an older program wrote, sorted by id. If the log has a gap after that cursor, it adds the damaged
+// cases. A query must read all these cases themselves.
 func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, error) {
 	heads, err := s.store.Districts(ctx, district)
 	if err != nil {
@@ -67,8 +68,7 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 		}
 	}
 
-	// An entry that is lost leaves a gap in the log, which does not say whose it was. A query about a past instant sees
-	// gaps too, where later entries are hidden, but such a query reads the whole log anyway.
+	// An entry that is lost leaves a gap in the log, which does not say whose it was, so all journals are checked.
 	if unseen > 0 {
 		damaged, err := record.AllDamaged(ctx, s.store, district)
 		if err != nil {

@@ -87,7 +87,7 @@ type Cases struct {
 	uploadsCleanedAt atomic.Pointer[time.Time] // when unattached uploads were last removed
 }
 
-// New returns the cases of a store, with an empty cache.
+// New returns the cases of a store. Those of a query, which sets Config.Below, share the node's long journals.
 func New(config Config) *Cases {
 	cs := &Cases{
 		store:           config.Store,
@@ -110,7 +110,8 @@ func New(config Config) *Cases {
 	}
 
 	if below := config.Below; below != nil {
-		// An overlay has entries that may never be stored, so nothing that it returns is kept as a long journal.
+		// An overlay has entries that may never be stored, so it is read directly, and nothing that it returns is kept
+		// as a long journal. Damage is reported to the node below, because no scheduler runs for a query.
 		cs.reader = config.Store
 		cs.long = below.long
 		cs.page = cache.NewRecent[store.Key, *record.Journal](PageWithRelatives)

@@ -15,8 +15,8 @@ import (
 )
 
 // Erase carries out an Erased entry. It removes the values to which the entry commits, with the applicant's handle if
-// the applicant is among them, the attachments that no other case has, and the case's drafts. It does the same in the
-// relatives that hold any of those values. Repeating it is safe.
+// the applicant is among them, the entry's attachments that no other case has, and the case's drafts. It does the same
+// in the relatives that hold any of those values. Repeating it is safe.
 func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry) error {
 	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
@@ -26,8 +26,8 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry
 	if err := cs.RemoveAttachments(ctx, cs.attachments, key.Case, entry); err != nil {
 		return err
 	}
-	// A draft may quote any personal value, so all drafts of the case go. A projection cannot delete them, and need not,
-	// because it shows none.
+	// A draft may quote any personal value, so all drafts of the case go. The overlay of a query, which delivers a
+	// pending erasure only in memory, refuses that write. The real delivery deletes them.
 	if err := kv.EraseCase(ctx, cs.store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
 		return err
 	}
@@ -81,8 +81,9 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.En
 	if err != nil {
 		return err
 	}
+	// Nothing is left if the erasure is repeated. Without names, the store would erase all values of the case.
 	if len(own) == 0 {
-		return nil // without names, the store would erase all values of the case
+		return nil
 	}
 
 	var names []string
@@ -111,7 +112,8 @@ func (cs *Cases) erasedValues(ctx context.Context, key store.Key, entry *casefil
 	var values []casefile.Document
 	isErased := map[string]bool{} // by name
 	for _, stored := range private {
-		// EraseOwn removes the handle together with the applicant. An empty value is only a salt, and nothing personal.
+		// EraseOwn removes the handle together with the applicant. An empty value has nothing personal to erase; that
+		// test is only a precaution, because the blank values of a command are not stored.
 		if stored.Name == store.HandleName || len(stored.Value) == 0 {
 			continue
 		}

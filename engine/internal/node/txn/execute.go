@@ -23,6 +23,7 @@ func (cs *Cases) Execute(
 	}
 	defer tx.Close()
 
+	// After a stale decision, Commit loads the case again and reports not done. It fails if that happens too often.
 	for {
 		tx.Decide(cmd)
 		done, err := tx.Commit(ctx, committedTo(tx.Result.Entry, inherited))
@@ -40,8 +41,8 @@ func (cs *Cases) FireTimers(ctx context.Context, k store.Key, now time.Time) (Re
 	return cs.Execute(ctx, Request{Key: k, At: now}, nil, nil)
 }
 
-// Send executes the command of a message on its recipient, not before the instant sentAt. It
-// ignores a refusal, which means that the message has arrived before or no longer applies.
+// Send executes the command of a message on its recipient, not before the instant sentAt. It ignores a refusal, as of
+// a message that no longer applies, because the sender could do nothing about it.
 func (cs *Cases) Send(
 	ctx context.Context, to store.Key, cmd *casefile.Command, sentAt time.Time, inherited []store.PrivateValue,
 ) error {
@@ -67,8 +68,8 @@ func (cs *Cases) Send(
 	return err
 }
 
-// committedTo returns the values to which an entry commits, under the names that they
-// have in the entry. entry may be nil, as for a sweep or a refused command.
+// committedTo returns those of values to which an entry commits, under the names that they have in the entry. It skips
+// a commitment whose value is missing, as after an erasure. entry may be nil, as for a sweep or a refused command.
 func committedTo(entry *casefile.Entry, values []store.PrivateValue) []store.PrivateValue {
 	if entry == nil {
 		return nil

@@ -110,9 +110,10 @@ func (cs *Cases) newCase(ctx context.Context, req *Request, reg *register.State)
 		version = reg.Timeline.At(now).Version(req.Procedure)
 	}
 
-	// A case that was asked for before an epoch began must get a number of that epoch, or it could
-	// repeat a lost one. The series depends on the instant, so the opening moves to just after the epoch.
-	// A child that brings its number in the request is not affected.
+	// An epoch begins at a break in the district's history, such as a restore. Without one, epochBegan is zero.
+	// A case that was asked for before an epoch began must get a number of that epoch, or it could repeat a lost one.
+	// The series depends on the instant, so the opening moves to just after the epoch began. A child that brings its
+	// number in the request is not affected.
 	epochBegan := reg.Epoch().At
 	needsNumber := req.Number.Count == 0
 	predatesEpoch := !epochBegan.IsZero() && !now.After(epochBegan)

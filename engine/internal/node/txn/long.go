@@ -39,8 +39,8 @@ func newLongJournals(s store.Store) *longJournals {
 	return &longJournals{Store: s, kept: cache.NewRecent[store.Key, *longJournal](longGeneration)}
 }
 
-// Load implements [store.Cases]. It takes one more read if some of the journals are kept, and another for each of
-// those that has grown.
+// Load implements [store.Cases]. Of the cases whose journals are kept, it reads the rows and any new entries. It loads
+// the others whole, and also those for which loadKept finds the kept journal of no use.
 func (s *longJournals) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
 	all := make([]store.Loaded, len(keys))
 	if err := s.loadKept(ctx, keys, all); err != nil {
@@ -62,6 +62,7 @@ func (s *longJournals) Load(ctx context.Context, keys []store.Key) ([]store.Load
 		}
 	}
 
+	// loaded is in the order of unknown, so each case that still lacks its journal takes the next.
 	for i, key := range keys {
 		if all[i].Journal == nil {
 			all[i] = loaded[0]
@@ -130,6 +131,7 @@ func (s *longJournals) extend(ctx context.Context, kept *longJournal, row *store
 		}
 		later = append(later, rec)
 	}
+	// The row has changed, but no entry follows the kept ones. So the journal was cut back or replaced.
 	if len(later) == 0 {
 		return nil, nil
 	}
@@ -138,6 +140,7 @@ func (s *longJournals) extend(ctx context.Context, kept *longJournal, row *store
 	if err != nil { // loading the whole journal will name the damage
 		return nil, nil
 	}
+	// Each entry has the hash of the one before. Another hash means that the kept entries were replaced.
 	if prev != kept.folded.Head {
 		return nil, nil
 	}

@@ -68,7 +68,7 @@ func (cs *Cases) ReadCase(ctx context.Context, key store.Key) (*LoadedCase, erro
 // ReadCases returns case i for key i, with at most one load for each district. A case that is missing or damaged does
 // not fail the call. The keys must be distinct, and at most [PageSize].
 func (cs *Cases) ReadCases(ctx context.Context, keys []store.Key) ([]Read, error) {
-	if len(keys) == 0 {
+	if len(keys) == 0 { // as for the last page of Each, which need not ask the store
 		return nil, nil
 	}
 	stored, err := readByDistrict(ctx, cs.store, keys, cs.reader.Load)
@@ -102,6 +102,7 @@ func (cs *Cases) Each(ctx context.Context, rows iter.Seq2[store.Row, error]) ite
 				yield(Read{}, err)
 				return false
 			}
+			// This yields the cases in order, and stops as soon as the consumer does.
 			return !slices.ContainsFunc(page, func(read Read) bool { return !yield(read, nil) })
 		}
 
@@ -149,6 +150,7 @@ func (cs *Cases) caseOf(ctx context.Context, key store.Key, stored *store.Loaded
 // fold is [record.Fold] that goes on from an earlier fold of the case, if the query or the node has one. It reports
 // damage to Config.OnDamage.
 func (cs *Cases) fold(key store.Key, stored *store.Loaded) (*record.Journal, error) {
+	// page is the cache of a query, which may read the same case several times. It is nil outside a query.
 	var earlier *record.Journal
 	if cs.page != nil {
 		earlier, _ = cs.page.Get(key)
@@ -158,6 +160,7 @@ func (cs *Cases) fold(key store.Key, stored *store.Loaded) (*record.Journal, err
 	}
 
 	folded, err := record.Resume(earlier, stored)
+	// A case that does not exist is not damaged. Resume's error for it does not name the case.
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, errNoCase(key)
 	}
@@ -186,8 +189,9 @@ func (cs *Cases) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error
 	return readByDistrict(ctx, cs.store, keys, cs.store.Rows)
 }
 
-// readByDistrict returns value i for key i. Unless s mixes districts, it calls read for each of them, because such a
-// store gains nothing from a mixed call, or could let one district hold it up; see [store.Committer.MixesDistricts].
+// readByDistrict returns value i for key i. It calls read once if s mixes districts. Otherwise it calls read for each
+// district, because the store gains nothing from a mixed call, or could let one district hold it up; see
+// [store.Committer.MixesDistricts].
 func readByDistrict[V any](
 	ctx context.Context, s store.Store, keys []store.Key, read func(context.Context, []store.Key) ([]V, error),
 ) ([]V, error) {
@@ -200,7 +204,8 @@ func readByDistrict[V any](
 		byDistrict[key.District] = append(byDistrict[key.District], key)
 	}
 
-	// The values of a district come in the order of its keys, so each key takes the first that is left.
+	// A district is read at its first key. Its values come in the order of its keys, so each key takes the first that
+	// is left.
 	values := make([]V, len(keys))
 	remaining := map[string][]V{}
 	for i, key := range keys {
@@ -259,8 +264,8 @@ func (cs *Cases) ReadJournal(ctx context.Context, key store.Key) (*record.Journa
 	return cs.fold(key, &stored)
 }
 
-// WalkJournal calls step for each entry of a case up to and including seq, and returns
-// the hash of the last. A *casefile.FoldError of step becomes a *store.CorruptError.
+// WalkJournal calls step for each entry of a case up to and including seq, and returns the hash of the last. A
+// *casefile.FoldError of step says that a stored entry cannot be applied, so it becomes a *store.CorruptError.
 func WalkJournal(
 	ctx context.Context, s store.Cases, key store.Key, seq int64, step func(*casefile.Entry) error,
 ) (head [32]byte, err error) {
@@ -307,7 +312,8 @@ func (cs *Cases) Predecessor(
 // ReplacementOf says whether c was voided and another case counts from its receipt. The replacing case may be in the
 // district that continues c's. state is the register of c's district.
 //
-// If a follower is damaged, ReplacementOf returns store.ErrCorrupt together with what the other followers say.
+// A follower is a case that names c as the one that it follows. If one is damaged, ReplacementOf returns
+// store.ErrCorrupt together with what the others say.
 func (cs *Cases) ReplacementOf(
 	ctx context.Context, state *register.State, c *casefile.Case,
 ) (finding.Replacement, error) {

@@ -30,14 +30,14 @@ func (cs *Cases) Link(ctx context.Context, histories ...*history.History) error 
 	}, histories...)
 }
 
-// loadRelatives is the [history.Loader] of [Cases.Link].
+// loadRelatives is the [history.Loader] of [Cases.Link]. own has the registers of the histories' own districts.
 func (cs *Cases) loadRelatives(
 	ctx context.Context, own map[string]history.Register, refs []casefile.CaseRef,
 ) ([]history.Journal, error) {
 	journals := make([]history.Journal, len(refs))
 	byDistrict := map[string][]relative{}
 	for i, ref := range refs {
-		// A forged journal may name something that is no case. The audit reports that.
+		// A forged journal may name an id that is no UUID. Such a relative gets no journal, like a damaged one.
 		if key, err := record.RelativeKey(store.Key{}, ref.District, ref.Case); err == nil {
 			byDistrict[ref.District] = append(byDistrict[ref.District], relative{key: key, journal: &journals[i]})
 		}
@@ -45,6 +45,7 @@ func (cs *Cases) loadRelatives(
 
 	for _, district := range slices.Sorted(maps.Keys(byDistrict)) {
 		state, isOwn := own[district]
+		// The outage of another district must not fail the caller, so only its relatives stay without journals.
 		if !isOwn {
 			cs.loadElsewhere(ctx, district, byDistrict[district])
 			continue
@@ -54,7 +55,7 @@ func (cs *Cases) loadRelatives(
 		}
 	}
 
-	// Otherwise a call that was cancelled would pass for a district that does not answer.
+	// loadElsewhere drops errors, so a cancelled call would otherwise pass for a district that does not answer.
 	return journals, ctx.Err()
 }
 

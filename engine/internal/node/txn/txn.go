@@ -319,14 +319,16 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 	district := tx.request.District
 	known := tx.Loaded.register
 
-	// If other nodes write to this district too, cached cases would cause more conflicts.
+	// A conflict on a cached case suggests that another node writes to this district too. More cached cases would then
+	// cause more conflicts, so markShared pauses the caching.
 	if tx.Loaded.fromCache {
 		cases.written.markShared(district, cases.localNow())
 	}
 
 	// A conflict usually means that another writer changed the case. If the case is still at the
 	// expected seq, either the register has grown or the database was restored. A stored register
-	// that is shorter than the one that was read points to a restore, too.
+	// that is shorter than the one that was read points to a restore, too. CheckRegister begins a new
+	// epoch if the store has indeed lost the register on which the decision rested.
 	caseUnchanged := conflict.Seq == change.Expect
 	registerShrank := conflict.Register < known.Position
 	if caseUnchanged || registerShrank {
@@ -339,7 +341,8 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 	return err
 }
 
-// finish completes tx.Result for a change that is durable, caches its case, and reports it to Config.OnCommit.
+// finish completes tx.Result for a change that is durable, offers its case to the cache, and reports the change to
+// Config.OnCommit.
 func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	if isOpening := change.Expect == 0; isOpening {
 		change.Row.Number.Count = won.Count // the store numbers a new case, or returns the count that a child brought
@@ -369,7 +372,7 @@ func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 // know that, because it reads no private values. All entries of the decision are dropped, including those of timers,
 // which stay due.
 func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
-	entry := tx.Result.Entry
+	entry := tx.Result.Entry // nil if there is no command, or if it made no entry
 	if entry == nil || len(entry.IssuedFiles) == 0 {
 		return nil
 	}
@@ -383,6 +386,7 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 		if slices.Contains(entry.Documents, issued) {
 			continue // it is handed in with this command, so it is not stored yet
 		}
+		// The case keeps the commitment of an erased file, but no private value matches it any more.
 		if record.Find(private, issued.Commitment) == nil {
 			tx.rejected = casefile.NoFileToIssue(tx.Loaded.Machine, tx.Loaded.Case, entry.Event, issued.Name)
 			tx.decision.Entries = nil
