@@ -45,7 +45,7 @@ func CalendarSkeleton(name string, lang i18n.Lang, first int) ([]byte, error) {
 	for year := first; year <= first+1; year++ {
 		days, err := national.Year(year)
 		if err != nil {
-			// The year is beyond the national calendar.
+			// The national calendar does not cover the year. If no proposal does either, its error is the one returned.
 			proposed, ok := lunar.Propose(year)
 			if !ok {
 				return nil, err
@@ -58,6 +58,7 @@ func CalendarSkeleton(name string, lang i18n.Lang, first int) ([]byte, error) {
 		for _, w := range days.Worked {
 			fmt.Fprintf(&worked, "  - {date: %q, for: %q, title: %s | %s}\n", w.Date, w.For, w.Title.VI, w.Title.EN)
 		}
+		// The days off of such a year await the Government's decision, and the new calendar says so too.
 		if days.Provisional {
 			undecided = append(undecided, strconv.Itoa(year))
 		}
@@ -162,9 +163,9 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 				unit = leaders
 			}
 
-			// For a role rank@body, the unit's staff get the rank, and the body is bound to the unit. Procedures share
-			// roles, so repeats are skipped. A body gets several units if its ranks suggest different ones, as
-			// signer@land and clerk@land do.
+			// For a role rank@body, the unit's staff get the rank, and the body is bound to the unit. A plain role is
+			// both given and bound under its own name. Procedures share roles, so repeats are skipped. A body gets
+			// several units if its ranks suggest different ones, as signer@land and clerk@land do.
 			rank, body := procedure.SplitRole(role.Name)
 			if !slices.Contains(roles[unit], rank) {
 				roles[unit] = append(roles[unit], rank)

@@ -102,9 +102,9 @@ func rankOf(text string) string {
 		return rank
 	}
 
-	// An officer may sit at the desk or be a clerk. But a division ("phòng") too receives cases, from the desk, so
-	// "Chuyên viên Phòng Kinh tế tiếp nhận hồ sơ" stays an officer. So does a division's officer who is named before a
-	// clerk, because the clerk is then taken for another person.
+	// An officer may sit at the desk or be a clerk. But a division ("phòng") too receives cases ("tiếp nhận hồ sơ"), so
+	// beside a division that phrase of deskWords does not count: "Chuyên viên Phòng Kinh tế tiếp nhận hồ sơ" stays an
+	// officer. So does a division's officer who is named before a clerk, who is then taken for another person.
 	withoutReceiving := strings.Replace(plain, " tiep nhan ho so ", " ", 1)
 	switch {
 	case has(plain, "phong") && !has(withoutReceiving, deskWords...):
@@ -278,7 +278,7 @@ func (p phrase) name(kind string) (body, phrase) {
 			parts = append(parts, word)
 
 			// An abbreviation enters the initials whole, so that "VHXH" has those of "Văn hóa - Xã hội" and spellOut
-			// can join the two. In a text that is all in capitals, only the lack of a vowel marks an abbreviation.
+			// can join the two. If the phrase is all in capitals, only the lack of a vowel marks an abbreviation.
 			// A single capital is none: it may be a syllable, as in "Y tế".
 			isInCapitals := len(word) > 1 && written == strings.ToUpper(written)
 			if isInCapitals && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")) {
@@ -372,7 +372,7 @@ func readActor(text string) mention {
 
 	syllables := syllablesOf(text)
 	actor.readBodies(syllables)
-	// A leader may lead a body of a kind that is not listed. Without it, they would pass for the table's own signer.
+	// A leader may lead a body of a kind that is not listed. With no body, they would pass for the table's own signer.
 	if actor.rank == procedure.RankSigner && actor.hasNoBody() {
 		actor.agency = syllables.ledBody()
 	}
@@ -437,8 +437,8 @@ func (m *mention) readBodies(rest phrase) {
 			continue
 		}
 
-		// An agency that still needs a name yields to a later one that needs none, and an unspecified agency to any.
-		// A committee stays, because place finds its level in the other words.
+		// An agency that still needs a name yields to a later one that needs none. If there is no agency yet, or not
+		// even its kind is known, any will do. A committee stays, because place finds its level in the other words.
 		isReplaceable := m.agency.needsName() && !m.agency.isCommittee()
 		isMorePrecise := !found.needsName() || m.agency.isUnspecified()
 		if isReplaceable && isMorePrecise {
@@ -462,7 +462,8 @@ func (m *mention) place(plain string) {
 	}
 }
 
-// placeAgency gives one form to each agency that can be written in several ways.
+// placeAgency gives one form to agencies that tables write in several ways, and supplies an agency that the actor's
+// words only imply.
 func (m *mention) placeAgency(plain string) {
 	// A committee ("Ủy ban") without a name of its own is short for the People's Committee.
 	if m.agency.is(body{kind: "uy_ban"}) {
@@ -498,8 +499,8 @@ func (m *mention) placeAgency(plain string) {
 		// "Công an xã", stays a body of its own.
 		m.agency = communeCommittee
 	case isCommittee && has(plain, "huyen"):
-		// From here on, a committee is named by its level alone. Without a level, its table supplies one. The lowest
-		// level in the words wins, because a place is written with those above it: "UBND huyện A, tỉnh B".
+		// In this case and the next two, a committee is named by its level alone. Without one, its table supplies it.
+		// The lowest level in the words wins, because a place is written with those above it: "UBND huyện A, tỉnh B".
 		m.agency = body{kind: kind, name: "huyen"}
 	case isCommittee && m.isOfProvince:
 		m.agency = body{kind: kind, name: "tinh"}
@@ -508,7 +509,8 @@ func (m *mention) placeAgency(plain string) {
 	case kind == "van_phong_dang_ky": // a province has one, whichever way it is written
 		m.agency = body{kind: kind}
 	case kind == "chi_nhanh" && (m.agency.name == "" || hasPrefix(m.agency.name, "vpdk", "dang_ky", "dk")):
-		// A branch without a name, or with any spelling of "đăng ký" (registration), is that of the land registry.
+		// A branch without a name, or whose name begins with "đăng ký" (registration) or an abbreviation that has it,
+		// is taken for that of the land registry.
 		m.agency = body{kind: kind, name: "dang_ky_dat_dai"}
 	case kind == "cong_an" && m.agency.name == "" && m.isOfCommune != m.isOfProvince:
 		// The police are named by their level, if the words give exactly one.

@@ -52,19 +52,20 @@ func (s *step) condition() string {
 	return words(duty)
 }
 
-// joinAlternatives makes one step of each run of conditional rows whose conditions differ: see countAlternatives. If
-// different people act in them, the table needs a branch, which the short form lacks, and the error says so.
+// joinAlternatives makes one step of each run of rows that countAlternatives takes for alternatives. If different
+// people act in them, the table needs a branch, which the short form lacks, and the error says so.
 func (t *table) joinAlternatives(steps []step) (joined []step, err error) {
 	above := "" // who acts in a row that names nobody
 	for len(steps) > 0 {
 		rows := steps[:countAlternatives(steps)]
 		steps = steps[len(rows):]
 		above = cmp.Or(rows[0].actor(), above)
-		if len(rows) == 1 {
+		if len(rows) == 1 { // an ordinary row, without alternatives
 			joined = append(joined, rows[0])
 			continue
 		}
 
+		// A row that names nobody is taken to have the actor above it, and so brings in no other person.
 		hasOtherActor := func(s step) bool { return s.Role != "" && !isSameActor(s.actor(), above) }
 		if slices.ContainsFunc(rows, hasOtherActor) {
 			return nil, i18n.NewError("lines %s are alternatives in which different people act, so the table needs a branch; write this procedure in the long form", linesOf(rows))

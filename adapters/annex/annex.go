@@ -188,6 +188,7 @@ func (r *Report) addTables(tables []*table, opts *Options) {
 	opts.Catalogue.match(readable)
 	opts.Catalogue.checkTitles(readable)
 
+	// A new procedure must take the name neither of a published one nor of one from an earlier table.
 	takenNames := map[string]bool{}
 	for _, p := range opts.Catalogue.procedures {
 		takenNames[p.Name] = true
@@ -230,7 +231,8 @@ func (r *Report) addActors(t *table, unconfirmed []Actor, index map[string]int) 
 		}
 		listed := &r.Actors[i]
 		where := i18n.T("in the table at line %d: %s", t.line, s.Owner)
-		// An actor that is an outside body everywhere needs no list of exceptions.
+		// An actor that is an outside body everywhere needs no list of exceptions. Several rows of a table may have the
+		// same actor and role, which is listed once.
 		if !listed.IsOutside && !slices.Contains(listed.outside, where) {
 			listed.outside = append(listed.outside, where)
 		}
@@ -277,7 +279,7 @@ func (p *Procedure) save(folder string, used map[string]bool) error {
 		if n > 1 {
 			name = fmt.Sprint(stem, "-", n)
 		}
-		// Two identical tables have the same text under one name, so writeNew would let them share a file.
+		// Two identical tables can arrive at one name, and so at one text. writeNew would let them share a file.
 		if used[name] {
 			continue
 		}
@@ -324,7 +326,8 @@ func (r *Report) UnusedColumns() string {
 	return strings.Join(slices.Compact(all), "; ")
 }
 
-// Text returns the report for a terminal. Its closing count of written procedures leaves out the unchanged ones.
+// Text returns the report for a terminal. Its closing count of written procedures leaves out the unchanged ones, which
+// get no new version.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := &reportPrinter{lang: lang}
 

@@ -75,8 +75,8 @@ func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 	return p
 }
 
-// confirmed returns the roles that each actor has in the catalogue, by its key. It first spells out the abbreviations
-// of the catalogue and of the tables of an annex.
+// confirmed returns the roles that each actor has in the catalogue, by its key. It also spells out the abbreviations in
+// the tables of an annex, which it changes in place.
 func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 	// Work on copies, because spellOut and propose change the steps.
 	var tables []*table
@@ -107,6 +107,7 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 				answer = Answer{Owner: rank}
 			}
 
+			// Each role is listed once, because setOwners takes an actor as confirmed only if it has exactly one.
 			for _, key := range keys {
 				if !slices.Contains(known[key], answer) {
 					known[key] = append(known[key], answer)
@@ -164,8 +165,9 @@ func (c Catalogue) matchTable(t *table) {
 	}
 }
 
-// candidates returns the procedures of the table's level that have its code, and those that have its title and no
-// other code. It notes a procedure of another level that has the code.
+// candidates returns the procedures of the table's level that have its code, and those that have its title. The latter
+// leave out a procedure if both it and the table have codes, but share none. It notes a procedure of another level
+// that has the code.
 func (c Catalogue) candidates(t *table) (sameCode, sameTitle []*published) {
 	own := t.codeAndLevel()
 	for _, p := range c.procedures {
@@ -205,8 +207,8 @@ func (p *published) hasLevelOf(t *table) bool { return levelText(p.Level) == lev
 // shortTitle returns the title for a note.
 func (p *published) shortTitle() string { return shorten(p.Title.VI, 120) }
 
-// checkTitles notes a table whose code and title point to different procedures. A table without a code is taken to
-// amend the one procedure with nearly its title, unless another table does.
+// checkTitles notes a table whose title suggests that it amends the wrong procedure, or that it should amend one. A
+// table without a code is taken to amend the one procedure with nearly its title, unless another table does.
 func (c Catalogue) checkTitles(tables []*table) {
 	isAmended := map[*published]bool{}
 	for _, t := range tables {
@@ -259,15 +261,18 @@ func (c Catalogue) nearTitles(t *table, titles map[*published]wordSet, isAmended
 		score := likeness(own, titles[p])
 		isSame := score == 1
 
+		// A table amends only a procedure of its own level. But if that level was guessed, the same title at the other
+		// level suggests that the guess is wrong.
 		if !p.hasLevelOf(t) {
 			if t.isLevelGuessed && isSame {
-				level := cmp.Or(p.Level, commune)
+				level := cmp.Or(p.Level, commune) // a procedure without a level is a commune's
 				t.note("«%s» exists already for %v; if the table amends it, import it with the level «%s»", p.shortTitle(), levelText(level), level)
 			}
 			continue
 		}
 
-		// Procedures of one field have similar titles, so a near title is no evidence against two codes.
+		// Procedures of one field have similar titles, so a near title is no evidence against two codes. A title with
+		// the same words still counts, because one of the codes may be wrong.
 		bothHaveCodes := hasCode && p.Code != ""
 		if isSame || (score >= nearTitle && !bothHaveCodes) {
 			near = append(near, p)

@@ -178,17 +178,18 @@ func (s *step) isConclusive() bool {
 	return (s.hasSigner() || s.approves()) && !preparation().MatchString(s.acts())
 }
 
-// lastCandidate returns the last row that may decide. If that row only prepares the decision, or the case is still
-// examined after it, a later row is taken: the last head's after an officer, or else the last that does more than deliver.
+// lastCandidate returns the row that most likely decides. It starts from the last working row that passes mayDecide,
+// and may move on to a later one. A working row is one that does more than deliver.
 func (t *table) lastCandidate() int {
 	i := t.lastWorking(-1, t.mayDecide)
 	examined := t.lastWorking(i, func(_ int, s *step) bool { return examination().MatchString(s.acts()) })
-	// A row that is too early would let the result leave before the decision, so any doubt moves the choice down.
+	// The choice is in doubt if no row was found, if the case is still examined after it, or if it does not read like
+	// the last word. A row that is too early would let the result leave before the decision, so a later one is sought.
 	if i < 0 || examined >= 0 || !t.steps[i].isConclusive() {
 		// Where no leader has the last word, the head who reviews the officer's work usually has it. A head before the
 		// last examination cannot have decided, but the examination may be the head's own, so that row is included.
 		later := t.lastWorking(max(i, examined-1), func(j int, s *step) bool { return s.ownRank() == procedure.RankHead && t.followsOfficer(j) })
-		if later < 0 {
+		if later < 0 { // without such a head, the last working row is the safest choice
 			later = t.lastWorking(i, anyRow)
 		}
 		i = max(i, later) // later is -1 if the remaining rows only deliver, and the choice then stands
@@ -248,8 +249,8 @@ func (t *table) firstOfHigherBody(i int) int {
 	return -1
 }
 
-// awaitAnswer handles a table that sends the case to a higher body at or after row i, and gives that body no deciding
-// row. It returns the row that sends the case, or -1, and the row that stands in for the decision.
+// awaitAnswer looks for the last row, from the candidate i on, that sends the case to a higher body for a decision. It
+// returns that row, and the row that stands in for that body's decision. If there is none, it returns -1 and i.
 func (t *table) awaitAnswer(i int) (sends, decides int) {
 	end := len(t.steps)
 	// The hand-over cannot stand in for the decision, so it is left out of the search, unless it is row i itself. A last
@@ -277,7 +278,8 @@ func (t *table) awaitAnswer(i int) (sends, decides int) {
 			return sends, j
 		}
 	}
-	// A clerk who comes right after row i, and last before the hand-over, issues the result anyway, so row i stays.
+	// As a rule, the first clerk after the deciding row issues the result. So if the sender is a clerk who comes right
+	// after row i and last before the hand-over, the result waits for that row anyway, and row i stays.
 	if sends == i+1 && sends == end-1 && t.steps[sends].ownRank() == procedure.RankClerk {
 		return sends, i
 	}
@@ -296,6 +298,7 @@ func (t *table) proposeDecision() (int, i18n.Text) {
 	if sends >= 0 {
 		return i, i18n.T("line %d sends the case to a higher body, whose decision has no row; line %d was taken instead, so check who decides", t.steps[sends].line, s.line)
 	}
+	// An earlier row in which a signer acts may be the real decision, unless row i clearly outranks it.
 	if j := t.signatureBefore(i); j >= 0 && !s.outranks(&t.steps[j]) {
 		return i, i18n.T("line %d was taken for the decision, and not the signature at line %d; check who decides", s.line, t.steps[j].line)
 	}
@@ -304,7 +307,7 @@ func (t *table) proposeDecision() (int, i18n.Text) {
 	if j := t.lastWorking(-1, func(j int, o *step) bool { return j < i && o.height() > s.height() && o.speaksOfDecision() }); j >= 0 {
 		return i, i18n.T("line %d was taken for the decision, although a higher body acts at line %d; check who decides", s.line, t.steps[j].line)
 	}
-	// If all other rows only deliver, no other row could decide, so a missing signature raises no doubt.
+	// If the other rows seem only to deliver, row i has no rival, so a missing signature raises no doubt.
 	isOnly := t.lastWorking(-1, func(j int, _ *step) bool { return j != i }) < 0
 	if !isOnly && !s.hasSigner() && !s.approves() {
 		return i, i18n.T("no row clearly signs or approves the result, so line %d was taken for the decision; check who decides", s.line)

@@ -127,15 +127,16 @@ func readBook(b []byte) (*officefile.Book, error) {
 	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")): // the container of .xls and .doc
 		book, err := officefile.ReadXLS(b)
 		if err != nil {
-			// The likeliest cause is an old Word file. ReadXLS would advise saving it as .xlsx, whereas errFormat names
-			// .docx too.
+			// An old Word file is the likeliest cause. ReadXLS would advise saving it as .xlsx, whereas errFormat names
+			// .docx too. The rarer errors, as for a locked or damaged workbook, get the same advice.
 			return nil, errFormat
 		}
 		return book, nil
 	}
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(officefile.Decode(b))
 	start := strings.TrimSpace(text[:min(len(text), 4096)])
-	// Binary data, PDF, RTF, HTML and XML are refused, instead of being read as text without a table.
+	// A NUL near the start marks binary data. That, and a file that begins like PDF, RTF, HTML or XML, is refused,
+	// because the advice of errFormat helps more than a report that no table was found.
 	if strings.ContainsRune(start, 0) || hasPrefix(start, "%PDF", `{\rtf`, "<") {
 		return nil, errFormat
 	}
@@ -144,7 +145,7 @@ func readBook(b []byte) (*officefile.Book, error) {
 
 // readText splits text at the separator that yields the most rows of headings.
 func readText(text string) (*officefile.Book, error) {
-	// The text is split once for each separator, so its size is checked before that work is done.
+	// The text may be split several times, so its size is checked before that work is done.
 	if strings.Count(text, "\n") > maxRows {
 		return nil, officefile.ErrLarge
 	}
@@ -166,7 +167,7 @@ func readText(text string) (*officefile.Book, error) {
 			return nil, err
 		}
 
-		// On a tie the earlier separator stays.
+		// On a tie the earlier separator stays. Commas and semicolons come last, as they also occur in ordinary text.
 		if score := tableScore(records); score > bestScore {
 			best = book
 			bestScore = score
@@ -217,9 +218,9 @@ func split(text string, separator rune) []row {
 	return records
 }
 
-// splitQuoted reads text as a spreadsheet writes it. It reports false if the text cannot be from a spreadsheet.
+// splitQuoted reads text as a spreadsheet writes it. It reports false if the text seems to come from elsewhere.
 func splitQuoted(text string, separator rune) (records []row, ok bool) {
-	// Bars come from a Markdown table, which splitLines reads.
+	// Text with bars is taken for a Markdown table, which splitLines reads.
 	if separator == '|' {
 		return nil, false
 	}
@@ -228,7 +229,8 @@ func splitQuoted(text string, separator rune) (records []row, ok bool) {
 	reader.Comma = separator
 	reader.FieldsPerRecord = -1
 	reader.ReuseRecord = true
-	// With tabs, a stray quote is an error, so that text pasted from Word is left to splitLines. CSV tolerates one.
+	// With tabs, a stray quote suggests text that was pasted from Word. It is then an error, which leaves the text to
+	// splitLines. Commas and semicolons suggest a CSV file, in which a stray quote is tolerated.
 	reader.LazyQuotes = separator == ',' || separator == ';'
 
 	for {

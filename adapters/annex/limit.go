@@ -85,9 +85,12 @@ func inDigits(text string) string {
 	return mixedNumber().ReplaceAllStringFunc(andAHalf().ReplaceAllString(text, "$1,5 $2"), decimals.Replace)
 }
 
-// oneAmount returns the amount that the time of a step comes to, or zero if it cannot be read as exactly one.
+// oneAmount returns the amount that the time of a step comes to, or zero if it cannot be read as exactly one. A number
+// alone is in the given unit.
 func oneAmount(text, unit string) amount {
 	list, ok := mainAmounts(text, unit)
+	// A part that could not be read, such as the range "3-5 ngày", may be the real limit. More than two amounts are
+	// left to a person too, because the rules below combine only two.
 	if !ok || len(list) == 0 || len(list) > 2 {
 		return amount{}
 	}
@@ -113,9 +116,9 @@ func oneAmount(text, unit string) amount {
 	return amount{}
 }
 
-// amountsIn returns the amounts among the first 20 candidates in a text, without dates and times of day. It reports
-// false if it leaves out one that is no valid limit, that follows another number, or whose number is absurdly long.
-// A text that is only a number is in the given unit, if there is one.
+// amountsIn returns the amounts among the first 20 candidates in a text, without those that it recognises as dates or
+// times of day. It reports false if it leaves out one that is no valid limit, that follows another number, or whose
+// number is absurdly long. A text that is only a number is in the given unit, if there is one.
 func amountsIn(text, unit string) (list []amount, ok bool) {
 	text = inDigits(text)
 	if bareNumber().MatchString(text) {
@@ -141,11 +144,12 @@ func amountsIn(text, unit string) (list []amount, ok bool) {
 			found = found.inWorkingTime()
 		}
 
+		// The pattern also matches what a procedure cannot have as a limit, such as "0 ngày" or "1,5 tháng".
 		if _, err := calendar.ParseLimit(found.String()); err != nil {
 			ok = false
 			continue
 		}
-		followsNumber := before != "" && before[0] <= '9' // as the end of a range does
+		followsNumber := before != "" && before[0] <= '9' // as the 5 in the range "3-5 ngày" does
 		// ParseLimit accepts numbers so large that they would overflow when they are added up as minutes.
 		if followsNumber || len(found.number) > 8 {
 			ok = false
@@ -229,15 +233,15 @@ func (t *table) note(msg i18n.Msg, args ...any) {
 	}
 }
 
-// readTotal returns the total that the table or its title states, or zero. closing is the row
-// of the total, if it has one.
+// readTotal returns the total that the table or the text above it states, or zero. closing is the row of the total, or
+// nil if the table has none.
 func (t *table) readTotal(closing *row) amount {
 	above := t.readTotalAbove()
 
 	var total amount
 	if closing != nil {
 		cell := closing.own(t.columns.time)
-		// A same-day limit has no number, so the comparisons and conversions below do not apply to it.
+		// A same-day limit is no length of time, so the comparisons and conversions below do not apply to it.
 		if limit := sameDayLimit(cell); limit != "" {
 			t.note("line %d: «%s» was read as %s", closing.line, shorten(cell, 200), limit)
 			return amount{unit: limit}
@@ -249,7 +253,7 @@ func (t *table) readTotal(closing *row) amount {
 	switch {
 	case total.isZero():
 		total = above
-	case above.isZero():
+	case above.isZero(): // only the row states a total, so there is nothing to compare
 	case above.minutes() != total.minutes():
 		// Nothing shows which of the two is right. The table's own row is preferred, and the note asks for a check.
 		t.note("the text above the table says %s and its last row %s; the row was taken", above, total)
@@ -287,8 +291,8 @@ func (t *table) readTotalAbove() amount {
 
 		amounts, _ := amountsIn(text, "")
 		isTitle := r.line == t.line
-		// A stated total that was not taken is always noted. Any other amount is noted only outside the title, because
-		// in the title it may be part of the procedure's name.
+		// A line that states a total is noted if it was not taken. Any other amount is noted only outside the title,
+		// because in the title it may be part of the procedure's name.
 		if stated != nil || (len(amounts) > 0 && !isTitle) {
 			t.note("line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(text, 200))
 		}
@@ -297,11 +301,13 @@ func (t *table) readTotalAbove() amount {
 		return total
 	}
 
-	// An amount in the heading may only define the column's unit, as in "tính mỗi ngày 08 giờ".
+	// An amount in the heading may merely define the column's unit, as in "tính mỗi ngày 08 giờ" or "8 giờ/ngày". The
+	// signs of that are "mỗi" (each), "tính" (counted), "bằng" (equals), an equals sign and a slash.
 	heading := t.columns.headings.cell(t.columns.time)
 	if has(words(heading), "moi", "tinh", "bang") || strings.ContainsAny(heading, "=/") {
 		return amount{}
 	}
+	// With several amounts, or one that cannot be read, the heading does not show which is the total.
 	if amounts, ok := amountsIn(heading, ""); ok && len(amounts) == 1 {
 		return amounts[0]
 	}
@@ -327,7 +333,8 @@ func (t *table) readTotalRow(closing *row, unit string) amount {
 		return amount{}
 	}
 
-	// firstAmount saw only text. The rest of the row may confine the total or leave some time out of it.
+	// firstAmount may have seen just one cell. The rest of the row may confine the total to some cases, or leave some
+	// time out of it.
 	if label := strings.Replace(closing.text(), text, "", 1); hasProviso(label) {
 		t.noteReading(closing.line, closing.text(), total)
 	}

@@ -41,16 +41,18 @@ func (t *table) readActors() {
 			// Handing over the result is the desk's usual work, so this reading needs no note.
 			s.rank = desk
 		case t.isSigned(i) && s.awaitsCommittee():
-			// After a leader has signed, the row above would give the committee's approval to the agency that asks
-			// for it.
+			// A leader has signed, and this row's duty is that the province's committee approves. Taking the actor of
+			// the row above, as the next case does, would give that approval to the agency that asks for it.
 			s.written = provinceCommittee
 			s.mention = readActor(s.written)
 			t.note("line %d does not say who acts; it was given to the province's committee, which its duty names", s.line)
-		case i > 0 && s.section == "": // a row that begins a new part does not continue the one above
+		case i > 0 && s.section == "":
+			// The cell is taken to be merged with the one above, unless the row begins a new part of the table.
 			s.mention = t.steps[i-1].mention
 			s.written = t.steps[i-1].written
 			t.note("line %d does not say who acts; the row above was taken", s.line)
 		default:
+			// There is no row to continue, and readActor takes an actor without a rank for an officer.
 			t.note("line %d does not say who acts; it was given to the officer", s.line)
 		}
 	}
@@ -108,9 +110,10 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 		case s.agency.name == "tinh" && kind != "cong_an",
 			slices.Contains([]string{"so", "chi_cuc", "van_phong_dang_ky", "chi_nhanh"}, kind):
 			return province, true
-		// The remaining cases are only hints, of which the first counts: a division that communes have, and then any
-		// other division or a kind of agency that suggests the province. A station, a centre or a hospital may merely
-		// be asked, so the kinds in the second list count only if their leader signs.
+		// The remaining cases are only hints, and that of the earliest row counts. A division that communes have hints
+		// at a commune. Any other division hints at the province, and so does an institution, a school, a board or an
+		// unspecified agency, such as that of a bare "Giám đốc" (director). A station, a centre or a hospital may
+		// merely be asked, so the kinds in the second list count only in the row of their leader.
 		case isInCommune:
 			level = cmp.Or(level, commune)
 		case !s.division.isZero(), slices.Contains([]string{"co_so", "truong", "ban"}, kind), s.agency.is(anyAgency),
@@ -119,7 +122,8 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 		}
 	}
 
-	// If no row has given a hint, a desk in the first row may still name its level.
+	// If no row has given a hint, a desk in the first row may still name its level. The desk of a department ("Sở") is
+	// the province's. Otherwise, one that names both levels tells nothing.
 	switch first := t.steps[0]; {
 	case level != "" || first.rank != desk:
 	case first.isOfCommune && !first.isOfProvince:
@@ -169,8 +173,8 @@ func (m *mention) namesBody() bool {
 }
 
 // complete gives an agency that is named only by its kind, such as "Sở", the name that it has elsewhere in the table,
-// or in own, if there is one. A committee without a level is that of the table's level, and so is an unspecified agency
-// in a commune.
+// or in own, the body given in the options, if there is one. A committee without a level is that of the table's level,
+// and so is an unspecified agency in a commune.
 func (t *table) complete(agency body, own mention) body {
 	isAny := agency.isUnspecified()
 	switch {
@@ -182,8 +186,9 @@ func (t *table) complete(agency body, own mention) body {
 		return body{kind: agency.kind, name: "tinh"}
 	}
 
-	// An actor without a kind means the first agency that a row names with a leader, a clerk, a desk or a division: one
-	// with a mere officer may just be consulted. A committee does not count, as it may just receive the submission.
+	// A row that names an agency of the same kind supplies the name. For an unspecified agency, so does one that shows
+	// the table's own, by naming it with a leader, a clerk, a desk or a division. One with a mere officer may just be
+	// consulted, and a committee may just receive the submission.
 	for _, s := range t.steps {
 		other := s.agency
 		isOwn := (s.isLeaderOrClerk() || s.rank == desk || !s.division.isZero()) && !other.isCommittee()
@@ -199,6 +204,7 @@ func (t *table) complete(agency body, own mention) body {
 		}
 	}
 
+	// No row names it. The given body does, unless it is vague itself or of another kind. The agency then stays vague.
 	if !own.agency.needsName() && (isAny || own.agency.kind == agency.kind) {
 		return own.agency
 	}
@@ -220,7 +226,8 @@ func (t *table) agencyOf(i int, own mention) body {
 
 	for j := i + 1; j < len(t.steps) && !t.beginsPart(j) && !s.isLeaderOrClerk(); j++ {
 		if next := &t.steps[j]; next.isLeaderOrClerk() && !next.agency.isZero() {
-			// The table's own officers submit to the province's committee, but are not its staff.
+			// The officers of the first part are the table's own. They may submit to a body that is named after the
+			// province, such as its committee, but are not its staff.
 			if a := t.complete(next.agency, own); !t.isInFirstPart(i) || a.name != "tinh" {
 				return a
 			}
@@ -291,7 +298,7 @@ func (t *table) proposeFor(i int, own mention) {
 	// isOwn marks an officer or a head of the table's own agency whose row names no division.
 	isOwn := s.division.isZero() && !s.isLeaderOrClerk() && s.home.is(t.complete(own.agency, own))
 	isInDoubt := isOwn && t.isDivisionInDoubt(s.home)
-	s.isGuessed = isInDoubt && own.division.isZero()
+	s.isGuessed = isInDoubt && own.division.isZero() // a division in the options removes the doubt
 
 	// A nearby row usually supplies the division. The division in the options comes first if the rows leave it in
 	// doubt, or if it was given for this very table.
@@ -375,7 +382,8 @@ func (t *table) isDivisionInDoubt(agency body) bool {
 		case s.isConsulted():
 			hasConsulted = true
 		case hasBareOfficer && len(named) == 0 && s.rank == procedure.RankOfficer:
-			// A head here would be the earlier officer's own. Another officer may have taken over from elsewhere.
+			// This is the first division that is not merely consulted. A head here would be the earlier officer's own,
+			// but another officer may have taken over from elsewhere.
 			return true
 		default:
 			named[division.id()] = true
@@ -393,6 +401,8 @@ func (t *table) colleague(i int) *step {
 		return nil
 	}
 
+	// A role is settled once setOwners has fixed it, for example from an answer or the catalogue. Its body, which
+	// follows the "@", may then be one that the row's own words do not give.
 	hasSettledBody := func(o *step) bool { return o.isSettled && strings.Contains(o.Owner, "@") }
 	inDivision := func(o *step) bool {
 		if s.isLeaderOrClerk() || o.isLeaderOrClerk() || o.isConsulted() {
@@ -404,7 +414,7 @@ func (t *table) colleague(i int) *step {
 		return s.isLeaderOrClerk() && s.agency.needsName() && o.isLeaderOrClerk() && hasSettledBody(o)
 	}
 
-	// At equal distance, the row above wins.
+	// At equal distance, the row above wins. The desk is given no home agency, so it is nobody's colleague.
 	for distance := 1; distance < len(t.steps); distance++ {
 		for _, j := range []int{i - distance, i + distance} {
 			if j < 0 || j >= len(t.steps) {
@@ -421,7 +431,7 @@ func (t *table) colleague(i int) *step {
 // roleSeparator matches what stands between two people in one cell.
 var roleSeparator = pattern(`[;,/]| và | hoặc | - `)
 
-// checkOwners notes what the roles leave out, and reports whether the table has to be told its own body.
+// checkOwners notes what is doubtful about the roles, and reports whether to ask for the table's own body.
 func (t *table) checkOwners() (needsBody bool) {
 	hasNotedVague := false
 	for i, current := range t.steps {
@@ -431,7 +441,8 @@ func (t *table) checkOwners() (needsBody bool) {
 		written := shorten(current.written, 80)
 		isBareClerk := current.rank == procedure.RankClerk && current.agency.isZero()
 		// In a commune's table, a bare "Văn thư" usually means the commune's own clerk. If other rows have put them in
-		// an outside body instead, somebody should check it.
+		// an outside body instead, somebody should check it. A settled role gets neither this note nor the next,
+		// because it has been confirmed, or the report lists it for confirmation.
 		if current.IsOutside && isBareClerk && !current.isSettled && t.isOfCommune() {
 			t.note("line %d: «%s» was taken to belong to an outside body, as %s", current.line, written, current.Owner)
 		}
@@ -439,13 +450,13 @@ func (t *table) checkOwners() (needsBody bool) {
 			needsBody = true
 			t.note("line %d: the division of «%s» is not clear, so it is %s for now; name the table's own division", current.line, written, current.Owner)
 		}
-		// The table's body changes neither the desk nor a settled role. But a row that names its division is settled
-		// even if its agency is vague, as in "officer@to_chuc_so", so it still needs the check below.
+		// The desk needs no body, and a settled role is taken to have the one that it needs. But a row that names its
+		// division is settled even if its agency is vague, as in "officer@to_chuc_so", so it is still checked below.
 		if current.rank == desk || (current.isSettled && current.division.isZero()) {
 			continue
 		}
 
-		// One note is enough, since naming the table's body answers for all its rows.
+		// One note is enough, since its advice would be the same for the other rows.
 		isVague := current.hasVagueAgency()
 		if isVague && !hasNotedVague {
 			hasNotedVague = true
@@ -465,20 +476,21 @@ func (s *step) hasVagueAgency() bool {
 	return s.home.needsName() && !s.IsOutside && strings.HasSuffix(role, "_"+cmp.Or(s.home, anyAgency).id())
 }
 
-// checkPeople notes if step i names several people, or shares its role with an earlier step of another post.
+// checkPeople notes if step i seems to name several people, or shares its role with an earlier step of another post.
 func (t *table) checkPeople(i int) {
 	s := &t.steps[i]
 	ranks := map[string]bool{}
 	for _, part := range roleSeparator().Split(s.Role, -1) {
 		ranks[rankOf(part)] = true
 	}
-	delete(ranks, "")
+	delete(ranks, "") // a part without a rank, such as the name of an office, is not counted as a person
 	// In "Công chức, viên chức tại Trung tâm…", the officer is the person at the desk. An officer of a division
 	// ("phòng") is somebody else.
 	if ranks[desk] && !has(words(s.Role), "phong") {
 		delete(ranks, procedure.RankOfficer)
 	}
-	// "Phối hợp" (together with) brings in another person, even one of the same rank.
+	// "Phối hợp" (together with) brings in another person, even one of the same rank. In a cell without any rank, it
+	// may just be part of a name such as "Cơ quan phối hợp" (the consulted agency).
 	if len(ranks) > 1 || (len(ranks) == 1 && has(words(s.Role), "phoi hop")) {
 		t.note("line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
 	}
@@ -494,8 +506,8 @@ func (t *table) checkPeople(i int) {
 	}
 }
 
-// checkSigning notes a signature that step i gives to somebody who is no leader, or asks of a leader who has no step.
-// A signer is the right person already, and how an outside body signs is not part of the procedure.
+// checkSigning notes a signature that step i gives to somebody who is no leader, or asks of a leader who has no later
+// step. A signer is the right person already, and how an outside body signs is not part of the procedure.
 func (t *table) checkSigning(i int) {
 	s, duty := &t.steps[i], unnumbered(t.steps[i].duty)
 	rank, _ := procedure.SplitRole(s.Owner)
@@ -520,7 +532,9 @@ func (t *table) checkSigning(i int) {
 		later, _ := procedure.SplitRole(o.Owner)
 		return later == procedure.RankSigner || (later == procedure.RankHead && !needsSigner)
 	}
-	isSentUp := t.isSigned(i) && has(duty, "tinh") // the province's committee signs by rules of its own
+	// After a leader has signed, a duty that names the province ("tỉnh") is taken for a submission to its committee.
+	// That signs by rules of its own, so the table need not have a row for it.
+	isSentUp := t.isSigned(i) && has(duty, "tinh")
 	if submits && !isSentUp && !slices.ContainsFunc(t.steps[i+1:], receives) {
 		t.note("line %d submits the case to a leader who has no step after it", s.line)
 	}
@@ -593,7 +607,7 @@ func (t *table) keepOwner(s *step) bool {
 func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed []Actor) {
 	givenBody := cmp.Or(opts.Bodies[t.index], opts.Body)
 	own := readActor(givenBody)
-	if own.agency.kind == unknownKind { // a division without its "Phòng"
+	if own.agency.kind == unknownKind { // words such as "Kinh tế" are taken for a division without its "Phòng"
 		own = readActor("Phòng " + givenBody)
 	}
 	t.hasOwnBody = opts.Bodies[t.index] != ""
@@ -629,7 +643,7 @@ func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed
 
 	// Propose again, because the steps that have only a rank may take their body from those now settled.
 	t.propose(own)
-	// No district binds an outside body to its officers, so the hand-over needs another owner.
+	// A hand-over by an outside body does not compile, so the desk takes it.
 	if last := &t.steps[len(t.steps)-1]; last.name == collect && last.IsOutside {
 		t.note("line %d: «%s» is an outside body, so the desk hands over the result", last.line, shorten(last.Role, 80))
 		last.Answer = Answer{Owner: desk}

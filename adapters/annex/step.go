@@ -37,8 +37,8 @@ var (
 	subLabel      = pattern(`\d\.\d|\d[a-z]\b|^[a-zđ+-][.)]?$|^$`)
 )
 
-// readSteps returns the steps of a table, and the row of its total if it has one. It adds a note to the table for each
-// subtotal and each heading of a part.
+// readSteps returns the steps of a table, and the row of its total if it has one. Subtotals and the headings of parts
+// are no steps, and get a note.
 func (t *table) readSteps() (steps []step, closing *row) {
 	cols := &t.columns
 	section := ""
@@ -55,14 +55,14 @@ func (t *table) readSteps() (steps []step, closing *row) {
 		endsWithTime := len(steps) > 0 && isLastRow && tableRow.text() == next.Time && tableRow.merged == 0
 		switch {
 		case isTotal(tableRow), endsWithTime:
-			// isTotal also accepts a remark such as "Thời gian giải quyết: …". One that stands right under the table's
-			// total must not replace it, so a row in that place has to call itself a total ("tổng").
+			// isTotal also accepts a remark such as "Thời gian giải quyết: …", which must not replace the table's
+			// total. So a row that follows a total, with no step between them, has to call itself one ("tổng").
 			followsTotal := closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line
 			if followsTotal && !begins(unnumbered(tableRow.text()), "tong") {
 				t.note("line %d, after the table, was not used: «%s»", tableRow.line, shorten(tableRow.text(), 200))
 				continue
 			}
-			// Only the last total can be that of the whole table, so an earlier one is a subtotal.
+			// A table usually ends with its own total, so an earlier one is taken for a subtotal.
 			if closing != nil {
 				subtotals = append(subtotals, *closing)
 			}
@@ -212,6 +212,7 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 	var kept []step
 	exceeds := !total.isZero() && sum(steps) > total.minutes()
 	for i, s := range steps {
+		// Find the sub-steps that follow the row. A row that is itself a sub-step has none.
 		end := i + 1
 		for !s.isSub && end < len(steps) && steps[end].isSub {
 			end++
@@ -228,7 +229,7 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 			kept = append(kept, s)
 			continue
 		}
-		// The dropped row survives as a comment above its first sub-step.
+		// The label and duty of the dropped row survive as a comment above its first sub-step.
 		steps[i+1].section = strings.TrimSpace(s.section + " " + s.label + " " + s.duty)
 	}
 	return kept
@@ -243,8 +244,8 @@ func (s *step) hasTimeOf(subs []step) bool {
 // notCounted is the limit of a step that pauses the clock.
 const notCounted = "Không tính thời gian"
 
-// setLimits names the steps and gives each its limit, if it has one. It adds a note to the table for each reading that
-// a person should verify.
+// setLimits names the steps and gives each its limit, if it has one. It notes the readings that it finds doubtful, for
+// a person to verify.
 func (t *table) setLimits(steps []step) {
 	shared := "" // the step whose limit an empty cell shares
 	for i := range steps {
@@ -258,7 +259,7 @@ func (t *table) setLimits(steps []step) {
 
 		switch {
 		case !current.amount.isZero():
-			// If the heading says working time, that holds for each cell, even one that does not repeat it.
+			// If the heading says working time, that also holds for a cell that does not repeat it.
 			if strings.HasSuffix(t.columns.unit, working) {
 				current.amount = current.amount.inWorkingTime()
 			}
@@ -272,7 +273,7 @@ func (t *table) setLimits(steps []step) {
 		case i == len(steps)-1 && current.isHandOver():
 			// The hand-over comes after the case is settled. A last row with an amount of its own stays a timed step.
 			current.name = collect
-			if !isFree && !isUncounted {
+			if !isFree && !isUncounted { // otherwise the cell itself says that there is no limit
 				t.note("line %d: «%s» was read as the hand-over, whose time is not counted", current.line, shorten(cmp.Or(cell, current.duty), 200))
 			}
 		case cell == "" && shared != "":

@@ -52,12 +52,15 @@ func readHeadings(headings row) (columns, bool) {
 	cols.duty = at(duties, 0)
 	cols.role = at(candidates.roles, 0)
 	cols.agency = at(candidates.roles, 1)
-	if cols.name >= 0 { // the first column then numbers the procedures
+	// In a table with a column that names the procedures, the first column of labels numbers those, and the last one
+	// numbers the steps.
+	if cols.name >= 0 {
 		cols.label = at(labels, len(labels)-1)
 	}
 
-	// Headings name at least three of the four main columns. A row that begins with a label, such as "1.", is no row
-	// of headings, even if its cells begin with their words.
+	// Headings name at least three of the four main columns. A table can do without labels or duties, and table.read
+	// reports a missing role or time. A row that begins with a label, such as "1.", is no row of headings, even if its
+	// cells begin with their words.
 	found := 0
 	for _, i := range []int{cols.label, cols.duty, cols.role, cols.time} {
 		if i >= 0 {
@@ -77,7 +80,7 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 		switch plain := words(text); {
 		case stepLabel().MatchString(plain):
 			return columnCandidates{}, false
-		case plain == "" || len(plain) > 110: // too long for a heading
+		case plain == "" || len(plain) > 110: // the cell is empty, or too long for a heading
 		case begins(plain, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian",
 			"dinh muc thoi gian", "tg"):
 			// The first such column counts, unless a later one gives the time after a reduction, which is in force.
@@ -115,7 +118,9 @@ func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
 // searchOtherHeadings looks for the columns that are still missing. In what is surely a row of headings, such a column
 // may have its word anywhere.
 func (c *columns) searchOtherHeadings(found *columnCandidates) {
-	// A cell that reads like a time limit may be in the row of a step, so it is no sure sign of headings.
+	// In the row of a step, the words below could match by chance. A heading for the labels is taken to rule that out.
+	// A step's own duty may begin like a heading, so that counts only together with a heading for the time. A cell
+	// that reads like a time limit is no such heading, because it may be a step's too.
 	hasTimeHeading := c.time >= 0 && !timeWords().MatchString(words(c.headings.cells[c.time]))
 	isSurelyHeadings := len(found.labels) > 0 || (len(found.duties) > 0 && hasTimeHeading)
 	if !isSurelyHeadings {
@@ -239,6 +244,7 @@ func (f *finder) add(next row) {
 		}
 		f.keep(next)
 	case f.headings != nil:
+		// No step has come under the new headings yet, so it is still open which table this row belongs to.
 		f.pending = append(f.pending, next)
 	case current == nil && columns{role: -1}.isStep(next):
 		// This is a step before any headings. Without columns, only a label such as "Bước 1" in the first cell shows
@@ -360,8 +366,9 @@ func (f *finder) begin() {
 	t.rows = slices.Clone(below)
 }
 
-// introduce shares the text between two tables: notes go to the table before, and the title and
-// what follows it to next, which it adds to the tables. next is nil at the end of the sheet.
+// introduce divides the text between two tables at the title of next, and adds next to the tables. The rows before the
+// title may be remarks on the table before, and the rest describes next. At the end of the sheet next is nil, and all
+// the text counts as following the last table.
 func (f *finder) introduce(next *table, text []row) {
 	var before *table
 	if len(f.tables) > 0 {
@@ -433,6 +440,8 @@ func (t *table) readTextAbove(text []row, before *table) {
 			t.parent += " " + strings.Join(nationalCode().FindAllString(r.text(), -1), " ")
 		}
 	} else if before != nil {
+		// That table may be a case with a parent of its own. Otherwise its title names the procedure, and may go on
+		// to name the first case, which is cut off.
 		t.parent = cmp.Or(before.parent, firstCase().ReplaceAllString(before.title, ""))
 	}
 }

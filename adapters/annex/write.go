@@ -61,6 +61,7 @@ func (t *table) read() error {
 	if t.title == "" {
 		t.note("the table has no title; give the procedure one")
 	}
+	// The title names only one variant of a procedure. readTextAbove has guessed of which, so that needs a check.
 	if t.parent != "" {
 		t.note("it was read as a case of «%s»", shorten(plainTitle(t.parent), 120))
 	}
@@ -71,7 +72,7 @@ func (t *table) read() error {
 // The error says why it does not compile.
 func (t *table) procedure(name string, opts *Options) (Procedure, error) {
 	result := Procedure{Line: t.line, Index: t.index, Title: t.title, Level: t.level, Name: name, Problems: []string{}}
-	if !t.total.isZero() {
+	if !t.total.isZero() { // the report gives only a published total, although the file falls back on the sum
 		result.Total = new(t.total.String())
 	}
 
@@ -129,8 +130,8 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 		result.Lost = append(result.Lost, lost.In(opts.Lang))
 	}
 
-	// amended.Kept lists the corrections by hand that differ from the table. Another decision may mean to go back to
-	// what the table says, so they count as a change, which a person must verify.
+	// amended.Kept lists the corrections by hand that differ from the table. Another legal decision may mean to go back
+	// to what the table says, so they count as a change, which a person must verify.
 	isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(opts.Decision)
 	if !isSameDecision {
 		for _, kept := range amended.Kept {
@@ -150,7 +151,7 @@ func (t *table) makeAmendment(result *Procedure, opts *Options) {
 		return
 	}
 
-	result.NeedsBody = false
+	result.NeedsBody = false // the roles stay as published, so there is no body to ask for
 	result.Text = nil
 	// If this decision has published the procedure already, its adoption may have been broken off. The caller gets the
 	// published file, so that importing the annex again can finish the adoption.
@@ -178,11 +179,12 @@ func (t *table) unusedColumns() (unused []int) {
 	return unused
 }
 
-// checkColumns notes the unused columns that speak of times or of who acts.
+// checkColumns notes what the unused columns seem to say about times or about who acts.
 func (t *table) checkColumns() {
 	headings := t.columns.headings
 	for _, i := range t.unusedColumns() {
 		heading := headings.cells[i]
+		// A second column of times gets one note, instead of one for each of its cells.
 		if begins(words(heading), "thoi gian", "thoi han") {
 			t.note("the column «%s» was taken, not «%s»", headings.cell(t.columns.time), shorten(heading, 120))
 			continue
@@ -197,7 +199,7 @@ func (t *table) checkColumns() {
 
 			cell := r.own(i)
 			amounts, _ := amountsIn(cell, "")
-			// A very short cell, or one that begins with "không" (none), names nobody.
+			// A very short cell, or one that begins with "không" (none), is taken to name nobody.
 			namesActor := isForActors && len(words(cell)) > 2 && !begins(words(cell), "khong")
 			if len(amounts) > 0 || namesActor {
 				t.note("line %d, in the column «%s», was not used: «%s»", r.line, shorten(heading, 60), shorten(cell, 200))
@@ -346,13 +348,13 @@ func (t *table) format(name string, total amount, opts *Options) []byte {
 	if codes := t.codes(); len(codes) > 0 {
 		file.line(`code: ["%s"]`, strings.Join(codes, `", "`))
 	}
-	if t.level != "" {
+	if t.level != "" { // the level may be unknown, and a procedure without one is treated as a commune's
 		file.line("level: %s", t.level)
 	}
 	file.line("title: %s", quote(t.fullTitle()))
 
 	file.legal(t.problems, opts)
-	// The comment repeats the total, so that a later import can tell a correction by hand from an amendment.
+	// A YAML comment repeats the total, so that a later import can tell a correction by hand from an amendment.
 	file.line("follows: one-stop-3\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
 	file.outsideRoles(t.steps)
 
@@ -385,7 +387,9 @@ func (f *procedureFile) legal(problems []i18n.Text, opts *Options) {
 		f.line("  unverified:")
 	}
 	for _, problem := range problems {
-		text := problem.EN // the built-in wording, because it enters the procedure's texts hash
+		// The text enters the hash of the procedure's texts, so it has the built-in wording. That of problem.In would
+		// depend on the message catalogues that are installed.
+		text := problem.EN
 		if opts.Lang.Known() == i18n.VI {
 			text = problem.VI
 		}
@@ -421,7 +425,8 @@ func (f *procedureFile) step(s *step) {
 	if s.section != "" {
 		f.line("  # %s", s.section)
 	}
-	// The comment records what the table says, so that a later import can tell a correction by hand from an amendment.
+	// A YAML comment records what the table says, so that a later import can tell a correction by hand from an
+	// amendment.
 	f.line("  %s%s", source.RowComment, strings.Join(strings.Fields(s.within+" | "+duty), " "))
 
 	f.line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
@@ -439,8 +444,8 @@ func (f *procedureFile) step(s *step) {
 		f.line("    within: %s", quote(s.within))
 	}
 
-	// The title is the duty, shortened and without its number. It is left out if it equals the duty, which is its
-	// default.
+	// The title is the duty, shortened and without its number, unless the number is all there is. It is left out if it
+	// equals the duty, which is its default.
 	if title := shorten(cmp.Or(numbering().ReplaceAllString(duty, ""), duty), 60); title != duty {
 		f.line("    title: %s", quote(title))
 	}

@@ -84,7 +84,7 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 		return nil, errNoServer
 	}
 
-	// The client connects to nothing yet, but checks the host name. Its own error would quote that part of the address.
+	// The client connects to nothing yet, but checks the host name. Its error is replaced, because it may quote that.
 	client, err := newClient(server, region, getenv, attempts, answerTimeout)
 	if err != nil {
 		return nil, errNoServer
@@ -147,7 +147,8 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 	if err != nil {
 		return unavailable(err)
 	}
-	// Remove the file at once, so that not even a crash leaves it behind. Windows cannot remove an open file.
+	// Remove the file at once, so that not even a crash leaves it behind. Windows cannot remove an open file, so there
+	// it is removed after it has been closed.
 	if err := os.Remove(file.Name()); err != nil {
 		defer os.Remove(file.Name())
 	}
@@ -157,7 +158,7 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 	if err != nil {
 		return err // it may be the uploader's fault, so it is not reported as an outage
 	}
-	if err := store.CheckAttachmentName(name); err != nil {
+	if err := store.CheckAttachmentName(name); err != nil { // the keys are built from it
 		return err
 	}
 	info, err := file.Stat()
@@ -247,7 +248,8 @@ func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []stri
 			return nil, unavailable(mark.Err)
 		}
 		name := path.Base(mark.Key)
-		// An object whose name is not that of an attachment was not written by Put, and is left alone.
+		// A recent mark may belong to an upload that is still under way, or that a case is about to refer to. An object
+		// whose name is not that of an attachment was not written by Put. Both are left alone.
 		if !mark.LastModified.Before(before) || store.CheckAttachmentName(name) != nil {
 			continue
 		}
@@ -264,7 +266,7 @@ func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []stri
 		}
 		names = append(names, name)
 	}
-	// The listing ends without an error if ctx is cancelled, and a partial list must not pass for a complete one.
+	// The listing may end without an error if ctx is cancelled, and a partial list must not pass for a complete one.
 	if err := ctx.Err(); err != nil {
 		return nil, unavailable(err)
 	}

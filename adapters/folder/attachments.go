@@ -49,13 +49,13 @@ func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, er
 			return translate(err)
 		}
 
-		// The attachment's name is known only after all of it has been written.
+		// The attachment's name is known only after all of it has been written, so it begins as a draft.
 		draft := path.Join(incoming, uuid.NewString()+partSuffix)
 		file, err := root.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return translate(err)
 		}
-		// writeErr may be the uploader's fault, so it is not translated into an outage.
+		// writeErr may be the uploader's fault, so it is not translated into an outage here.
 		name, writeErr := writeDraft(file, write)
 		closeErr := translate(file.Close())
 		if err := errors.Join(writeErr, closeErr); err != nil {
@@ -136,7 +136,9 @@ func (f *Attachments) Remove(ctx context.Context, name string) error {
 // Unattached implements [store.Attachments]. It also deletes the incomplete uploads from before that time.
 func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
 	err = f.withRoot(func(root *os.Root) error {
-		files, listErr := fs.ReadDir(root.FS(), incoming) // after an error, it returns what it has read
+		// After an error, ReadDir still returns what it has read. The old drafts among those files are deleted before
+		// the error is reported.
+		files, listErr := fs.ReadDir(root.FS(), incoming)
 		for _, file := range files {
 			info, err := file.Info()
 			if errors.Is(err, fs.ErrNotExist) { // renamed or removed since it was listed
@@ -145,12 +147,14 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 			if err != nil {
 				return translate(err)
 			}
+			// A recent file may still be being written, or a case may be about to refer to it.
 			if !info.ModTime().Before(before) {
 				continue
 			}
 
 			name := file.Name()
 			if strings.HasSuffix(name, partSuffix) { // an upload that was never completed
+				// Another machine that shares the folder may have removed it first, which is no failure.
 				if err := root.Remove(path.Join(incoming, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 					return translate(err)
 				}
@@ -161,7 +165,7 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 		return translate(listErr)
 	})
 
-	if errors.Is(err, store.ErrNotFound) { // the folder has not been created yet
+	if errors.Is(err, store.ErrNotFound) { // no Put has created the folder, or its subfolder of uploads, yet
 		return nil, nil
 	}
 	if err != nil {

@@ -91,8 +91,8 @@ func (f Seals) last(district string, names []string) (seal.Kept, error) {
 // Keep verifies a seal against [Seals.Last] and stores it whatever the outcome, because a contradicting seal is
 // evidence. proof is nil if the seal came without one.
 //
-// After a contradiction, later seals are still verified against the earlier one, so the alarm recurs. The exception is
-// a contradicting seal that declares a restore: later seals are verified against that.
+// After a contradiction, later seals are still verified against the earlier one, so the alarm can recur. The exception
+// is a contradicting seal that declares a restore: later seals are verified against that.
 func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
 	doc := view.WitnessedSeal{
 		District: next.District,
@@ -113,8 +113,9 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 	suffix := ending
 	if last.Text != "" { // otherwise this is the district's first seal
 		doc.Earlier = &last.Received
-		// A restore begins a new epoch, and an empty one claims an unbroken history. Only the key of the earlier seal
-		// can declare a restore, or anybody could replace the seal that later ones are verified against.
+		// A restore begins a new epoch. A seal without an epoch claims an unbroken history, and so declares none. Only
+		// the key of the earlier seal can declare a restore, or anybody could replace the seal that later ones are
+		// verified against.
 		declaresRestore := next.Epoch != last.Epoch && next.Epoch != "" && next.Key == last.Key
 		contradiction := next.Extends(last.Seal, proof)
 		switch {
@@ -127,7 +128,7 @@ func (f Seals) Keep(next seal.Kept, proof *seal.Consistency) (view.WitnessedSeal
 			doc.Message = i18n.ErrorText(contradiction)
 			suffix = contradicting
 		case proof == nil && next.Checkpoint != last.Checkpoint:
-			// Without a proof, Extends lets a tree that has grown pass unchecked.
+			// Without a proof, Extends lets a tree that has grown pass unchecked. An unchanged checkpoint needs none.
 			doc.Status = view.SealUnproved
 		default:
 			doc.Status = view.SealProved

@@ -91,7 +91,7 @@ func (c *call) updatePassword(
 		return view.Tokens{}, err
 	}
 
-	// An administrator gets everyone's tokens, but only their own have to do with their password.
+	// An administrator also gets the tokens of others, but only their own have to do with their password.
 	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t view.Token) bool { return t.Officer != c.caller.Officer })
 	return doc, nil
 }

@@ -31,11 +31,10 @@ const (
 	bodyTimeout       = 10 * time.Second
 )
 
-// readBody buffers and checks the body before huma parses it, so that oversized, slow or
-// ambiguous input gets a precise problem. It also records the body's strings for
-// redaction.
+// readBody buffers and checks the body before huma parses it, so that oversized, slow or ambiguous input gets a
+// precise problem. It also records the body's strings, so that redact can keep them out of error messages.
 func (c *call) readBody(isJSON bool) error {
-	// The body is held in memory, so a caller whom nobody knows may send far less.
+	// The body is held in memory, so an anonymous caller gets a far lower limit.
 	limit := int64(maxBodyBytes)
 	if isAnonymous := c.caller.District == ""; isAnonymous {
 		limit = maxAnonymousBytes
@@ -47,6 +46,7 @@ func (c *call) readBody(isJSON bool) error {
 	if err != nil {
 		return c.readProblem(err) // keep the deadline: net/http drains the rest of the body
 	}
+	// The deadline is only for the body. If it stayed, it could cancel a request that takes long to handle.
 	_ = control.SetReadDeadline(time.Time{}) // not every connection supports deadlines
 	c.r.Body = io.NopCloser(bytes.NewReader(body))
 
@@ -55,7 +55,7 @@ func (c *call) readBody(isJSON bool) error {
 		c.bodyTexts = []inputText{{place: "body", text: string(body)}}
 		return nil
 	}
-	if len(body) == 0 { // huma reports a missing body
+	if len(body) == 0 { // this is no JSON, but huma reports it as a missing body if the operation requires one
 		return nil
 	}
 
@@ -64,7 +64,7 @@ func (c *call) readBody(isJSON bool) error {
 	if !scanned.fault.IsZero() {
 		problem := newProblem(web.CodeBody, c.lang)
 		problem.Detail = scanned.fault.In(c.lang)
-		problem.Place = c.safePlace(scanned.place)
+		problem.Place = c.safePlace(scanned.place) // the place may contain names that the caller has made up
 		return problem
 	}
 	return nil
@@ -172,7 +172,7 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 	if err != nil {
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}
-	name, _ := token.(string)
+	name, _ := token.(string) // in the place of a name, the decoder returns a string or an error
 	// The decoder accepts escaped control characters and broken escapes in a name too. The fault is placed at the
 	// object, because such a name cannot be shown.
 	if !isLegible(name) {
@@ -180,7 +180,7 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 	}
 	place = objectPlace + "." + name
 
-	// Two spellings of one name would overwrite each other later: encoding/json ignores case when it matches a field
+	// Two spellings of one name could overwrite each other later: encoding/json ignores case when it matches a field
 	// of a struct, and the engine converts the names of values to NFC.
 	folded := strings.ToLower(norm.NFC.String(name))
 	if seen[folded] {

@@ -115,7 +115,7 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
 		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil,
 	}
-	// Only a date needs the district's time zone, so a query without one is spared that lookup.
+	// Only these filters need the district's time zone, so a query without them is spared that lookup.
 	if dates != (engine.DateFilters{}) {
 		if err := dates.Apply(&query, c.zone(in.District)); err != nil {
 			return doc, err

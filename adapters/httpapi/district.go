@@ -67,7 +67,7 @@ func (c *call) loadDistrict(
 	},
 ) (doc admin.LoadResult, err error) {
 	options := admin.LoadOptions{DryRun: in.DryRun}
-	if in.On != "" {
+	if in.On != "" { // without a date, the file takes effect at once
 		date, ok := calendar.ParseDate(in.On)
 		if !ok {
 			return doc, c.invalid("query.on", "write the date like 2027-01-01")

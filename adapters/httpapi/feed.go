@@ -87,7 +87,7 @@ func (c *call) admitFeed() error {
 		}
 	}
 
-	if c.tails.open == nil {
+	if c.tails.open == nil { // this is the server's first feed
 		c.tails.open = map[string]int{}
 	}
 	c.tails.open[who]++
@@ -136,6 +136,7 @@ func (t *tail) poll(ctx context.Context, s *server, key tailKey) {
 		events, err := readEvents(ctx, reader, view.FeedID{Epoch: key.epoch, Position: t.end})
 		switch {
 		case errors.Is(err, engine.ErrGone):
+			// The log was rolled back, and the tail's end is lost. Closing the channel ends the subscribers' streams.
 			close(t.lost)
 			return
 		case ctx.Err() != nil: // being stopped is no failure
@@ -236,6 +237,7 @@ func mountFeed(s *server, op huma.Operation) {
 			after = &seen
 		}
 
+		// The right, the position and the quota are checked before the stream begins, while an error can still be sent.
 		start, err := c.within(district).FeedStart(ctx, after)
 		if err != nil {
 			return nil, c.toProblem(err)
@@ -309,9 +311,11 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 		case <-c.Stopping:
 			return
 		case <-shared.lost:
+			// The log was rolled back. If the client reconnects, FeedStart tells it whether its own position was lost.
 			return
 		case <-grown:
 		case <-heartbeat.C:
+			// An empty comment in the stream keeps an idle connection open. The next round of the loop flushes it.
 			if _, err := w.Write([]byte(":\n\n")); err != nil {
 				return
 			}

@@ -122,18 +122,20 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			}
 
 			// A program outside Viet Nam has no use for Vietnamese unless it asks for it. It gets English in both
-			// halves of each text, so that the JSON keeps its shape.
+			// halves of a bilingual text, so that the JSON keeps its shape. A document without such texts is spared
+			// the lookup of the zone and the copy.
 			if isBilingual && c.lang.Known() != i18n.VI && !c.zone("").IsVietnam() {
 				doc = view.InEnglish(doc).(O)
 			}
 
 			out := &response[O]{Status: op.DefaultStatus, Body: doc}
-			// Any command sets createdID to its case, but only the one that opens a case responds with 201.
+			// Only a case that was just opened gets a Location. Other commands set createdID too, but do not respond
+			// with 201. An upload responds with 201, but sets no createdID.
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID
 			}
-			// A command, or a read of a case as it is now, sets base. The client returns it in If-Match, so that its next
-			// command fails if the case has changed meanwhile.
+			// base is set after a command, and by showCase for a case as it is now. The client can return it in
+			// If-Match, so that its next command fails if the case has changed meanwhile.
 			if c.base != "" {
 				out.ETag = strconv.Quote(c.base)
 			}

@@ -30,6 +30,8 @@ func writeCoverage(w io.Writer, doc admin.Coverage) error {
 	}
 	prefix := rest.Next(bytes.Index(rest.Bytes(), []byte(key)) + len(key))
 
+	// The first procedure follows that beginning of the document, and each later one a comma. TrimSpace drops the
+	// newline with which the encoder ends a value.
 	var part bytes.Buffer
 	for i := range procedures {
 		part.Reset()

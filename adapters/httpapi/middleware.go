@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// protect is the outermost middleware. It sets security headers, rejects foreign hosts
-// and origins, and turns a panic into a 500 response.
+// protect is the outermost middleware. It sets security headers, rejects foreign hosts and origins, and turns a panic
+// into a 500 response, or aborts a response that has begun.
 func (s *server) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(inner http.ResponseWriter, r *http.Request) {
 		writer := &statusWriter{ResponseWriter: inner, base: s.base}
@@ -35,6 +35,8 @@ func (s *server) protect(next http.Handler) http.Handler {
 			problem.Detail = i18n.T("the server does not answer to that host name; use its public URL, or have its operator allow the name").In(lang)
 			s.writeError(writer, r, problem)
 		case isAllowedOrigin && isPreflight(r):
+			// A browser asks whether a page of one of Config.Origins may call the API. It sends no credentials with
+			// that question, so the answer is given here, without authentication.
 			answerPreflight(writer)
 		case !isAllowedOrigin && (isPreflight(r) || s.origins.Check(r) != nil):
 			// Any other site gets no preflight, and may send no unsafe request, which could use a session. An
@@ -127,16 +129,17 @@ func isLoopback(host string) bool {
 	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, strings.ToLower(u.Hostname()))
 }
 
-// authenticate is the middleware that identifies the caller and logs the request
-// afterwards. It rejects a bad token but lets anonymous requests through; handlers
-// decide whether they need a caller.
+// authenticate is the middleware that identifies the caller and logs the request afterwards. It rejects a bad token,
+// and a misuse of the header Acting-For, in which a service names the officer or applicant for whom it acts. It lets
+// anonymous requests through; handlers decide whether they need a caller.
 func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		began := time.Now()
 		state := new(requestState)
 		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), requestStateKey{}, state)))
 
-		// Only queries have a time limit. The caller of an interrupted change would not know how far it got.
+		// Only a GET request gets the time limit of a query. Another method may make a change, and the caller of an
+		// interrupted change would not know how far it got.
 		if r.Method == http.MethodGet {
 			ctx, stop := web.WithTimeLimit(r.Context())
 			defer stop()
@@ -197,7 +200,8 @@ func Caller(ctx context.Context) (engine.Identity, bool) {
 
 // logRequest reports a finished request to Config.Observe and Config.Log.
 func (s *server) logRequest(r *http.Request, state *requestState, w http.ResponseWriter, took time.Duration) {
-	// The status is still 0 if the handler has written nothing. net/http then sends 200, unless the handler panicked.
+	// w is the statusWriter of protect. Its status is still 0 if the handler has written nothing, and net/http then
+	// sends 200. That is reported even if the handler has panicked, because recoverPanic runs only afterwards.
 	status := http.StatusOK
 	if writer, ok := w.(*statusWriter); ok && writer.status != 0 {
 		status = writer.status

@@ -121,7 +121,7 @@ func (o *operation) describe(s *server) huma.Operation {
 		Summary:         o.summary.EN,
 		Description:     operationDescriptions[o.id],
 		Tags:            []string{o.tag()},
-		BodyReadTimeout: -1, // readBody enforces both limits
+		BodyReadTimeout: -1, // readBody sets both limits instead, or uploadAttachment for an upload
 		MaxBodyBytes:    -1,
 		DefaultStatus:   http.StatusOK,
 		Responses:       map[string]*huma.Response{"4XX": problem, "5XX": problem},
@@ -177,7 +177,8 @@ func (s *server) serveOpenAPI() error {
 	for i := range operations {
 		o := &operations[i]
 		s.addExample(o, examples[o.id])
-		// The header Acting-For is read before an operation begins, so huma does not know of it.
+		// A service may name in the header Acting-For whom it acts for. That is read before an operation begins, so
+		// huma does not know of it.
 		if auth.IsOpenToServices(o.right) {
 			op := s.humaOperation(o)
 			op.Parameters = append(op.Parameters, actingForParam())
@@ -332,6 +333,7 @@ func typeName(schema *huma.Schema) string {
 	}
 
 	name := cmp.Or(schema.Format, schema.Type, "any")
+	// AdditionalProperties is the schema of the values for a map, and a bool for a struct.
 	if elem, isMap := schema.AdditionalProperties.(*huma.Schema); isMap {
 		name = "{" + typeName(elem) + "}"
 	} else if schema.Type == huma.TypeArray {

@@ -36,8 +36,8 @@ type propertyDescription struct {
 	Enum string `json:"enum,omitempty"`
 }
 
-// describeSchemas completes the schemas that huma has made: it adds the descriptions and the
-// enums, and says exactly what may be null.
+// describeSchemas completes the schemas that huma has made: it adds the descriptions and the enums, and marks the
+// fields that may be null.
 func describeSchemas(registry huma.Registry) error {
 	var descriptions map[string]description
 	if err := json.Unmarshal(descriptionsJSON, &descriptions); err != nil {
@@ -84,7 +84,7 @@ func describeProperty(schema *huma.Schema, field reflect.StructField, described 
 	if described.Description != "" {
 		schema.Description = described.Description
 	}
-	// huma marks every slice as nullable, nested ones included.
+	// By default huma marks a slice as nullable, even a nested one. That is undone here, and the tag decides below.
 	for array := schema; array.Type == huma.TypeArray; array = array.Items {
 		array.Nullable = false
 	}

@@ -87,7 +87,7 @@ func (s *server) factorSeed(r *http.Request) string {
 // renews the cookie that has the seed of the second factor. An invalid link gets the sign-in page with an error.
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
-	// The visitor cannot sign in yet, so the message says how to get a link that works.
+	// The error's own hint is to sign in again, which does not help a visitor who needs a link to set a password.
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
 			Kind:    engine.ErrUnauthenticated,
@@ -190,7 +190,7 @@ func (s *server) acceptInvitation(w http.ResponseWriter, r *http.Request, invita
 }
 
 // changePassword changes an officer's password. That ends their sessions, so a caller
-// who used a session gets a new one.
+// who used a session gets a new one. The password stays changed even if that session cannot be started.
 func (s *server) changePassword(
 	w http.ResponseWriter, r *http.Request, who engine.Identity, password, code, newPassword string,
 ) error {

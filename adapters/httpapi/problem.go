@@ -85,7 +85,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 		return problem
 	}
 
-	// The remaining errors are the caller's, and their messages may quote the input.
+	// The remaining errors are client errors (4xx), and their messages may quote the input.
 	if fileErr, ok := errors.AsType[*source.Error](err); ok {
 		problem.Faults = c.fileFaults(fileErr)
 		problem.Place = problem.Faults[0].Place

@@ -93,7 +93,7 @@ func (c *call) adopt(
 	}
 
 	if body.Calendar != "" {
-		// Check the right before the file is parsed, which costs more.
+		// Adopt checks the right too, but a caller who lacks it should not make the server parse a file first.
 		if err := c.client.Can(c.ctx(), auth.OpProcedureAdopt, ""); err != nil {
 			return admin.Rollout{}, err
 		}
@@ -103,8 +103,9 @@ func (c *call) adopt(
 		}
 	}
 
-	// If the body names no districts, a client that was not widened would adopt in the caller's own only.
+	// Within("") widens the scope to all districts. Otherwise a body that names none would mean the caller's own only.
 	// If districts are not ready, Adopt returns their details beside the error. For a dry run, those are the answer.
+	// An ErrInvalid without districts is about the request itself, such as fields that contradict each other.
 	doc, err = admin.For(c.client.Within("")).Adopt(c.ctx(), adoption)
 	hasUnreadyDistricts := errors.Is(err, engine.ErrInvalid) && doc.Districts != nil
 	if adoption.DryRun && hasUnreadyDistricts {

@@ -49,6 +49,7 @@ func (s *server) arrive(r *http.Request) *http.Request {
 		r.RemoteAddr = s.clientAddress(peer.Addr(), r.Header).String()
 	}
 
+	// The base must match whole segments: /motcua2 is not under /motcua.
 	rest, hasPrefix := strings.CutPrefix(r.URL.Path, s.base)
 	isUnderBase := hasPrefix && (rest == "" || rest[0] == '/')
 	if s.base != "" && isUnderBase {

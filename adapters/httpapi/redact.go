@@ -59,8 +59,8 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 
 // redact replaces the caller's input that a message quotes with an ellipsis, because the API promises that a problem
-// is safe to log, and the input may be personal. The names that the procedure declares stay; machine may be nil. It
-// also returns the place of one of the quoted inputs, or "" if it finds none.
+// is safe to log, and the input may be personal. The names that the procedure declares stay, unless machine is nil, as
+// for an error that is no refusal. It also returns the place of one of the quoted inputs, or "" if it finds none.
 func (c *call) redact(message string, machine *procedure.Machine) (redacted, place string) {
 	// An input with a closing mark of its own would end its quotation early for quotedPattern, so it goes first.
 	for _, input := range c.inputs() {
@@ -76,12 +76,12 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 
 	redacted = quotedPattern.ReplaceAllStringFunc(message, func(quoted string) string {
 		name := strings.Trim(quoted, "«»")
-		if unquoted, err := strconv.Unquote(quoted); err == nil {
+		if unquoted, err := strconv.Unquote(quoted); err == nil { // it is in double quotes, with escapes
 			name = unquoted
 		}
 
 		input, isInput := c.findInput(name)
-		if !isInput {
+		if !isInput { // it may be a title, for example
 			return quoted
 		}
 		// A declared name is no secret, so it may stay in the message, and in the place too.
@@ -146,10 +146,13 @@ func (c *call) safeBodyPlace(path string) string {
 
 	safe := "body"
 	for step := range strings.SplitSeq(path, ".") {
+		// The schema of a named type is kept among the components, and is only referred to here.
 		if schema != nil && schema.Ref != "" {
 			schema = c.api.OpenAPI().Components.Schemas.SchemaFromRef(schema.Ref)
 		}
 		name, _, hasIndex := strings.Cut(step, "[")
+		// A name that the schema lacks, such as a key of a map or a misspelt field, is the caller's input. Below an
+		// index into something that is no array, there is no schema at all.
 		if schema == nil || schema.Properties[name] == nil {
 			break
 		}
@@ -163,13 +166,14 @@ func (c *call) safeBodyPlace(path string) string {
 	return safe
 }
 
-// formPlace returns where a form has the input that a refusal is about, and whether it was sent among the values,
-// documents or amounts. If it was not, the place is where it belongs, or "" if that is not known. The place never has a
-// name that is neither built in nor declared by the procedure.
+// formPlace returns where a form has the input that a refusal is about, or "" if that is not known. If isSent is true,
+// the input was found there, among the values, documents or amounts. Otherwise the place is where it belongs. The place
+// never has a name that is neither built in nor declared by the procedure.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
 	// With these codes, the refusal's first name may be an input of the form: a value, a document, or the time limit
-	// for which an amount was sent. The procedure is needed to vet that name.
+	// for which an amount was sent. Some of these refusals name nothing, such as that of a correction which does not
+	// say what to correct. The procedure is needed to vet the name, and not every refusal carries it.
 	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeClock
 	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false
@@ -185,12 +189,14 @@ func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool
 	machine := refusal.Machine
 	for _, member := range []string{"values", "documents", "amounts"} {
 		place := "body." + member + "." + name
+		// bodyTexts has the name of each member at that member's own place. An undeclared name must not be echoed.
 		if isDeclared(machine, name) && slices.Contains(c.bodyTexts, inputText{place: place, text: name}) {
 			return place, true
 		}
 	}
 
-	// The input is in none of those members, so say where it belongs.
+	// No place was found, so say where the input belongs. The reason is sent among the values, like a field. The list
+	// of the documents that the applicant has yet to supply is a member of its own.
 	switch {
 	case machine.Field(name) != nil || name == engine.Reason:
 		return "body.values." + name, false

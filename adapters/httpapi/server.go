@@ -157,9 +157,10 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 
 	handler, pattern := s.mux.Handler(r)
 	if pattern != "" {
-		s.mux.ServeHTTP(w, r)
+		s.mux.ServeHTTP(w, r) // unlike handler, the mux sets the request's pattern and path values
 		return
 	}
+	// An unknown path of the API gets a problem that a program can read, and not a page.
 	if !isAPI(r) && s.Pages != nil {
 		s.Pages.ServeHTTP(w, r)
 		return

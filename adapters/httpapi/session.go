@@ -22,7 +22,8 @@ func (s *server) identify(r *http.Request) (engine.Identity, error) {
 		return engine.Identity{}, nil
 	}
 
-	// What a browser does by itself must not keep the session alive.
+	// What a browser does by itself must not keep the session alive: following the feed, and the refreshes that a
+	// page's script marks with the header.
 	authenticate := s.Access.AuthenticateSession
 	isUnattended := r.URL.Path == apiPrefix+"/feed" || r.Header.Get(web.UnattendedHeader) != ""
 	if isUnattended {

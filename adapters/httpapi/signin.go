@@ -157,8 +157,8 @@ func (s *server) signOut(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, "/sign-in", http.StatusSeeOther)
 }
 
-// renderSignIn renders the page. If formErr is not nil, it is shown and determines the
-// status.
+// renderSignIn renders the page. If formErr is not nil, it is shown and determines the status. If the page itself
+// cannot be produced, the response is the problem for that failure, in JSON.
 func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int, page signInPage, formErr error) {
 	lang := web.PageLanguage(r)
 	if formErr != nil {

@@ -51,6 +51,7 @@ const providerTimeout = 10 * time.Second
 
 // newOpenIDClient checks that the configuration is complete, without contacting the provider.
 func newOpenIDClient(config *OpenID) (*openIDClient, error) {
+	// Given endpoints replace discovery altogether, so one that is left out would never be found.
 	hasAllEndpoints := config.AuthURL != "" && config.TokenURL != "" && config.KeysURL != ""
 	hasAnyEndpoint := config.AuthURL != "" || config.TokenURL != "" || config.KeysURL != ""
 	if config.Issuer == "" || config.ClientID == "" || (hasAnyEndpoint && !hasAllEndpoints) {
@@ -194,8 +195,8 @@ func (s *server) verifyCallback(r *http.Request) (next string, who engine.Identi
 		return flow.next, engine.Identity{}, notVerified(err)
 	}
 
-	// The provider has said who this is, so signing in again would not help. An unknown login is therefore denied, not
-	// unauthenticated.
+	// The provider has said who this is, so signing in again would not help. A login that does not match exactly one
+	// officer is therefore denied, not unauthenticated.
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return flow.next, engine.Identity{}, &engine.Error{
@@ -250,12 +251,13 @@ var signingAlgorithms = []string{
 func (c *openIDClient) verifyLogin(
 	ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, nonce string,
 ) (string, error) {
-	raw, _ := tokens.Extra("id_token").(string)
+	raw, _ := tokens.Extra("id_token").(string) // a missing token gives "", which Verify rejects
 	verifier := provider.Verifier(&oidc.Config{ClientID: c.ClientID, SupportedSigningAlgs: signingAlgorithms})
 	idToken, err := verifier.Verify(ctx, raw)
 	if err != nil {
 		return "", err
 	}
+	// Verify leaves the nonce to its caller. Without this test, a token from another sign-in would be accepted.
 	if subtle.ConstantTimeCompare([]byte(idToken.Nonce), []byte(nonce)) != 1 {
 		return "", errors.New("the nonce does not match")
 	}

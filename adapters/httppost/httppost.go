@@ -51,7 +51,8 @@ type Sender struct {
 }
 
 // NewSender returns a sender that reaches public addresses over HTTPS, and the allowed ranges over HTTP or HTTPS. The
-// sender checks the IP address of each connection as it is made, so a host name cannot lead it to an internal address.
+// sender checks the IP address of each direct connection as it is made, so a host name cannot lead it to an internal
+// address outside those ranges.
 //
 // HTTPS goes through the proxy that the variables HTTPS_PROXY and NO_PROXY name, except to the allowed ranges. The
 // sender then looks up the host name itself, and refuses it unless all its addresses are public. The proxy may resolve
@@ -81,6 +82,7 @@ func NewSender(allowed []netip.Prefix) *Sender {
 
 // newDirectTransport returns a transport that connects only to the IP addresses that may be reached with a scheme.
 func (s *Sender) newDirectTransport(scheme string) *http.Transport {
+	// Control runs after the name has been resolved, for each IP address that is about to be dialled.
 	dialer := &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error {
 		to, err := netip.ParseAddrPort(address)
 		if err != nil {
@@ -101,7 +103,7 @@ func (s *Sender) newDirectTransport(scheme string) *http.Transport {
 	}
 }
 
-// transportFor returns the transport of a request whose scheme is known.
+// transportFor returns the transport of a request whose scheme is http or https.
 // HTTP never uses the proxy: it may reach only the allowed ranges, and those are reached directly.
 func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 	direct := s.transports[req.URL.Scheme]
@@ -140,9 +142,9 @@ func (s *Sender) wantsProxy(req *http.Request) bool {
 // endsInNumber matches a host that is not a domain name. Some resolvers read "0x7f000001" or "127.1" as an IP address.
 var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
 
-// Check validates an address without resolving its host name. It returns an error if the address is not an HTTP or
-// HTTPS URL, or if its host ends in a number without being an IP address. It returns [ErrInternal] or [ErrPlain] if
-// the URL alone shows that the address may not be reached.
+// Check validates an address without resolving its host name. It returns an error if the address cannot be parsed, if
+// its scheme is neither http nor https, or if its host is no IP address but has a number as its last label. It returns
+// [ErrInternal] or [ErrPlain] if the URL alone shows that the address may not be reached.
 func (s *Sender) Check(address string) error {
 	u, err := url.Parse(address)
 	if err != nil {
@@ -152,7 +154,7 @@ func (s *Sender) Check(address string) error {
 		return errAddress
 	}
 
-	// localhost passes if either of its two addresses does.
+	// localhost and the names under it stand for loopback, so they need no lookup. They pass if ::1 or 127.0.0.1 does.
 	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
 	if host == "localhost" || strings.HasSuffix(host, ".localhost") {
 		if s.policy.check(u.Scheme, netip.IPv6Loopback()) == nil {
@@ -181,15 +183,15 @@ func (s *Sender) Check(address string) error {
 // 400, 409, 413 and 422 concern the message, and give an *errs.RejectedError. Any other failure of the post gives an
 // *errs.UnreachableError, with the receiver's Retry-After if there is one. That error matches [ErrInternal] or
 // [ErrPlain] if the address may not be reached. An error quotes neither the body of the response, nor the path and
-// query of the address, which may be secret. An address that is not an HTTP or HTTPS URL, or a malformed secret, gives
-// an error of neither type, and nothing is posted.
+// query of the address, which may be secret. A malformed secret, or an address that cannot be parsed or whose scheme is
+// neither http nor https, gives an error of neither type, and nothing is posted.
 func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
-		return errAddress
+		return errAddress // err may quote the address
 	}
 	if s.transports[req.URL.Scheme] == nil {
 		return errAddress

@@ -150,7 +150,7 @@ func findSiblings(names []string, asked []file, today calendar.Date) (earlier []
 	}
 
 	for _, name := range names {
-		if !isFile(name) { // the lists of a folder are all in asked already
+		if !isFile(name) { // Open has already listed the files of a folder
 			continue
 		}
 		siblings, err := listFiles([]string{filepath.Dir(name)}, today)
@@ -159,7 +159,8 @@ func findSiblings(names []string, asked []file, today calendar.Date) (earlier []
 		}
 
 		// Earlier lists give the cases their history. Another file of the same day may or may not belong with the
-		// requested one, so it is not read, and Notes tells the user of it.
+		// requested one, so it is not read, and Notes tells the user of it. Several names may be in one folder, so the
+		// same sibling can come up again.
 		for _, f := range siblings {
 			if f.day < latest {
 				earlier = append(earlier, f)
@@ -397,6 +398,8 @@ func (f *Folder) Notes(err error) []i18n.Text {
 			continue
 		}
 
+		// A browser numbers a repeated download, as in "list (2).xlsx". The note compares such a copy with its
+		// original, so it is given only if that is a list of the same day.
 		original, copyNumber := externallist.CopyOf(list.File)
 		isOriginal := func(other List) bool { return other.File == original && other.Day == list.Day }
 		if copyNumber > 0 && slices.ContainsFunc(f.Lists, isOriginal) {

@@ -112,9 +112,8 @@ type layout struct {
 	hasCases bool            // a case has been read with this layout
 }
 
-// findLayout returns the layout of a header row, which has a heading for the code and
-// two more known ones, or nil for any other row. A header may span two rows, so empty cells take their heading from the
-// row above.
+// findLayout returns the layout of a header row, which has a heading for the code and two more known ones, or nil for
+// any other row. A header may span two rows, so empty cells take their heading from the row above.
 func findLayout(above, cells []string, corrections Corrections) *layout {
 	// A row without a known heading, such as a subheading, could otherwise take those of a header above it and count
 	// as a header too. This test also spares most rows the work below.
@@ -134,6 +133,7 @@ func findLayout(above, cells []string, corrections Corrections) *layout {
 		}
 
 		known++
+		// Of several columns with one meaning, that of the lowest rank counts, and among equals the leftmost.
 		if _, taken := found.at[m.meaning]; !taken || m.rank < bestRank[m.meaning] {
 			found.at[m.meaning] = i
 			bestRank[m.meaning] = m.rank
@@ -213,7 +213,7 @@ func (c Corrections) lookup(heading string) rankedMeaning {
 // line.
 const correctionsFile = "motcua-columns.txt"
 
-// loadCorrections reads the corrections stored in a folder.
+// loadCorrections reads the corrections stored in a folder. The file is optional: a folder without it has none.
 func loadCorrections(dir string) (Corrections, error) {
 	name := filepath.Join(dir, correctionsFile)
 	content, err := os.ReadFile(name)

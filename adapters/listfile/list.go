@@ -108,8 +108,9 @@ func parse(book *officefile.Book, corrections Corrections) (*List, error) {
 		return list, nil
 	}
 
-	// A list may be empty, but only if it has a header, no codes in another column, and no numbers in the code column.
-	// A file that is wrongly taken for an empty list would have the open cases of the previous list reported as closed.
+	// A file without cases counts as an empty list only if it has a header, and checkMissedCase has seen no sign that
+	// the header is misread. A file that is wrongly taken for an empty list would have the open cases of the previous
+	// list reported as closed.
 	header := reader.layout
 	if reader.codeHeading != "" {
 		return nil, &misplacedCodes{found: reader.codeHeading, expected: header.columns[header.at[Code]].Heading}
@@ -195,6 +196,7 @@ func (r *parser) checkMissedCase(sheet *officefile.Sheet, row officefile.Row) {
 
 	// A row with some code and a due date is a case. It is counted, because a total that the file states includes it.
 	// A date alone is too little: a row with an empty code cell is passed over like a subheading or a signature.
+	// parseMoment accepts an empty cell too, and returns the zero moment for it.
 	due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch)
 	if ok && code != "" && !due.IsZero() {
 		r.seen.rows++
@@ -213,7 +215,8 @@ func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Ro
 	found := r.readCase(code, sheet, row)
 	r.seen.rows++
 	r.seen.addDue(r.layout.raw(row.Cells, Due), found.Due)
-	// If the list turns out to put the month first, evidence.doubts may count this date among the swapped ones.
+	// The cell is filled in, but gave no date. If the list turns out to put the month first, evidence.doubts may count
+	// the case among those with a swapped date.
 	if found.Due.IsZero() && r.layout.value(row.Cells, Due) != "" {
 		r.seen.unreadableDue[found.Code] = true
 	}
@@ -223,8 +226,9 @@ func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Ro
 		// A hidden row may be an old one, so a visible row wins over it without raising a doubt. Two rows that are both
 		// visible or both hidden have equal weight, and are compared.
 		if isHidden == r.seen.hidden[code] {
-			// A system may list a row for each step of a case, so addRepeated lets the rows of one table differ. The
-			// layout is new below a repeated header, and the sheet is new where the rows go on without a header.
+			// A system may list a row for each step of a case, so within one table addRepeated accepts a row that can
+			// be a later step. A table goes on below a repeated header, where only the layout is new, and on a sheet
+			// without a header, where only the sheet is.
 			isOneTable := r.tables[i].sheet == sheet || r.tables[i].layout == r.layout
 			r.seen.addRepeated(&r.list.Cases[i], &found, isOneTable)
 		} else if isHidden {
@@ -236,7 +240,8 @@ func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Ro
 		return
 	}
 
-	// placeOfRows uses these counts to name the office if the title does not.
+	// placeOfRows uses these counts to name the office if the title does not. Any column for units may name it, even
+	// one that is not imported. A row is shorter than its header if its last cells are empty.
 	for i, column := range r.layout.columns {
 		if column.Meaning == Unit && i < len(row.Cells) {
 			r.rowsByUnit[r.text(row.Cells[i])]++

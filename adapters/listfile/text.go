@@ -31,7 +31,7 @@ func readBook(b []byte) (*officefile.Book, error) {
 	switch {
 	case strings.ContainsRune(start, 0): // some other binary format
 		return nil, i18n.NewError("the file is not a list; export it again as .xlsx or .csv")
-	// A web page that Excel has saved may name the namespace of its XML format too.
+	// This is the XML format of Excel 2003. A web page that Excel has saved may name the same namespace.
 	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
 		!strings.Contains(start, "<html"):
 		return officefile.ReadXML(text)
@@ -45,6 +45,7 @@ func readBook(b []byte) (*officefile.Book, error) {
 // first of semicolon, comma, tab and bar that yields a header row.
 func readCSV(text string) (*officefile.Book, error) {
 	separators := ";,\t|"
+	// By a convention of Excel, a first line such as "sep=;" declares the separator, and is not a row.
 	if first, rest, _ := strings.Cut(text, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
 		separators = first[4:5]
 		text = rest
@@ -96,10 +97,10 @@ func splitCSV(text string, separator rune) (book *officefile.Book, truncated boo
 	for {
 		cells, err := reader.Read()
 		if errors.Is(err, io.EOF) {
-			// A short last row that ends with a line break is complete.
+			// A short last row that ends with a line break is taken to be complete.
 			return book, truncated && !strings.HasSuffix(text, "\n"), nil
 		}
-		if err != nil {
+		if err != nil { // these settings accept any text, so "sep=" has declared an invalid separator, such as a quote
 			return nil, false, officefile.ErrDamaged
 		}
 

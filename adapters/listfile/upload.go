@@ -17,8 +17,8 @@ import (
 const MaxFile = officefile.MaxFile
 
 // Add reads a file that was uploaded, and adds it to Lists or to Skipped. Its day is the date in its
-// name, or else in its title, or else today. A second download gets the name of the first. If both are
-// added with the same day, only the second is kept.
+// name, or else in its title, or else today. A second download, such as "list (2).xlsx", gets the name of the first.
+// If both are added with the same day, only the second is kept.
 func (f *Folder) Add(name string, content []byte, today calendar.Date, corrections Corrections) {
 	// A browser may send a whole path, with the backslashes of Windows.
 	name = officefile.Clean(path.Base(strings.ReplaceAll(name, `\`, "/")))

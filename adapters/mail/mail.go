@@ -91,7 +91,7 @@ func connectionOptions(server *url.URL) ([]mail.Option, error) {
 	// A connection carries one message, so it needs no RSET to prepare it for another.
 	options := []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(timeout), mail.WithoutRset()}
 
-	ip, _ := netip.ParseAddr(server.Hostname())
+	ip, _ := netip.ParseAddr(server.Hostname()) // a name gives the zero address, which is no loopback
 	isLocal := server.Hostname() == "localhost" || ip.IsLoopback()
 	exposesPassword := server.User != nil && !isLocal // if the connection is not encrypted
 	auth := mail.SMTPAuthAutoDiscover
@@ -168,11 +168,11 @@ func (s *Sender) compose(notification view.Notification) (*mail.Msg, error) {
 		return nil, errRecipient
 	}
 	if err := message.To(notification.To.Email); err != nil {
-		return nil, errRecipient
+		return nil, errRecipient // err quotes the address, which is personal data
 	}
 
 	if notification.ReplyTo != "" {
-		// An address that the library rejects sets no header. That must not keep the message from the applicant.
+		// An address that the library rejects sets no header. That must not keep the message from its recipient.
 		_ = message.ReplyTo(notification.ReplyTo)
 	}
 
@@ -195,14 +195,17 @@ var (
 	aboutClient = regexp.MustCompile(`(?i)\s(relay|auth|sender|helo|ehlo)`)
 )
 
-// classify says whether a failure concerns the server or one message. Many servers report a fault of the client, such
-// as its greeting or a missing password, only in their answer to the recipient. That must not condemn the address.
+// classify returns an *errs.UnreachableError for a failure that concerns the server. For one that concerns only this
+// message or its recipient, it returns an *errs.RejectedError if the failure is permanent, and otherwise a plain error.
+//
+// Many servers report a fault of the client, such as its greeting or a missing password, only in their answer to the
+// recipient. That must not condemn the address.
 func classify(failure *mail.SendError, recipient string) error {
 	code := failure.ErrorCode()
 	answer := strings.ReplaceAll(failure.Error(), recipient, "") // the patterns must not match within the address
 	status := enhancedStatus(answer)
 
-	// Only the replies to the recipient and to the end of the content can concern this one message.
+	// Only the replies to the recipient and to the end of the content are taken to concern this one message.
 	var isAboutAddress, isAboutMessage bool
 	switch failure.Reason {
 	case mail.ErrSMTPRcptTo:
@@ -219,7 +222,7 @@ func classify(failure *mail.SendError, recipient string) error {
 		// status X.4.5 means that the mail system is congested, or that the sender's quota is used up.
 		isServerGone := code == 0 || code == 421 // no reply, or the server is closing the connection
 		isCongested := strings.HasSuffix(status, ".4.5")
-		isAboutAddress = aboutAddress.MatchString(status)
+		isAboutAddress = aboutAddress.MatchString(status) // a server may check the recipient only at this point
 		isAboutMessage = !isServerGone && !isCongested
 	}
 

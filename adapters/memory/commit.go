@@ -129,7 +129,7 @@ func (d *district) assignNumber(change *store.Change) (store.Number, error) {
 func (d *district) write(change *store.Change, number store.Number) int64 {
 	id := change.Row.Case
 	stored := d.cases[id]
-	if stored == nil {
+	if stored == nil { // the change opens the case
 		stored = &storedCase{}
 		d.cases[id] = stored
 	}
@@ -144,7 +144,7 @@ func (d *district) write(change *store.Change, number store.Number) int64 {
 
 		stored.entries = append(stored.entries, &entry)
 		d.log = append(d.log, &entry)
-		// replay finds the entry by its command. An entry that the engine wrote by itself, as for a timer, has none.
+		// replay finds the entry by its command id. At most one entry of a change has one.
 		if entry.Command != uuid.Nil {
 			d.commands[entry.Command] = &entry
 		}

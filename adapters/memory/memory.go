@@ -197,7 +197,7 @@ func (s *Store) Districts(ctx context.Context, names ...string) ([]store.Distric
 	})
 }
 
-// head returns the head of a district, apart from what its items show. It looks at every case and every summary.
+// head returns the head of a district, without HasDeferredChildren. It looks at every case and every summary.
 func (d *district) head(name string) store.District {
 	head := store.District{
 		Name:       name,
@@ -226,7 +226,8 @@ func (d *district) head(name string) store.District {
 		}
 		isFirst = false
 	}
-	// In a head, edition 0 means that there are no summaries, and so nothing to renew. A real edition 0 must differ.
+	// In a head, edition 0 means that there are no summaries, and so nothing to renew. A summary that was stored
+	// without an edition would then hide the outdated ones, so it counts as -1.
 	if len(d.summaries) > 0 && head.Edition == 0 {
 		head.Edition = -1
 	}
@@ -284,6 +285,8 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 
 	err = s.writeDistrict(ctx, name, func(d *district) error {
 		now := s.wallNow()
+		// Another owner must wait until the lease has expired or been released. The same owner keeps its fence even
+		// after that, because nobody else has held the lease in between.
 		if d.lease.owner != owner {
 			if now.Before(d.lease.until) {
 				return fmt.Errorf("district %q: %w", name, store.ErrFenced)

@@ -57,8 +57,10 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 		}
 
 		stored.private = slices.DeleteFunc(stored.private, func(value store.PrivateValue) bool {
+			// A search value goes with the value from which it was derived, and by the contract is not counted.
+			// Overwriting it would gain nothing, because the index has a copy in a string.
 			if source, isSearchValue := searchSource(value.Name); isSearchValue && isNamed(source) {
-				return true // not counted, by the contract; nor overwritten, as the index has a copy in a string
+				return true
 			}
 			if !isNamed(value.Name) {
 				return false

@@ -83,7 +83,7 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 	return s.write(ctx, func() error {
 		all := slices.Clone(s.definitions) // so that a conflict stores nothing
 		for _, def := range definitions {
-			if slices.ContainsFunc(all, def.Contradicts) {
+			if slices.ContainsFunc(all, def.Contradicts) { // this version of the procedure exists with other rules
 				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
 			}
 
@@ -148,7 +148,7 @@ func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, 
 	})
 }
 
-// Items implements [store.Items].
+// Items implements [store.Items]. An empty kind or district matches all.
 func (s *Store) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
 	return read(ctx, s, func() (all []store.Item, _ error) {
 		for name, items := range s.items {

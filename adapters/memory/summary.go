@@ -47,7 +47,7 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 	return s.writeDistrict(ctx, name, func(d *district) error {
 		// A caller that rewrites summaries without reading the log, as to refresh or copy them, passes equal positions.
 		if movesCursor := from != to; movesCursor {
-			if d.cursors[reader] != from {
+			if d.cursors[reader] != from { // it has moved since the caller read it
 				return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, name, from, store.ErrConflict)
 			}
 			d.cursors[reader] = to
@@ -98,7 +98,7 @@ func (s *Store) Summaries(ctx context.Context, query store.SummaryQuery) ([]stor
 	})
 }
 
-// matchesQuery reports whether a summary passes all filters of a query.
+// matchesQuery reports whether a summary passes all filters of a query. A filter that is not set passes every summary.
 func (d *district) matchesQuery(query *store.SummaryQuery, row *store.Summary) bool {
 	if !d.matchesSearch(&query.Search, row.Case) {
 		return false

@@ -57,7 +57,7 @@ type watch struct {
 // Unless the store borrows its connections from a pool, Alerts also asks all hosts of the URL for their timelines, and
 // moves the store to a later one.
 //
-// Alerts writes nothing else. On Citus it finds no locked district; the engine does, at the first write.
+// On Citus it finds no locked district; the engine does, at the first write.
 func (s *Store) Alerts(ctx context.Context) ([]view.Alert, error) {
 	s.watch.mu.Lock()
 	defer s.watch.mu.Unlock()
@@ -128,6 +128,7 @@ func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 	if err != nil {
 		return err
 	}
+	// A commit waits briefly for a healthy standby too, so the alert is due only once the wait has used up stallGrace.
 	if waited > 0 {
 		alerts.add(view.Alert{
 			What:   "write_standby",

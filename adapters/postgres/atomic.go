@@ -20,7 +20,7 @@ var ErrNotOwner = fmt.Errorf("%w: on Citus this needs the URL of the owner", sto
 // On Citus it needs the owner's URL, or returns [ErrNotOwner]. The functions write as the owner, and
 // Citus lets no other role read what the transaction has written.
 func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
-	if s.readOnly {
+	if s.readOnly { // reopen does not keep that mode, so the view would accept writes
 		return store.ErrReadOnly
 	}
 

@@ -54,8 +54,8 @@ func (s *Store) checkDistricts(ctx context.Context) error {
 		return err
 	}
 
-	// Read the directory second. A district is listed before it begins, so one that begins meanwhile is not
-	// mistaken for unlisted.
+	// Read the directory second. On Citus it is a table of its own, in which a district is listed before it is created.
+	// So a district that is created meanwhile is not mistaken for unlisted.
 	directory, err := s.Directory(ctx)
 	if err != nil {
 		return err
@@ -70,7 +70,7 @@ func (s *Store) checkDistricts(ctx context.Context) error {
 	for _, district := range districts {
 		name := district.Name
 		switch {
-		case district.ID != sqlstore.DistrictID(name):
+		case district.ID != sqlstore.DistrictID(name): // the store finds a district's rows by this function of its name
 			return &store.CorruptError{District: name, Why: sqlstore.InvalidColumn("district.district_id")}
 		case !listed[name]:
 			return &store.CorruptError{District: name, Why: sqlstore.InvalidColumn("directory.name")}

@@ -215,7 +215,7 @@ func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 		worker["TimeZone"] = "UTC"
 
 		// The worker read its clock at some point during the call, so compare it with the nearest such point.
-		now, _ := worker.clock()
+		now, _ := worker.clock() // evaluate refuses a clock that cannot be read
 		if now.Before(askedAt) {
 			now = askedAt
 		} else if now.After(answeredAt) {

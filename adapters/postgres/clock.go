@@ -12,9 +12,10 @@ import (
 )
 
 // Now implements [store.Clock]. A real clock is this machine's, so it costs no round trip. Unless
-// Config.Unsafe is set, every new connection compares it with the server's.
+// Config.Unsafe is set, each new connection of the open store compares it with the server's.
 func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 	if !s.virtual {
+		// No statement is sent, so nothing else would notice that the store is closed or that ctx has ended.
 		if err := s.checkUsable(ctx); err != nil {
 			return time.Time{}, false, err
 		}
@@ -22,7 +23,7 @@ func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 	}
 
 	// No commit moves the clock's row, because on Citus it lies on another machine. So the virtual time is the
-	// later of that row and the last commit.
+	// later of that row and the latest time that any district has committed.
 	advanced, virtual, err := s.Clock(ctx)
 	if err != nil {
 		return advanced, virtual, err
@@ -94,7 +95,8 @@ func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore
 	defer cancel()
 	_, err := call[string](limited, s, sqlMoveSweep, sqlstore.DistrictID(district), cases.bytes(), seqs.bytes())
 
-	// The write only saves work, so running out of time for it does not fail the read that called.
+	// The write only saves work, so exceeding sweepWait does not fail the read that called. The end of that read's own
+	// context does.
 	tookTooLong := limited.Err() != nil && ctx.Err() == nil
 	if tookTooLong {
 		return nil

@@ -68,7 +68,9 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	} else {
 		err = s.commit(ctx, batch)
 	}
-	if errors.Is(err, sql.ErrNoRows) { // the tables have been replaced; see ifSameTables
+	// The statement writes nothing and returns no row if the tables have been replaced under a running node, as by the
+	// restore of a dump. The changes were decided on the old tables, so the call fails.
+	if errors.Is(err, sql.ErrNoRows) {
 		return nil, s.replaced(ctx)
 	}
 	if err != nil {
@@ -228,7 +230,7 @@ func (s *Store) setReplays(ctx context.Context, replays []pending) error {
 
 	for _, replay := range replays {
 		original, ok := originals[replay.Command()]
-		if !ok {
+		if !ok { // the commit has just found this entry in the journal
 			return fmt.Errorf("%w: the entry of the repeated command %s is missing", store.ErrCorrupt, replay.Command())
 		}
 		*replay.outcome = store.Outcome{Kind: store.Replayed, First: original}

@@ -85,8 +85,8 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 
 var errNotPostgresURL = fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
 
-// completeURL adds the parameters that every connection needs. sslmode defaults to verify-full if any host may be
-// another machine, and otherwise to disable. Of several hosts, one that accepts writes is taken by default.
+// completeURL adds the parameters that every connection needs. sslmode defaults to verify-full if isRemote holds for a
+// host of the URL, and otherwise to disable. Of several hosts, one that accepts writes is taken by default.
 func completeURL(rawURL string) (string, error) {
 	rawURL, listedHosts, listedPorts := cutHostList(rawURL)
 	parsed, err := url.Parse(rawURL)
@@ -121,8 +121,8 @@ func completeURL(rawURL string) (string, error) {
 	setDefault("connect_timeout", "5")
 	setDefault("application_name", "motcua")
 
-	// The URL cannot override these two. Without binary_parameters, a statement with arguments takes two round trips,
-	// between which a pooler may switch the connection. The check of the settings refuses any time zone but UTC.
+	// These two replace the URL's own values. Without binary_parameters, a statement with arguments takes two round
+	// trips, between which a pooler may switch the connection. The check of the settings refuses any time zone but UTC.
 	params.Set("binary_parameters", "yes")
 	params.Set("timezone", "UTC")
 
@@ -166,7 +166,8 @@ func isRemote(host string) bool {
 
 // Connect implements [driver.Connector].
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
-	// The driver does not expose its socket, so the dialer hands it over through the context.
+	// preparingConn needs the socket to detect a pooler. The driver does not expose it, so the dialer hands it over
+	// through the context.
 	var socket net.Conn
 	conn, server, err := c.dial(context.WithValue(ctx, socketKey{}, &socket))
 	if err != nil {

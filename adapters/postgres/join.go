@@ -53,7 +53,9 @@ func (s *Store) CommitWith(
 		err = s.setOutcomes(ctx, batch, result)
 	case isOfProgram:
 		// The program's error may wrap anything, so it says nothing about the tables or the connection.
-	case errors.Is(err, sql.ErrNoRows): // the tables have been replaced; see ifSameTables
+	case errors.Is(err, sql.ErrNoRows):
+		// The commit statement returns no row if the tables have been replaced under a running node, as by the restore
+		// of a dump. The change was decided on the old tables, so the call fails.
 		err = s.replaced(ctx)
 	default: // the transaction does not go through Store.write, which would do this
 		s.dropIdleIfLost(err)
@@ -95,8 +97,8 @@ func (s *Store) transactWith(
 		return nil, err
 	}
 	if err := sqlstore.RunProgram(ctx, tx, program, afterProgram, isLost, abort); err != nil {
-		// A program that ended the transaction may have committed a setting. Discard the connection, which gives
-		// it back to the program's pool with its settings restored.
+		// ErrTxUnusable can mean that the program has ended the transaction, and so may have committed a setting.
+		// Discard the connection, which gives it back to the program's pool with its settings restored.
 		failure, isOfProgram := errors.AsType[*store.ProgramError](err)
 		if isOfProgram && errors.Is(failure.Err, store.ErrTxUnusable) {
 			abort() // discarding the connection waits for its transaction to end, so the deferred call is too late

@@ -370,6 +370,7 @@ func (s *Store) checkSettingsAtOpen(ctx context.Context, settings facts) error {
 		warned = append(warned, notDistributed)
 	}
 
+	// A worker that does not answer is among the troubles, which neither fail Open nor are kept: Warnings asks anew.
 	ofWorkers, err := s.checkWorkers(ctx)
 	if err != nil {
 		return err

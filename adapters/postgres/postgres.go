@@ -182,7 +182,8 @@ func (s *Store) read(ctx context.Context, statement string, args []any, query fu
 			err = retry(ctx, query)
 		}
 
-		// lib/pq reports the end of a context as a cancelled query, and not as the context's error.
+		// lib/pq reports the end of a context as a cancelled query, and not as the context's error. If ctx has not
+		// ended, the server has cancelled the query, as after statement_timeout, and its error stands.
 		if hasState(err, stateQueryCanceled) {
 			return cmp.Or(ctx.Err(), err)
 		}
@@ -296,7 +297,7 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 	}
 }
 
-// rowsOfEachDistrict is Rows for the keys of several districts, with one query for each district.
+// rowsOfEachDistrict is Rows for the keys of several districts on Citus, with one query for each district.
 func (s *Store) rowsOfEachDistrict(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	byDistrict := map[string][]store.Key{}
 	for _, key := range keys {

@@ -59,12 +59,12 @@ func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
 		return nil, fmt.Errorf("there are %d hosts, but %d ports", len(names), len(ports))
 	}
 
-	// Each host gets a URL of its own, which names no other.
+	// Each host gets a URL of its own, so that it can be asked for its timeline.
 	var hosts []host
 	for i, name := range names {
 		params.Set("host", name)
 		port := ports[i%len(ports)] // a single port applies to all hosts
-		if port == "" {
+		if port == "" {             // the parameters give this host no port, so the choice is left to the driver
 			params.Del("port")
 		} else {
 			params.Set("port", port)
@@ -199,7 +199,7 @@ func (p *primary) connect(ctx context.Context, hosts []host) (driver.Conn, insta
 // connectToChosen opens a connection to the chosen host. With one host, it refuses a server that has gone back to an
 // earlier timeline. With several, it fails if none is chosen any more, or if the instance is known to have changed.
 func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Conn, instance, error) {
-	index, _, _ := p.chosen()
+	index, _, _ := p.chosen() // with one host it is always 0; with several, allows checks below that a choice stands
 	conn, server, err := hosts[index].connect(ctx)
 	if err != nil {
 		return nil, instance{}, err
@@ -237,7 +237,8 @@ func (p *primary) askAll(ctx context.Context, hosts []host) error {
 		go func() { arrivals <- arrival{i, asked.ask(ctx)} }()
 	}
 
-	// The first acceptable host starts the timeout for the others, one of which may still have a later timeline.
+	// The first acceptable host starts the timeout for the others, one of which may still have a later timeline. A host
+	// that has failed or is superseded does not start it, because a slow one may be the only host that can be used.
 	var timeout <-chan time.Time
 	for range hosts {
 		select {
@@ -305,7 +306,8 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 		return p.refusal(hosts, replies)
 	}
 
-	// After a split brain, a host that cannot be reached may be the other primary.
+	// After a split brain, a host that cannot be reached may be the other primary. An unknown instance has timeline 0,
+	// which must not match the 0 that stands for no contested timeline.
 	isContested := p.contested != 0 && p.contested == replies[best].timeline
 	if isContested && slices.ContainsFunc(replies, hostReply.isUnreachable) {
 		return p.refusal(hosts, replies)

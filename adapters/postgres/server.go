@@ -57,8 +57,8 @@ func serverOf(reported facts) server {
 		waitsForStandby: reported["synchronous_standby_names"] != "",
 		readsArchive:    reported["restore_command"] == "true",
 	}
-	// Without pg_read_all_stats the states of standbys are hidden, and none is counted as synchronous. But if commits
-	// wait for a standby, a connected one is taken to be that. If they do not, all standbys are asynchronous.
+	// Without pg_read_all_stats the states of standbys are hidden, and none is counted as synchronous. So if commits
+	// wait for a standby and any is connected, at least one is taken to be synchronous. If they do not wait, none is.
 	if decoded.waitsForStandby {
 		decoded.synchronous = max(number("synchronous"), min(decoded.standbys, 1))
 	}

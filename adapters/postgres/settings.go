@@ -70,7 +70,8 @@ func readFacts(ctx context.Context, conn driver.QueryerContext, statement string
 			return nil, err
 		}
 
-		// A driver gives text as a string or as a []byte, and %s takes both.
+		// A value is NULL for the settings of a table that does not exist, for example. A driver gives text as a string
+		// or as a []byte, and %s takes both.
 		if value := row[1]; value != nil {
 			name := fmt.Sprintf("%s", row[0])
 			found[name] = fmt.Sprintf("%s", value)

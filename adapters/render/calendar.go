@@ -39,8 +39,8 @@ func NewWorkingTime(cal *calendar.Calendar, from, to string) (result WorkingTime
 		return WorkingTime{}, i18n.NewError("TO must not be before FROM")
 	}
 
-	// Between takes the time outside the calendar's validity as closed. OpenDays refuses that time, but does not look
-	// at the first date.
+	// Neither count would reliably report a date outside the calendar's validity: Between takes such time as closed,
+	// and OpenDays does not look at the first date.
 	first := cal.DateOf(result.From)
 	last := cal.DateOf(result.To)
 	if !cal.Covers(first) || !cal.Covers(last) {

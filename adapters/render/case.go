@@ -86,8 +86,8 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 		row("Duty", deref(c.Duty))
 	}
 
-	// A case without a due date shows what it waits for instead, if anything. A late case also says which date it has
-	// missed, because a late step does not mean that the applicant's result is overdue.
+	// Without a due date, Wait may give the reason why there is none. A late case also says which date it has missed,
+	// because a late step does not mean that the applicant's result is overdue.
 	due := cmp.Or(c.DueText, deref(c.Wait), p.Say("unlimited::no due date"))
 	row("Due", due+textIf(c.Overdue, p.dueSuffix(c, " — ")))
 	return rows

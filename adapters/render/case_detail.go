@@ -55,6 +55,7 @@ func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
 	p.writePending(detail)
 	p.writeNext(detail)
 	p.writeFindings(detail)
+	// A cycle is a requested document that nobody can obtain, because procedures require each other's results.
 	for _, cycle := range detail.Cycles {
 		p.Line("%s %s: %s", p.Say("The applicant cannot get"), cycle.DocumentTitle, cycle.Message)
 	}
@@ -70,7 +71,7 @@ func (p *Printer) particularRows(v *view.CaseDetail) (rows Table) {
 	if v.TakenInBy != "" { // set only if the desk of another district received the case
 		rows.Row(p.Say("Received at:"), v.TakenInByTitle)
 	}
-	if v.Key != "" {
+	if v.Key != "" { // the key under which another system opened the case
 		rows.Row(p.Say("Key:"), v.Key)
 	}
 	// Progress is set when the reader is the applicant. Why is the office's reason for refusing, or for asking for more
@@ -78,7 +79,7 @@ func (p *Printer) particularRows(v *view.CaseDetail) (rows Table) {
 	if v.Progress != nil && v.Progress.Why != "" {
 		rows.Row(p.Say("Reason:"), v.Progress.Why)
 	}
-	if v.Applicant != "" {
+	if v.Applicant != "" { // the name is a personal value, which may be erased or withheld from the reader
 		rows.Row(p.Say("Applicant:"), v.Applicant)
 	}
 	if len(v.Readers) > 0 { // the officers who are admitted to a confidential case
@@ -125,6 +126,7 @@ func (p *Printer) writeNext(v *view.CaseDetail) {
 		}
 
 		by := textIf(len(move.ByTitles) > 0, " — "+strings.Join(move.ByTitles, "; "))
+		// Needs are the names of the move's inputs, which the reader gives with the command.
 		needs := textIf(len(move.Needs) > 0, " ["+strings.Join(move.Needs, ", ")+"]")
 		if move.Possible {
 			possible.Row(move.Event, move.Title+by+needs)
@@ -251,7 +253,7 @@ func (p *Printer) documentRows(v *view.CaseDetail) [][]string {
 			about = document.Name + p.Say(", received on paper")
 		case document.Erased:
 			about = document.Name + p.Say(", erased")
-		case document.Size == nil: // this server does not have the first file, or the document lists none
+		case document.Size == nil: // this server does not have the first file, or an audit copy lists no files
 			about = document.Name + p.Say(", no file here")
 		default:
 			about = joinMapped(document.Files, ", ", describeFile)

@@ -153,7 +153,9 @@ func (p *Printer) writeOverdue(city *report.City) {
 	if len(city.Overdue) == 0 {
 		return
 	}
-	total := max(city.Total().Overdue, len(city.Overdue)) // the figure may be behind the list
+	// The list may have only the most urgent cases, so the total comes from the figures. But those may not include the
+	// latest entries yet, and can then be less than the length of the list.
+	total := max(city.Total().Overdue, len(city.Overdue))
 	p.Line("\n%s", p.Say("To follow up today: %s, the most urgent first:", p.Cases(total)))
 
 	var rows Table

@@ -33,6 +33,7 @@ func (p *Printer) writeComparisons(city *report.City) {
 	writeList(p.Say("Well done:"), city.Praised)
 }
 
+// writeUnits writes the verdict on each unit that had a part in the period's cases, with the figures behind it.
 func (p *Printer) writeUnits(city *report.City) {
 	// A unit that only holds cases now has no steps to compare.
 	hasNoSteps := func(unit report.UnitCount) bool { return unit.Steps == report.Steps{} }
@@ -225,7 +226,8 @@ func (p *Printer) unitSheet(city *report.City) sheet {
 	return sheet{name: p.Say("By unit"), rows: rows}
 }
 
-// bottleneckSheet has a row for each of the slowest steps in the period, followed by one for each of its months.
+// bottleneckSheet has a row for each of the slowest steps with its figures in the period. Below it come the step's
+// figures in each month of the trend.
 func (p *Printer) bottleneckSheet(city *report.City) sheet {
 	s := sheet{name: p.Say("Bottlenecks"), bold: map[int]bool{}}
 	s.rows = [][]any{{

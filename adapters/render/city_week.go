@@ -58,7 +58,7 @@ type workloadRow struct {
 }
 
 // workloadRows returns the units of a single district, each followed by its officers and any remainder, and then the
-// waits. The overview has only the officers whom its reader may see.
+// outside bodies and other waits. The overview has only the officers whom its reader may see.
 func (p *Printer) workloadRows(city *report.City) (rows []workloadRow) {
 	const indent = "  "
 	for i := range city.Units {
@@ -67,6 +67,8 @@ func (p *Printer) workloadRows(city *report.City) (rows []workloadRow) {
 		for _, officer := range unit.Officers {
 			rows = append(rows, workloadRow{indent + officer.Name, officer.Workload, officer.ExcessSeconds})
 		}
+		// The remainder is the part of the unit's figures that is no officer's. It is nil if the unit has no officers,
+		// or if one is hidden from the reader, who could otherwise work out that officer's figures.
 		if rest := deref(unit.Remainder); rest != (report.OfficerCount{}) {
 			rows = append(rows, workloadRow{indent + p.Say("The unit itself"), rest.Workload, rest.ExcessSeconds})
 		}
@@ -75,6 +77,7 @@ func (p *Printer) workloadRows(city *report.City) (rows []workloadRow) {
 	for _, body := range city.Bodies {
 		rows = append(rows, workloadRow{body.Title, body.Workload, body.ExcessSeconds})
 	}
+	// These cases wait for something other than an outside body, and are in no unit's workload.
 	if city.OtherWaits.Pending > 0 {
 		rows = append(rows, workloadRow{title: p.Say("Other waits"), Workload: city.OtherWaits})
 	}

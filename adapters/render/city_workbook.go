@@ -80,6 +80,8 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 		nil,
 	)
 
+	// After the definitions, the notes say why the figures may be wrong or incomplete: the daily lists of an official
+	// system are in doubt, or districts or journals could not be read.
 	notes := mapSlice(city.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
 	for _, system := range city.Systems {
 		notes = append(notes, system.Doubts...)
@@ -113,7 +115,7 @@ var periodicColumns = []struct {
 	{i18n.T("Step late"), func(r *report.CaseRow) bool { return r.IsStepLate }},
 }
 
-// periodicSheet counts the cases in all, by field, and by procedure.
+// periodicSheet counts the cases in all, by field, and by procedure. A field is a sector of administration.
 func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 	heading := []any{p.Say("Field"), p.Say("Procedure")}
 	for _, column := range periodicColumns {
@@ -147,9 +149,12 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 	for i := range cases {
 		c := &cases[i]
 		isNextField := i == 0 || i18n.Fold(c.Field) != i18n.Fold(cases[i-1].Field)
+		// Neither a procedure nor the list of an external case has to name a field.
 		if isNextField {
 			ofField = addLine(cmp.Or(c.Field, p.Say("No field given")), "")
 		}
+		// A new field begins a new line even if the procedure's name is the same, so that its lines add up to its
+		// subtotal. An empty name, which a list may give, is replaced, or the line would look like a subtotal.
 		if isNextField || i18n.Fold(c.Procedure) != i18n.Fold(cases[i-1].Procedure) {
 			ofProcedure = addLine("", cmp.Or(c.Procedure, p.Say("No procedure named")))
 		}

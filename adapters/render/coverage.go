@@ -33,7 +33,8 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeCoverageTable writes a row for each procedure, with the figures that its districts show added up.
+// writeCoverageTable writes a row for each procedure, with the figures of its districts added up. The figures of a
+// district are zero if the reader may not see them.
 func (p *Printer) writeCoverageTable(coverage admin.Coverage) {
 	rows := Table{{
 		p.Say("procedure"), p.Say("version"), p.Say("best"), p.Say("districts"),

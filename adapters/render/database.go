@@ -100,6 +100,7 @@ func backupText(c Backup, lang i18n.Lang) string {
 	if c.IsRepeat {
 		p.Line("%s", p.Say("This backup had been restored already; nothing was changed."))
 	}
+	// An epoch is the break that a restore makes in the history of a district.
 	for _, e := range c.Epochs {
 		p.Line("%s: %s.", e.District, e.Message().In(lang))
 	}

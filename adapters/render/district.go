@@ -54,7 +54,8 @@ func (p *Printer) writeDistrictUnits(district *view.District) {
 		rows.Row(unit.ID, title)
 
 		for id, roles := range sortedByKey(unit.Officers) {
-			name := district.Names[id] // the id has its own column, so it does not stand in for a missing name
+			// An officer's name may be unknown. The id has its own column, so it does not stand in for the name.
+			name := district.Names[id]
 			rows.Row("  "+id, textIf(name != "", name+": ")+joinTitles(district.Roles, roles))
 		}
 		if vacancy := district.Vacancy(unit.ID, p.Lang); vacancy != "" {
@@ -99,7 +100,7 @@ func (p *Printer) writeDistrictProcedures(district *view.District) {
 		for _, limit := range proc.Tightened {
 			p.Line("    %s %s", p.Say("shortened"), limit)
 		}
-		for _, note := range proc.Unverified {
+		for _, note := range proc.Unverified { // the points of its legal basis that no lawyer has confirmed
 			p.Line("    ! %s: %s", p.Say("unverified"), note)
 		}
 	}
@@ -128,7 +129,8 @@ func loadResultText(result admin.LoadResult, lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeLoadedChanges says whether the file of a district was recorded, and lists its changes to the register.
+// writeLoadedChanges says whether the file of a district was recorded. The changes to the register are counted if it
+// was, and listed for a dry run or a scheduled file.
 func (p *Printer) writeLoadedChanges(loaded *admin.LoadedDistrict) {
 	// The heading must not suggest that a dry run or a scheduled file has changed the register.
 	switch {
@@ -146,6 +148,7 @@ func (p *Printer) writeLoadedChanges(loaded *admin.LoadedDistrict) {
 	for _, change := range loaded.Changes {
 		p.Line("  %s", change)
 	}
+	// The file may also change the registers of the districts whose cases this one has taken over.
 	for _, continued := range loaded.Continued {
 		p.Line("%s", p.Say("  continues %s: %s", continued.Title, p.Say("%d {change|changes}", continued.Records)))
 	}
@@ -153,7 +156,7 @@ func (p *Printer) writeLoadedChanges(loaded *admin.LoadedDistrict) {
 
 // writeLoadEffects says what the file of a district does to its cases, and ends with the warnings.
 func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
-	for _, c := range loaded.Reorganised {
+	for _, c := range loaded.Reorganised { // the open cases that get another holder
 		p.Line("%s", p.Say("  case %s: %s → %s", c.Number, c.From.Label(), c.To.Label()))
 	}
 
@@ -171,6 +174,7 @@ func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
 		p.Line("  %s", p.Say("%d confidential {case is|cases are} no longer late for a time limit.", n))
 	}
 
+	// A dry run also names the open cases whose officer will be away, or whose unit will have nobody for them.
 	for _, c := range loaded.Unattended {
 		p.Line("%s", p.Say("  case %s: %s", c.Number, c.Message))
 	}

@@ -14,6 +14,7 @@ import (
 func (p *Printer) writeExternal(detail *view.CaseDetail) {
 	ext := detail.External
 	rows := append(Table{{p.Say("Official system:"), ext.System}}, p.summaryRows(&detail.Case)...)
+	// The applicant is unknown here if the values were not stored, or if the reader may not see them.
 	if applicant := strings.TrimSpace(ext.Applicant + " " + ext.Phone); applicant != "" {
 		rows.Row(p.Say("Applicant:"), applicant)
 	}

@@ -29,7 +29,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	for i := range l.Cases {
 		p.writeDoubt(l.Cases[i].Number, l.Cases[i].Doubt)
 	}
-	if l.Sample != nil {
+	if l.Sample != nil { // the cases are a sample, and the note says how it was drawn
 		p.Line("%s", l.Sample.Message().In(lang))
 	}
 	if l.Next != nil {
@@ -115,7 +115,7 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 		return p.Say("yours")
 	case view.WhyUnclaimed:
 		return p.Say("not claimed")
-	case view.WhyReturned:
+	case view.WhyReturned: // a colleague has the case without a lock
 		return p.Say("with %s; you may take it over", c.Holder.OfficerLabel())
 	case view.WhyWaiting:
 		return p.Say("waiting on others")
@@ -124,7 +124,7 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 			return p.Say("vacant: admit a reader who can claim it")
 		}
 		return p.Say("vacant: an administrator must add an officer")
-	case view.WhyAbsent:
+	case view.WhyAbsent: // the reader leads the unit, and the case's officer is away without a substitute
 		return c.Holder.OfficerLabel() + p.absenceNote(&c.Case)
 	case view.WhyListed:
 		return p.Say("listed by an official system")

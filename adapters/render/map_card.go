@@ -40,6 +40,7 @@ func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 	card.lane, card.x = l.column(step.Owner)
 	room := card.inner().length()
 
+	// The card names its role unless it stands in a lane that belongs to that role alone.
 	laneNamesRole := l.hasLanes() && len(l.lanes[card.lane]) == 1
 	card.text = slices.Concat(
 		wrap("m-note", textIf(!laneNamesRole, l.roleTitle(step.Owner)), room, 2),
@@ -49,7 +50,7 @@ func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 	)
 
 	height := card.text.height() + card.queueHeight() + 2*cardPadding
-	if l.isPhone {
+	if l.isPhone { // a phone has no room for the column of times, so they go into the card
 		height += l.timesHeight(card, room)
 	}
 	card.y = span{0, max(height, minCardHeight)}
@@ -184,11 +185,13 @@ func (l *pathLayout) timesHeight(card mapCard, room int) int {
 	return l.allowanceLabel(card, room).height()
 }
 
-// drawStep draws the card of a step. Its tooltip, which is also its name for a screen reader, has all that it shows.
+// drawStep draws the card of a step, with its number and its connectors. The card's tooltip is also its name for a
+// screen reader.
 func (d *pathDrawing) drawStep(card mapCard) {
 	class := "m-step" + textIf(card.WaitsFor != "", " m-waits") + textIf(d.isBottleneck(card.Step), " m-bottleneck")
 	element := "g"
 	attribute := `role="img"`
+	// A card without cases is not a link, because it would lead to an empty list.
 	if d.QueueURL != nil && card.figures.Here > 0 {
 		element = "a"
 		attribute = `href="` + escape(d.QueueURL(card.Name)) + `"`
@@ -200,7 +203,7 @@ func (d *pathDrawing) drawStep(card mapCard) {
 	// A card with little content is higher than that content, which then stands in its middle.
 	inner := card.inner()
 	timesHeight := 0
-	if d.isPhone {
+	if d.isPhone { // the wide drawing has the times in a column beside the cards
 		timesHeight = d.timesHeight(card, inner.length())
 	}
 	y := card.y.middle() - (card.text.height()+card.queueHeight()+timesHeight)/2
@@ -233,7 +236,7 @@ func (d *pathDrawing) describeStep(card mapCard) string {
 		d.excessText(card), card.queue.Text, times, d.allowanceText(card))
 }
 
-// drawQueue draws a dot for each case in a step, and counts them.
+// drawQueue draws the cases that are in a step as dots, with a text that counts them.
 func (d *pathDrawing) drawQueue(card mapCard, top int) {
 	if card.figures.Here == 0 {
 		return
@@ -249,6 +252,7 @@ func (d *pathDrawing) drawQueue(card mapCard, top int) {
 		textX += card.figures.Here*dotPitch + labelPadding/2
 	}
 
+	// If there are more cases than fit, a dot may stand for several, and has the colour of the worst of them.
 	dots := min(card.figures.Here, perRow*maxDotRows)
 	for i := range dots {
 		tone := card.caseTone(i * card.figures.Here / dots)
@@ -264,6 +268,7 @@ func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 		d.writeLines(d.allowanceLabel(card, room.length()), room.start, top, alignStart)
 		return
 	}
+	// A measured step may have no allowance to draw its times against, as with a wait or a step without a limit.
 	if card.hasBullet() {
 		d.drawBullet(card, room, top)
 		top += bulletHeight
@@ -272,6 +277,7 @@ func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	emphasise := func(msg i18n.Msg, seconds int64) string {
 		isOver := card.hasBullet() && seconds > *card.figures.AllowedSeconds
 		value := d.duration(seconds)
+		// The translation decides where the value stands, so the phrase is cut there to give the value its own style.
 		before, after, _ := strings.Cut(d.say(msg, value), value)
 		return fmt.Sprintf(`%s<tspan class="m-value%s">%s</tspan>%s`,
 			escape(before), textIf(isOver, " m-amber"), escape(value), escape(after))
@@ -290,6 +296,7 @@ func (d *pathDrawing) drawBullet(card mapCard, room span, top int) {
 	band := span{top + bulletHeight - thickness - 4, top + bulletHeight - 4}
 	drawBar := func(class string, seconds int64) {
 		length := int(min(seconds, 2*allowed) * int64(room.length()) / (2 * allowed))
+		// minLength keeps the bar of a very short time visible.
 		bar := box{x: span{room.start, room.start + max(length, minLength)}, y: band}
 		d.rect(class+textIf(seconds > allowed, " m-over"), bar, 3)
 	}
@@ -317,11 +324,14 @@ type connector struct {
 	sendsBack             bool
 }
 
-// connectors returns those of a card. The link by which a path rejoins has an arrow instead.
+// connectors returns a connector for each link from a card to a step of another path, grouped by that path. The link
+// by which a path rejoins has an arrow instead.
 func (d *pathDrawing) connectors(card mapCard) (all []connector) {
 	isLast := card.State == d.cards[len(d.cards)-1].State
 	for _, link := range distinctLinks(card.Links) {
+		// The arrow stands only for the way on from the last card, so a return to the same step needs a connector.
 		isRejoining := isLast && link.To == d.path.Next && !link.SendsBack
+		// An ending has no number for a connector to show, and a link within the path is drawn as a line.
 		if link.To.Final() || hasStep(d.path, link.To.Name) || isRejoining {
 			continue
 		}
@@ -344,8 +354,8 @@ func (d *pathDrawing) connectors(card mapCard) (all []connector) {
 	return all
 }
 
-// drawConnectors puts the connectors of a card on its top edge, to the right of the arrow that enters it. If they do
-// not fit there, the last one counts the rest, and its tooltip names them.
+// drawConnectors puts the connectors of a card on the right of its top edge. If there are several, and they do not fit
+// beside the arrow that enters the card, the last one counts the rest, and its tooltip names them.
 func (d *pathDrawing) drawConnectors(card mapCard) {
 	const gap, besideArrow = 2, 9
 
@@ -357,6 +367,7 @@ func (d *pathDrawing) drawConnectors(card mapCard) {
 		return sum
 	}
 
+	// The first attempt merges the last two connectors, because counting a single one would only hide where it leads.
 	shown := all
 	for kept := len(all) - 2; kept >= 0 && width(shown) > card.x.length()/2-besideArrow; kept-- {
 		rest := all[kept:]

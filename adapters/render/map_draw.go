@@ -20,7 +20,7 @@ type pathDrawing struct {
 
 // drawLayout returns the svg element of a layout, or "" if it has no card. name is for screen readers.
 func drawLayout(layout *pathLayout, name string) string {
-	if len(layout.cards) == 0 {
+	if len(layout.cards) == 0 { // the opening itself ends the case
 		return ""
 	}
 
@@ -28,12 +28,13 @@ func drawLayout(layout *pathLayout, name string) string {
 	d.page = box{x: span{0, d.width}, y: span{0, d.height}}
 
 	// The order matters: a later shape covers an earlier one, and the labels of returns avoid all shapes.
-	if !d.isPhone {
+	if !d.isPhone { // a phone has room for one column only, so its cards carry the role and the times
 		d.drawLanes()
 		d.drawTimesColumn()
 	}
 	d.drawEntranceAndExit()
-	for _, line := range slices.Backward(d.lines) { // the way on is listed first, and must lie on top
+	// The lines that lead on to the next card are listed first, and must lie on top of returns and other jumps.
+	for _, line := range slices.Backward(d.lines) {
 		d.drawLine(line)
 	}
 
@@ -92,18 +93,19 @@ func (d *pathDrawing) drawTimesColumn() {
 	room := span{d.lanesWidth + timesGap, d.width - labelPadding}
 	d.printf(`<g aria-hidden="true">`)
 
+	// A map without figures, or for a period in which no case moved, shows the limits that the procedure sets.
 	heading := d.say("Time allowed")
 	if d.hasMoves() {
 		heading = d.say("Working time in each step")
 	}
 	d.writeLines(label{{"m-head", heading}}, room.start, max(0, d.titleHeight-lineHeight)/2, alignStart)
 
-	for _, card := range d.cards[:len(d.path.Steps)] {
+	for _, card := range d.cards[:len(d.path.Steps)] { // a further card is the ending, which has no times
 		y := card.y.middle()
 		class := "m-guide" + textIf(d.isBottleneck(card.Step), " m-over")
 		d.line(class, box{x: span{card.x.end, room.start - labelPadding}, y: around(y, 0)})
 
-		// Both the bar of a bullet and a single line of text lie at the middle of the height.
+		// The times are centred vertically on the guide.
 		d.drawTimes(card, room, y-d.timesHeight(card, room.length())/2)
 	}
 	d.printf("</g>")
@@ -173,12 +175,14 @@ func (d *pathDrawing) drawLine(line mapLine) {
 
 // drawArrow draws a line with round bends through points, and a head at the last of them.
 func (d *pathDrawing) drawArrow(class string, points []image.Point, thickness float64) {
+	// Labels that are placed later keep clear of the line.
 	for i := range len(points) - 1 {
 		segment := box{x: between(points[i].X, points[i+1].X), y: between(points[i].Y, points[i+1].Y)}
 		d.obstacles = append(d.obstacles, box{x: segment.x.grow(3), y: segment.y.grow(3)})
 	}
 
-	// The shaft ends where the head begins, or a thick one would blunt its tip.
+	// The shaft ends at the base of the head, or a thick one would blunt its tip. The head grows with the shaft, as far
+	// as the last segment has room for it.
 	last := len(points) - 1
 	heading := direction(points[last-1], points[last])
 	headLength := min(7+int(thickness*0.6), distance(points[last-1], points[last])-1)
@@ -201,7 +205,8 @@ func roundedPath(points []image.Point) string {
 	var path strings.Builder
 	fmt.Fprintf(&path, "M%d %d", points[0].X, points[0].Y)
 	for i := 1; i < last; i++ {
-		// The segment between two bends is shared by them.
+		// Two bends share the segment between them, so each may curve along only half of it. The first and the last
+		// segment have a single bend.
 		bend := func(neighbour int) image.Point {
 			room := distance(points[i], points[neighbour])
 			if neighbour > 0 && neighbour < last {
@@ -226,10 +231,11 @@ func direction(a, b image.Point) image.Point {
 // distance returns the length of the horizontal or vertical line from a to b.
 func distance(a, b image.Point) int { return between(a.X, b.X).length() + between(a.Y, b.Y).length() }
 
-// labelReturn writes the count of a return or, on a bare map, the title of its move. The label stands near the source,
-// because returns to the same card merge further on.
+// labelReturn labels a line that sends cases back, if there is room: with its count or, on a wide map without counts,
+// with the title of its move. The label stands near the source, because returns to the same card may merge further on.
 func (d *pathDrawing) labelReturn(line mapLine) {
 	const reach, titleWidth, maxFromSource = 120, 130, 56
+	// The style of its line already marks a return that nobody made, so it needs no label of 0.
 	isUnused := d.hasMoves() && line.count == 0
 	if !line.SendsBack || isUnused {
 		return
@@ -243,7 +249,7 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 		at = bend.Add(direction(bend, next).Mul(min(maxFromSource, distance(bend, next)/2)))
 	}
 	region := box{x: around(at.X, reach), y: around(at.Y, 2*lineHeight)}
-	region.x.end = min(region.x.end, d.lanesWidth+timesGap)
+	region.x.end = min(region.x.end, d.lanesWidth+timesGap) // stay out of the column of times
 
 	switch {
 	case d.isPhone && d.hasMoves(): // the margin has room only for the number, on top of the line
@@ -253,7 +259,7 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 	case d.hasMoves():
 		words := label{{"m-count m-amber", d.say("%d {return|returns}", line.count)}}
 		d.writeNear(region, at.X, at.Y, "m-pill", words, label{{"m-tag m-amber", fmt.Sprint(line.count)}})
-	case !d.isPhone:
+	case !d.isPhone: // the margin on a phone has no room for a title
 		d.writeNear(region, at.X, at.Y, "", wrap("m-note m-amber", line.Move.Title.In(d.Lang), titleWidth, 2))
 	}
 }

@@ -43,7 +43,7 @@ const (
 )
 
 // chooseMapLanes returns the roles of each lane, in order of appearance. If there are too many, the roles of one office
-// share a lane. If there are still too many, it returns nil.
+// share a lane. If there are still too many, it returns nil, and the map is drawn in a single column.
 func chooseMapLanes(paths procedure.Paths) [][]string {
 	ownLane := func(role string) string { return role }
 	officeLane := func(role string) string { return role[strings.Index(role, "@")+1:] } // a role may be rank@office
@@ -144,6 +144,7 @@ func (l *pathLayout) placeCards() {
 	for _, step := range l.path.Steps {
 		l.cards = append(l.cards, l.newStepCard(step))
 	}
+	// Next is nil if the last step has no way forward. If it is not final, it is a step that has its card already.
 	if next := l.path.Next; next != nil && next.Final() {
 		l.cards = append(l.cards, l.newEndingCard(next, l.cards[len(l.cards)-1]))
 	}
@@ -158,7 +159,7 @@ func (l *pathLayout) placeCards() {
 	}
 
 	l.height = l.cards[len(l.cards)-1].y.end + margin
-	if l.rejoins() {
+	if l.rejoins() { // leave room for the arrow below the last card, and for its label "To step …"
 		l.height += arrowLength + lineHeight
 	}
 }
@@ -198,12 +199,15 @@ type detour struct {
 	side, level int  // side is -1 for left and 1 for right; level 0 is nearest to the cards
 }
 
-// routeLines adds the lines between the cards.
+// routeLines adds the lines between the cards: first those that lead on to the next card, and then the jumps.
 func (l *pathLayout) routeLines() {
 	var jumps []jump
 	for from, card := range l.cards {
 		for _, link := range distinctLinks(card.Links) {
+			// to is -1 if the target has no card in this path. Such a link is not routed here; a step of another path
+			// is pointed to by a small tag on the card, or by the arrow that leaves the path.
 			to := slices.IndexFunc(l.cards, func(c mapCard) bool { return c.State == link.To })
+			// A return is drawn as a return even if its target happens to be the next card.
 			line := mapLine{Link: link, count: l.linkCount(card.Step, link), isNext: to == from+1 && !link.SendsBack}
 
 			// Almost every step can end in a withdrawal or a refusal, and those lines would hide the path.
@@ -229,7 +233,7 @@ func (l *pathLayout) routeLines() {
 			j.points = l.routeDetour(place)
 		}
 
-		if j.isDownward {
+		if j.isDownward { // both kinds of route run upwards, but the arrow must end at the target
 			slices.Reverse(j.points)
 		}
 		l.lines = append(l.lines, j.mapLine)
@@ -277,12 +281,13 @@ func (l *pathLayout) routeThroughLane(j jump) []image.Point {
 	}
 
 	switch {
-	case upper.lane == lower.lane:
+	case upper.lane == lower.lane: // the line must leave the lane and come back, which takes two bends
 		return nil
 	case isFree(upper.lane):
 		x := upper.x.middle() - outward*shift
 		return []image.Point{{lower.sideTowards(x), lower.upwardPort()}, {x, lower.upwardPort()}, {x, upper.y.end}}
 	case isFree(lower.lane):
+		// The line leaves the top of the lower card beside the arrow that enters it there.
 		x := lower.x.middle() + outward*(besideArrow+shift)
 		return []image.Point{{x, lower.y.start}, {x, upper.y.middle()}, {upper.sideTowards(x), upper.y.middle()}}
 	}

@@ -106,9 +106,10 @@ func ChatMessage(report view.DailyReport, lang i18n.Lang) string {
 	return m.text(lang)
 }
 
-// OverviewMessage is [ChatMessage] for the own and external cases of one district. The overview must have its urgent
-// cases. An overdue own case is put under the party with the largest share of its lateness, and says who holds it now.
-// An external case whose due date has passed only since its latest list is not put under its holder.
+// OverviewMessage is [ChatMessage] for the own and external cases of one district. The overview must have been made
+// with [report.OverviewQuery.Urgent]. An overdue own case is put under the party with the largest share of its
+// lateness, and says who holds it now. An external case whose due date has passed only since its latest list is not put
+// under its holder.
 func OverviewMessage(city report.City, lang i18n.Lang) string {
 	var doubts []string
 	for _, system := range city.Systems {
@@ -138,7 +139,8 @@ func OverviewMessage(city report.City, lang i18n.Lang) string {
 // addLate adds a case that is overdue or late in a step.
 func (m *message) addLate(c *view.OverdueCase, now time.Time, lang i18n.Lang) {
 	holder := worklistName(&c.Case, lang)
-	// The case may have been finished on time since its latest list was made.
+	// An external case that was not yet late when its latest list was made may have been finished on time since. It is
+	// listed as unconfirmed, so that its holder is not blamed in front of the group.
 	if c.External != nil && !externallist.ListTime(c.Calendar, c.External.Listed).After(c.PassedAt) {
 		holder = view.Worklist{IsDoubted: true}.Name().In(lang)
 	}
@@ -150,10 +152,10 @@ func (m *message) addLate(c *view.OverdueCase, now time.Time, lang i18n.Lang) {
 		// The headline would repeat the title of the group "Step late". The applicant's due date says more: how long
 		// there is to make up for the delay.
 		m.add(view.StepLate, holder, c.Number, view.Uncapitalise(standing.Due.In(lang)))
-	case len(c.Shares) > 0:
+	case len(c.Shares) > 0: // the largest share comes first, and need not be that of the present holder
 		m.add(view.Overdue, c.Shares[0].Party.Title, c.Number, i18n.T("%s; now with %s", delay, holder).In(lang))
 	default:
-		// An external case has no shares. Its Origin says that its holder inherited the delay, and replaces the note.
+		// An external case has no shares. If it became late elsewhere, its Origin says so and replaces the note.
 		m.add(view.Overdue, holder, c.Number, cmp.Or(deref(c.External).Origin, delay))
 	}
 }

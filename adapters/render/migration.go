@@ -24,7 +24,7 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 		p.writeMigratedCases(&migration, staying.Reason)
 	}
 
-	if migration.Advice != "" {
+	if migration.Advice != "" { // it says what to do with the cases that stay, and is empty if none does
 		p.Line("%s", migration.Advice)
 	}
 	if migration.DryRun {

@@ -94,7 +94,7 @@ func (w *procedurePrinter) writeInputs(proc view.Procedure) {
 	var documents []string
 	for _, document := range proc.Documents {
 		about := document.Name
-		if len(document.ResultOf) > 0 {
+		if len(document.ResultOf) > 0 { // the document is obtained through one of these procedures
 			about += w.Say(", result of ") + strings.Join(document.ResultOf, w.Say(" or "))
 		}
 		documents = append(documents, document.Title.In(w.Lang)+" ("+about+")")
@@ -104,7 +104,7 @@ func (w *procedurePrinter) writeInputs(proc view.Procedure) {
 	var fields []string
 	for _, field := range proc.Data {
 		about := fmt.Sprintf("%s: %s", field.Name, field.Type)
-		if len(field.Values) > 0 {
+		if len(field.Values) > 0 { // the choices of an enum
 			about += " " + field.ValueList(field.Values, w.Lang)
 		}
 		if field.Personal {
@@ -201,7 +201,7 @@ func (w *procedurePrinter) moveNotes(move view.Move) (notes []string) {
 	note("not by the person who did: ", joinMapped(move.NotBy, ", ", w.phrases.event))
 	note("if ", move.WhenText.In(w.Lang))
 	note("needs: ", joinMapped(move.Needs, ", ", w.phrases.need))
-	if move.AtMost > 0 { // 0 means that the move may be made any number of times
+	if move.AtMost > 0 { // 0 means that the move has no such limit
 		note("at most: ", fmt.Sprint(move.AtMost))
 	}
 

@@ -53,7 +53,7 @@ func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
 		return diff
 	}
 
-	// Both sides use the titles of to, so that a renamed part does not make each reference to it a difference.
+	// Both sides refer to parts by their titles in to, so that a new title does not make each reference a difference.
 	differencesIn := func(lang i18n.Lang) []Difference {
 		return differences(sections(from, to, lang), sections(to, to, lang))
 	}
@@ -62,7 +62,8 @@ func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
 	diff.Differences = append(diff.Differences, decisionDifference(from, to, lang)...)
 	diff.Differences = append(diff.Differences, differencesIn(lang)...)
 
-	// A text may have changed only in the language that the reader does not use.
+	// A text may have changed only in the language that the reader does not use. A place that differs in both is
+	// reported once, in the reader's.
 	otherLang := i18n.EN
 	if lang.Known() != i18n.VI {
 		otherLang = i18n.VI
@@ -158,8 +159,8 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 
 // differenceSentence describes a changed property. If items of a list came or went, it names only those.
 func (p *Printer) differenceSentence(change *Difference) string {
-	// The general form begins with Of, which is the new title, and would say that title twice. The procedure itself
-	// has no Of, so the general form suits its title.
+	// The general form begins with Of, which is the new title of the part, and would say that title twice. The title
+	// of the procedure itself has the path "title" and no Of, so the general form suits it.
 	if change.Of != "" && strings.HasSuffix(change.Path, ".title") {
 		return p.Say("«%s» is now called «%s»", change.Was, change.Is)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// procedureFiguresText returns the headline of a process map, then a row for each step and for each move.
+// procedureFiguresText returns the headline of a process map, a row for each step, and the moves that cases have made.
 func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(incompleteText(doc.AsOf, lang))
@@ -18,7 +18,7 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 	if doc.InGoneSteps > 0 {
 		p.Line("%s", p.Say("Open cases in a step that this version no longer has: %d", doc.InGoneSteps))
 	}
-	if doc.Bottleneck != nil {
+	if doc.Bottleneck != nil { // there is none if no step has gone over its time
 		step := doc.Step(*doc.Bottleneck)
 		p.Line("%s", p.Say("The bottleneck is step %[2]s: %[3]s of excess in %[1]d {case|cases}",
 			step.Over, step.Number, p.stepTime(&step.ExcessSeconds)))
@@ -66,7 +66,7 @@ func (p *Printer) writeMoveCounts(doc *report.ProcedureMap) {
 	rows := Table{{p.Say("move::FROM"), p.Say("move::TO"), p.Say("COUNT")}}
 	for _, move := range doc.Moves {
 		from := p.Say("move::received")
-		if move.From != nil {
+		if move.From != nil { // an opening comes from no state
 			from = label(*move.From)
 		}
 

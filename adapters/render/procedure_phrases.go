@@ -22,8 +22,8 @@ type procedurePhrases struct {
 	useTitles bool // refer to states by title, where their names are not shown
 }
 
-// newProcedurePhrases collects the titles of the procedures. If several of them have a title for
-// the same name, the first one is used.
+// newProcedurePhrases collects the titles of the procedures. If several of them declare the same name, the title in the
+// first is used.
 func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedurePhrases {
 	w := &procedurePhrases{lang: lang}
 	for _, proc := range procedures {

@@ -42,7 +42,8 @@ func without(items, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(items), isShared)
 }
 
-// differences compares two sections with the same path, which have the same properties.
+// differences compares two versions of a section, and of its children. Their properties must have the same keys in the
+// same order, as those from sections do.
 func differences(was, is section) []Difference {
 	var all []Difference
 	for i, prop := range is.properties {

@@ -54,12 +54,13 @@ func (p *reportPrinter) district(district *report.DistrictReport) {
 	case p.Owner != "":
 		p.accounts(district)
 		return
-	case district.Network != nil:
+	case district.Network != nil: // it is set only if the query asks for it
 		p.network(district)
 		return
 	}
 
-	// The readings are split: the on-time rate opens the report, and the others follow the tables as background.
+	// The readings are the rates that the district's indicators ask for, so there may be none. The on-time rate opens
+	// the report, and the others follow the tables as background.
 	if rates := selectReadings(*district, true); len(rates) > 0 {
 		p.heading("ON TIME")
 		p.readings(rates)
@@ -71,7 +72,7 @@ func (p *reportPrinter) district(district *report.DistrictReport) {
 
 	p.findings(district)
 	p.offices(district)
-	if len(district.Cycles) > 0 {
+	if len(district.Cycles) > 0 { // documents that nobody can obtain, because procedures need each other's results
 		p.heading("DEFECTS IN THE CATALOGUE, not in the district")
 		for _, cycle := range district.Cycles {
 			p.Line("  %s (%s): %s", cycle.ProcedureTitle, cycle.DocumentTitle, cycle.Message)
@@ -127,6 +128,7 @@ func (p *reportPrinter) backlogs(district *report.DistrictReport) {
 	}
 	p.Table("  ", 3, rows...)
 
+	// The column "overdue" may disagree with the overview. That needs explaining only if the column counts a case.
 	if slices.ContainsFunc(shown, func(b report.Backlog) bool { return b.ResultOverdue > 0 }) {
 		p.Line("  %s", p.Say("Here a case stays overdue once it has missed a due date, even if its clock has restarted."))
 		p.Line("  %s", p.Say("The overview's «overdue now» counts only those that are past their present due date."))
@@ -212,8 +214,8 @@ func (p *reportPrinter) foundCell(m report.Manifestation, all []report.Manifesta
 	return strconv.Itoa(*m.Found)
 }
 
-// accounts writes, for each case that the report's owner handled, how its working time divides between the owner and
-// others.
+// accounts writes, for each case that was handled by the owner (the officer or unit that the query names), how its
+// working time divides between the owner and others.
 func (p *reportPrinter) accounts(district *report.DistrictReport) {
 	p.heading("CASES HANDLED BY %s (working time in the period)", district.Owner)
 	rows := Table{{
@@ -228,6 +230,7 @@ func (p *reportPrinter) accounts(district *report.DistrictReport) {
 
 	var sum report.TimeAccount
 	for _, account := range district.Accounts {
+		// Overdue does not say whose fault it was. The mark blames the owner only for a large share of the lateness.
 		mark := textIf(account.Overdue, p.Say("overdue, no large share of theirs"))
 		if account.Responsible {
 			mark = p.Say("overdue, their delay")

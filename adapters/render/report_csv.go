@@ -76,12 +76,14 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 			number:         f.CaseNumber,
 			answer:         answerCell(&f),
 		}
-		// A row has room for one party. Those who answer for the finding come first.
+		// A row has room for one party. Those who answer for the finding come first. A finding about the act of an
+		// outsider may have none.
 		if len(f.Parties) > 0 {
 			row.unit = f.Parties[0].Unit
 			row.officer = f.Parties[0].Officer
 		}
-		// These hours are a sum of shares, so a total by officer must not give them all to the first.
+		// A delay with several parties is the sum of their shares in one unit, so a total by officer must not give all
+		// its hours to the first.
 		if f.Family == finding.Delay && len(f.Parties) > 1 {
 			row.officer = ""
 		}

@@ -22,14 +22,15 @@ var severityTexts = map[finding.Severity]i18n.Text{
 // over. So a unit can explain itself before its superiors read the finding.
 func (p *reportPrinter) findings(district *report.DistrictReport) {
 	switch {
-	// A district has no indicators if it was created while the engine's Config.Indicators returned nil. Nothing
-	// was looked for then, so "no findings" would mislead.
+	// Indicators is nil if neither the query, the engine's configuration nor the district supplies any. "No findings"
+	// would then suggest that the cases had been checked.
 	case district.Indicators == nil:
 		p.heading("This district has no indicators; load its file again.")
 	case len(district.Findings) == 0:
 		p.heading("There are no findings.")
 	default:
 		p.heading("FINDINGS")
+		// Findings stop at the end of a past period, so a case that went on may have lost more time than is shown.
 		if p.isPast(district) {
 			end := view.FormatTime(district.To, district.Zone)
 			p.Line("  %s", p.Say("These hours count until %s, the end of the period.", end))
@@ -55,8 +56,8 @@ func (p *reportPrinter) findings(district *report.DistrictReport) {
 	}
 }
 
-// indicator writes the findings of one indicator with their evidence, those that lost the most working time first.
-// Unless the report asks for all, it stops after Top and counts the rest.
+// indicator writes the findings of one indicator with their evidence, those with the most WorkingSeconds first. Unless
+// the report asks for all, it stops after Top and counts the rest.
 func (p *reportPrinter) indicator(found []report.CaseFinding, zone calendar.Zone) {
 	slices.SortStableFunc(found, func(a, b report.CaseFinding) int {
 		return cmp.Compare(b.WorkingSeconds, a.WorkingSeconds)

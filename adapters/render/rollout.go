@@ -24,18 +24,18 @@ func rolloutText(rollout admin.Rollout, lang i18n.Lang) string {
 	return p.String()
 }
 
-// RolloutLines returns one line for each outcome, with its districts, then the warnings and what became of open cases.
-// The lines about versions and districts are indented.
+// RolloutLines describes a rollout: the versions that were left alone or concern no district, each outcome with its
+// districts, the warnings, and what became of open cases. The lines about versions and districts are indented.
 func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 	p := NewPrinter(lang)
 	var lines []string
 	for _, v := range rollout.Versions {
 		switch {
-		// A district that runs a later version than the decision's is not taken back to the older one. If that leaves
+		// A district that runs a later version than the rollout's is not taken back to the older one. If that leaves
 		// the version with no district, this line says why, so it is preferred to the next.
 		case v.IsAmended:
 			lines = append(lines, p.Say("  left alone where a later version has replaced it: %s", v.Title))
-		case v.Districts == 0:
+		case v.Districts == 0: // as when the procedure is for another level of government than the districts
 			lines = append(lines, p.Say("  concerns no district: %s", v.Title))
 		}
 	}
@@ -57,7 +57,8 @@ func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 
 // rolloutOutcomeLines returns a line for each outcome with its districts, in the order of first appearance.
 func (p *Printer) rolloutOutcomeLines(rollout admin.Rollout) (lines []string) {
-	// A withdrawal that lists no district has still had an effect, which an empty list would hide.
+	// Withdrawing a version from all districts also bars it from later use, so it has an outcome even if it concerns no
+	// district.
 	if rollout.IsWithdrawal && len(rollout.Districts) == 0 {
 		return []string{p.Say("  withdrawn; no district runs it, and no district returns to it")}
 	}
@@ -119,7 +120,7 @@ func (p *Printer) rolloutCaseLines(rollout admin.Rollout) (lines []string) {
 			lines = append(lines, p.Say("Open cases that stay under their old version: %s", count))
 		}
 	}
-	if movedDues > 0 {
+	if movedDues > 0 { // a new calendar can move them
 		lines = append(lines, p.Say("Due dates of open cases that have moved: %s", FormatCount(movedDues)))
 	}
 	return lines
@@ -139,6 +140,7 @@ func (p *Printer) rolloutOutcome(r admin.Rollout, d *admin.RolloutDistrict) stri
 	case admin.RolloutLeft:
 		return p.Say("not written yet")
 	}
+	// The change was made, or is scheduled for the date On. A withdrawal has these two statuses too.
 	when := p.Say("from now")
 	if d.On != nil {
 		when = p.Say("from ") + d.Zone.FormatDate(*d.On)

@@ -74,7 +74,7 @@ func newTimeAxis(timeline *swimlane.Timeline, cal *calendar.Calendar, room span)
 	// A gap without a bar stays to scale unless it is longer than all the work, when it would crowd out the bars. For
 	// example, after four hours of work, the ten days until the due date get the room of one hour.
 	skipTo := func(to time.Time) {
-		if !to.After(end) {
+		if !to.After(end) { // there is no gap
 			return
 		}
 		gap := extend(to)
@@ -203,8 +203,9 @@ func (a *timeAxis) weekTicks(days []calendar.Date) (ticks []tick) {
 	return ticks
 }
 
-// clockTicks marks the start and up to about ten round times. The first mark of a later day shows its date instead.
+// clockTicks marks the start and the round times after it. The first mark of a later day shows its date instead.
 func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick {
+	// Take the shortest step that divides total into at most ten parts, or else an hour.
 	stepMinutes := 60
 	for _, minutes := range []int{30, 15, 10, 5, 2, 1} {
 		if total <= 10*time.Duration(minutes)*time.Minute {

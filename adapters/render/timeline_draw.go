@@ -36,7 +36,7 @@ const (
 // the result can go into an HTML page, which must also include [TimelineStyle]. No label overlaps another: one that
 // finds no room is left out. The tooltips and [TimelineFacts] still describe the bars.
 func Timeline(timeline *swimlane.Timeline, cal *calendar.Calendar, size TimelineSize, lang i18n.Lang) string {
-	if len(timeline.Segments) == 0 {
+	if len(timeline.Segments) == 0 { // as for an external case that no list has shown as open
 		return ""
 	}
 
@@ -119,7 +119,7 @@ func (d *drawing) chooseLanes() {
 			d.lanes = append(d.lanes, lane)
 			continue
 		}
-		d.shown = append(d.shown, len(kept))
+		d.shown = append(d.shown, len(kept)) // the index that others gets below
 		others.Used += lane.Used
 		others.Excess += lane.Excess
 	}
@@ -305,7 +305,8 @@ func (d *drawing) drawSegments() {
 func (d *drawing) drawBar(class string, b bar) {
 	element := "g"
 	attributes := ""
-	// A bar that did not begin with a journal entry has the entry 0, and nothing to link to.
+	// EntryURL is empty if there is no page to link to, as in a standalone file. A bar that did not begin with an entry
+	// of this case's journal, such as one from a daily list, has the entry 0.
 	if d.t.EntryURL != "" && b.Entry > 0 {
 		element = "a"
 		attributes = fmt.Sprintf(` href="%s%d"`, escape(d.t.EntryURL), b.Entry)
@@ -320,7 +321,7 @@ func (d *drawing) drawBar(class string, b bar) {
 		// OverAt may precede the bar, and a brief excess is widened so that it can be seen.
 		b.overFrom = max(b.along.start, min(d.axis.position(b.OverAt), b.along.end-2*corner))
 		d.rect("t-excess", d.box(span{b.overFrom, b.along.end}, b.across), corner)
-		if b.overFrom > b.along.start { // the two colours meet in a straight edge
+		if b.overFrom > b.along.start { // square the corners where the excess meets the rest of the bar
 			d.rect("t-excess", d.box(span{b.overFrom, b.overFrom + corner}, b.across), 0)
 		}
 	}
@@ -347,8 +348,9 @@ func (d *drawing) drawMoments() {
 		d.drawCrossing(m.class, d.axis.position(m.at), across)
 	}
 
-	// A dot shows where the case is now, unless it is settled or the user is looking at an earlier time. The segments
-	// are drawn after the requests, so the last bar is the case's latest segment.
+	// A dot shows where the case is now. There is none if the user is looking at an earlier time, or if the last bar
+	// does not end at Now: the case is settled, or it is external and its latest list is old. The segments are drawn
+	// after the requests, so the last bar is the case's latest segment.
 	if last := d.bars[len(d.bars)-1]; last.To.Equal(d.t.Now) && d.t.ViewedAt.IsZero() {
 		dot := d.box(around(last.along.end, 6), around(last.across.middle(), 6))
 		d.rect("t-here", dot, 6)

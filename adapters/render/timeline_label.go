@@ -133,7 +133,8 @@ func (d *drawing) drawAxis() {
 
 	for _, t := range ticks {
 		isLabelled := d.labelTick(t)
-		// A narrow day borrows room from its neighbours, unless it is a mere sliver.
+		// A day that is too narrow for its labels tries the shortest as if it were a point, so that the label may reach
+		// over its neighbours. A mere sliver does not, and a point has been tried that way already.
 		if !isLabelled && t.length() >= minStretch {
 			shortest := t.labels[len(t.labels)-1]
 			d.labelAxis(label{{"t-note", shortest.In(d.lang)}}, around(t.middle(), 0))
@@ -229,7 +230,7 @@ func (d *drawing) labelLoops() {
 // labelBars labels the excesses first, so that they get the room, and then the steps, requests and waits.
 func (d *drawing) labelBars() {
 	for _, b := range d.bars {
-		if b.OverAt.IsZero() {
+		if b.OverAt.IsZero() { // the bar has no excess
 			continue
 		}
 		excess := span{b.overFrom, b.along.end}

@@ -71,7 +71,7 @@ func (v *Verification) Compare(lang i18n.Lang) {
 func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang i18n.Lang) {
 	p := NewPrinter(lang)
 	add := func(kind, message string, involved []VersionCopy) {
-		if len(involved) > 0 {
+		if len(involved) > 0 { // conflictingCopies returns nothing if the copies agree
 			v.Divergences = append(v.Divergences, Divergence{Kind: kind, Procedure: name, Message: message, Copies: involved})
 		}
 	}

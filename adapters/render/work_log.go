@@ -89,7 +89,7 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 		}
 
 		due := "-"
-		if work.Due != nil {
+		if work.Due != nil { // a step without a time limit has none
 			due = view.FormatDue(*work.Due, work.Zone) + view.ProvisionalNote(work.DueIsProvisional).In(p.Lang)
 		}
 

@@ -74,8 +74,8 @@ func WriteAtomically(ctx context.Context, config Config, forAudit bool, fill, ch
 		return fmt.Errorf("write %s: %w", target, err)
 	}
 
-	// The draft of a killed process holds personal values in a hidden folder. A failure to remove it fails this call,
-	// before anything is written, and so does not go unnoticed.
+	// The draft, which is the database in such a folder, may hold personal values, and a killed process leaves it
+	// behind, hidden. A failure to remove it fails this call, before anything is written, and so does not go unnoticed.
 	if err := removeOldDrafts(filepath.Dir(target), config.Now()); err != nil {
 		return fmt.Errorf("write %s: %w", target, err)
 	}
@@ -158,6 +158,7 @@ func withStore(ctx context.Context, config Config, do func(*Store) error) error 
 
 // checkReplaceable returns an error if a file at config.Path must not be replaced by a copy.
 func checkReplaceable(ctx context.Context, config Config, forAudit bool) error {
+	// Any other failure of Lstat does not show that the path is free, so it is examined below like an existing file.
 	if _, err := os.Lstat(config.Path); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -21,9 +21,10 @@ const (
 	checkRest     = time.Minute
 )
 
-// WatchFile has SQLite check the structure of the file: at once, every day, and after a statement has met damage. If a
-// check finds damage, the store refuses all further writes, and WatchFile returns [ErrDamaged]. Otherwise it returns
-// nil when ctx ends. Reads go on as far as the damage allows. Finding altered entries is the task of an audit.
+// WatchFile has SQLite check the structure of the file: at once, every day, and when the failure of a statement has
+// raised a suspicion of damage. If a check finds damage, the store refuses all further writes, and WatchFile returns
+// [ErrDamaged]. Otherwise it returns nil when ctx ends. Reads go on as far as the damage allows. Finding altered
+// entries is the task of an audit.
 func (s *Store) WatchFile(ctx context.Context) error {
 	var lastPassed time.Time
 	for ctx.Err() == nil {
@@ -36,7 +37,8 @@ func (s *Store) WatchFile(ctx context.Context) error {
 			case errors.Is(err, ErrDamaged):
 				return err
 			case err != nil:
-				lastPassed = time.Time{} // a check that could not run is repeated
+				// The check gave no verdict, as when the file has been moved, so it is due again after the rest.
+				lastPassed = time.Time{}
 			default:
 				lastPassed = time.Now()
 			}

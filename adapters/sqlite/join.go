@@ -21,9 +21,9 @@ func (s *Store) CheckJoin() error { return nil }
 // errNotWon rolls back the transaction of a change that has not won.
 var errNotWon = errors.New("the change has not won")
 
-// CommitWith implements [store.Joiner]. All other writers of the file wait while first runs, until it times out. The
-// program's tables must be in this file, and must be created after the store has created it. A backup does not include
-// them.
+// CommitWith implements [store.Joiner]. No other write to the file can go ahead while first runs, until it times out or
+// ctx ends. The program's tables must be in this file, and must be created after the store has created it. A backup
+// does not include them.
 func (s *Store) CommitWith(
 	ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error,
 ) (store.Outcome, error) {
@@ -68,7 +68,7 @@ func (s *Store) CommitWith(
 // and calls release. On a timeout it does so while the function is still running, so that other writers can go on.
 func runOrAbort(ctx context.Context, sqlTx *sql.Tx, first func(context.Context, *sql.Tx) error, release func()) error {
 	abort := sync.OnceFunc(func() {
-		_ = sqlTx.Rollback()
+		_ = sqlTx.Rollback() // the function may have ended the transaction itself; the cause of the abort is reported
 		release()
 	})
 	succeeded := false
@@ -78,8 +78,8 @@ func runOrAbort(ctx context.Context, sqlTx *sql.Tx, first func(context.Context, 
 		}
 	}()
 
-	// RunProgram releases a savepoint after the function. If the function has ended the transaction or the savepoint
-	// itself, that fails with SQLITE_ERROR, which is the program's fault and not the database's.
+	// RunProgram releases a savepoint after the function. If a statement of the function has ended the transaction or
+	// the savepoint, that fails with SQLITE_ERROR, which is the program's fault and not the database's.
 	isDatabaseFailure := func(err error) bool { return !hasCode(err, lib.SQLITE_ERROR) }
 	if err := sqlstore.RunProgram(ctx, sqlTx, first, "", isDatabaseFailure, abort); err != nil {
 		return err

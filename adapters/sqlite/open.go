@@ -212,8 +212,8 @@ func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
 	return nil
 }
 
-// probe inspects the file without changing its content, and reports whether its schema is up to date. For a reader,
-// so is a schema that lacks only migrations which readers do not need.
+// probe fails for a file that must not be opened, such as another program's, and otherwise reports whether its schema
+// is up to date. For a reader, so is a schema that lacks only migrations which readers do not need.
 func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 	info, err := os.Stat(config.Path)
 	switch {
@@ -225,12 +225,12 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 		return false, fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	case info.IsDir():
 		return false, fmt.Errorf("%w: %w", store.ErrUnavailable, syscall.EISDIR)
-	case info.Size() == 0: // interrupted before the first page was written
+	case info.Size() == 0: // its creation was interrupted before the first page, or another process has just begun it
 		return false, nil
 	}
 
-	// A kill while a new file is switched to WAL mode leaves a rollback journal. SQLite must be allowed to roll it back
-	// before anything can be read. A reader keeps the mode that chooseReadMode gave it.
+	// A kill while a new file is switched to WAL mode can leave a rollback journal. SQLite must be allowed to roll it
+	// back before anything can be read. A reader keeps the mode that chooseReadMode gave it.
 	if config.Mode != ReadOnly {
 		if _, err := os.Stat(config.Path + "-journal"); err == nil {
 			config.readMode = "rw"
@@ -270,6 +270,7 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 
 // probeMigrations is the rest of [probe], for a file that has a record of its migrations.
 func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate bool, err error) {
+	// applied is 0 if the first migration was interrupted, or another process is still running it.
 	var applied int64
 	if err := db.GetContext(ctx, &applied, sqlVersion); err != nil {
 		return false, err
@@ -438,7 +439,7 @@ const immutable = "immutable"
 //
 // If it makes a copy, it sets c.Path to it and returns its folder.
 func (c *Config) chooseReadMode() (tempDir string, err error) {
-	// probe reports what is wrong with a file that cannot be a database.
+	// A path that cannot be examined, a folder and an empty file have nothing to read. open reports them after probe.
 	info, err := os.Stat(c.Path)
 	if err != nil {
 		return "", nil
@@ -451,7 +452,7 @@ func (c *Config) chooseReadMode() (tempDir string, err error) {
 	switch wal, err := os.Stat(c.Path + "-wal"); {
 	case err == nil:
 		walHasCommits = wal.Size() > 0
-	case !errors.Is(err, fs.ErrNotExist):
+	case !errors.Is(err, fs.ErrNotExist): // there may be commits in a -wal, so no mode can be chosen safely
 		return "", err
 	}
 

@@ -89,10 +89,11 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	}
 	defer release()
 
-	// The open connection can still read a file that was moved or deleted. A copy of one that was overwritten, or is
-	// damaged, could lack rows; ErrDamaged wraps errOverwritten.
+	// problem is nil while the files are in place. The open connection can still read a file that was moved or deleted.
+	// A copy of one that was overwritten, or is damaged, could lack rows; ErrDamaged wraps errOverwritten.
 	problem := s.place.check()
 	canRescue := errors.Is(problem, ErrDisplaced) && !errors.Is(problem, errOverwritten)
+	// The store refuses writes once it is displaced, so a later call returns the file that was saved first.
 	if !canRescue || s.place.rescued != "" {
 		return s.place.rescued, problem
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// emptyWAL checkpoints and truncates the WAL, which holds older copies of erased rows. It fails if a reader holds an
+// emptyWAL checkpoints and truncates the WAL, which may hold older copies of erased rows. It fails if a reader holds an
 // old snapshot for longer than the busy timeout; those copies then remain.
 func (s *Store) emptyWAL(ctx context.Context) error {
 	if s.isView { // a checkpoint cannot run within the view's transaction; Atomically does it after the commit

@@ -81,7 +81,8 @@ func (s *Store) Close() error {
 	if s.conn != nil {
 		errs = append(errs, s.conn.Close())
 	}
-	for _, db := range []*sqlx.DB{s.readers, s.writer} { // the writer last: it empties the WAL
+	// The writer is closed last, because it falls to the file's last connection to merge the WAL into it.
+	for _, db := range []*sqlx.DB{s.readers, s.writer} {
 		if db != nil {
 			errs = append(errs, db.Close())
 		}
@@ -361,7 +362,7 @@ func storeErrorFor(err error) error {
 	switch primaryCode(err) {
 	case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH: // the last means a value of the wrong type
 		return store.ErrCorrupt
-	case lib.SQLITE_CONSTRAINT: // values and keys are checked before they are written, so the stored rows are wrong
+	case lib.SQLITE_CONSTRAINT: // the store's writes are not expected to break one, so the stored rows are blamed
 		return store.ErrCorrupt
 	case lib.SQLITE_ERROR: // the generic code, which a statement gets if a table or column that it names is missing
 		return store.ErrCorrupt

@@ -88,7 +88,7 @@ func ownSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([
 	if err != nil {
 		return nil, err
 	}
-	var pending []int64 // a copy is never migrated, so it may lack the latest
+	var pending []int64 // a file that is opened read-only is not migrated, so it may lack the latest
 	for version := applied + 1; version <= known; version++ {
 		pending = append(pending, version)
 	}

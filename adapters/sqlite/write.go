@@ -204,9 +204,9 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 	})
 }
 
-// Erase implements [store.PrivateValues]. If it erases a value and returns no error, it leaves no copy of the values in
-// the file or its WAL, nor of an item that was deleted before. Within [Store.Atomically], the copies go only at the
-// end of the transaction. If only emptying the WAL fails, the values are erased, and their count comes with the error.
+// Erase implements [store.PrivateValues]. If it erases a value, it also clears the copies of deleted values and items
+// that SQLite may have left in the file's pages and its WAL. Within [Store.Atomically], the copies go only at the end
+// of the transaction. If only emptying the WAL fails, the values are erased, and their count comes with the error.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	var erased int64
 	err := s.write(ctx, func(t *tx) (err error) {
@@ -214,7 +214,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 		if err != nil {
 			return err
 		}
-		// Clearing the gaps holds up the other writers, so it is skipped if this call had nothing to erase.
+		// Clearing the gaps and emptying the WAL hold up the other writers, so both are skipped if nothing was erased.
 		if erased == 0 {
 			return nil
 		}
@@ -300,7 +300,7 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 			if now.Before(district.LeaseUntil.Time) {
 				return fmt.Errorf("district %q: %w", name, store.ErrFenced)
 			}
-			fence++ // the changes of the previous owner fail from now on
+			fence++ // a change that carries the previous owner's fence can no longer win
 		}
 
 		_, err = t.exec(sqlTakeLease, district.ID, fence, owner[:], micros(now.Add(life)))
@@ -356,7 +356,7 @@ func (t *tx) putSummaries(districtID int64, rows []store.Summary) error {
 		if err != nil {
 			return err
 		}
-		if written == 0 { // the stored row is newer
+		if written == 0 { // the stored row covers a later entry of the case, so it stays, and so do its counts
 			continue
 		}
 
@@ -366,7 +366,8 @@ func (t *tx) putSummaries(districtID int64, rows []store.Summary) error {
 		if err := totals.AddSummary(1, row); err != nil {
 			return err
 		}
-		// Stored figures that are malformed must not stop the district's summaries. CheckDistrict reports their totals.
+		// Stored figures that are malformed must not stop the district's summaries. Nothing is subtracted for them, and
+		// CheckDistrict reports totals that do not add up.
 		_ = totals.AddSummary(-1, &store.Summary{Procedure: old.Procedure, Figures: old.Figures, CountsIn: old.CountsIn})
 	}
 
@@ -399,9 +400,10 @@ func (t *tx) addTotals(districtID int64, changes store.Totals) error {
 func summariesStatement(query *store.SummaryQuery) string {
 	onlyOpen := sqlstore.OnlyOpen(query)
 
-	// The open cases have two partial indexes, by due date and by the time when a case is late. SQLite uses a partial
-	// index only if the statement repeats its condition. Other queries get the index that narrows them to a procedure,
-	// or else the one that has their order.
+	// The open cases have two partial indexes, by due date and by the time when a case is late. The second serves the
+	// other orders too, because it narrows the scan to the open cases. SQLite uses a partial index only if the
+	// statement repeats its condition. Other queries get the index that narrows them to a procedure, or else the one
+	// that has their order, if there is one.
 	var index string
 	switch {
 	case onlyOpen && query.Order == store.ByDue:
@@ -439,7 +441,7 @@ func (t *tx) tally(districtID int64, changes map[store.Group]store.Count) error 
 		}
 
 		for group, sum := range sums {
-			if sum == (store.Count{}) { // the changes cancel out, as when a case stays in its group, so save the write
+			if sum == (store.Count{}) { // the changes cancel out, as when a case counts as before, so save the write
 				continue
 			}
 			_, err := t.exec(sqlTally, districtID, groupingID,

@@ -171,7 +171,7 @@ func (a *administration) showAdmin() error {
 		},
 	}
 
-	// A form that has changed the district redirects here, and says so in the query.
+	// A form that redirects here after a change says in the query whether that was planned or recorded.
 	query := a.r.URL.Query()
 	if on, isPlanned := calendar.ParseDate(query.Get("planned")); isPlanned {
 		page.Notice = &banner{Text: a.say("The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
@@ -184,9 +184,9 @@ func (a *administration) showAdmin() error {
 		return err
 	}
 	page.Approval = approval
-	// The layout would say that the user's own district has lost work and awaits approval. On the page of that
-	// district, the form says both already. But the form may be there only for other districts that the user
-	// administers. AwaitsApproval is false then, and the notice about their own must stay.
+	// The layout has notices about the user's own district: that it has lost work, and that it awaits approval. On the
+	// page of that district, the form takes their place. But if AwaitsApproval is false, the form is there for other
+	// districts that the user administers, so a notice about their own must stay.
 	if approval != nil && page.AwaitsApproval && a.district.District == a.home.District {
 		page.Epoch = ""
 		page.AwaitsApproval = false
@@ -207,9 +207,8 @@ func (a *administration) showAdmin() error {
 // maxAlertRows is how many alerts of one kind the overview shows for other districts.
 const maxAlertRows = 5
 
-// alertRows returns the alerts on which somebody must act now, as far as the user may see them.
-// It omits the one that would only send the user to the approval form on the same page, and shows at most
-// maxAlertRows of each kind from other districts.
+// alertRows returns the alerts on which somebody must act now, as far as the user may see them. Of those from other
+// districts, it shows at most maxAlertRows of each kind.
 func (a *administration) alertRows(hasApprovalForm bool) []adminRow {
 	if a.Alerts == nil { // the server was configured without a source of alerts
 		return nil
@@ -227,6 +226,8 @@ func (a *administration) alertRows(hasApprovalForm bool) []adminRow {
 		if isElsewhere && !a.can(auth.OpDistrictLoad, alert.District) {
 			continue
 		}
+		// This alert would only send the user to the form on the same page. That of another district stays, with a link
+		// to that district's page.
 		if hasApprovalForm && alert.What == "approval" && !isElsewhere {
 			continue
 		}
@@ -265,7 +266,7 @@ func (a *administration) serverSection() adminSection {
 			Detail: a.say("Officers and applicants get no notifications. The server's operator can turn them on with --smtp and --mail-from."),
 		})
 	}
-	if a.IsInternal {
+	if a.IsInternal { // only officers can open the server's pages
 		section.Rows = append(section.Rows, adminRow{
 			Title:  a.say("Applicants cannot look up a case from home"),
 			Detail: a.say("Receipts say whom to ask, and print no address. The server needs a public name (--public-url) and a certificate that browsers trust (--acme)."),

@@ -98,7 +98,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 
 	for snapshots := range daily.All() {
 		latest := daily.Latest(snapshots[0].Code)
-		// A case that is missing from the latest list has no latest entry.
+		// latest is nil for a case that only earlier lists have. A due date runs only while the case is in progress.
 		if latest == nil || latest.Condition != externallist.InProgress {
 			continue
 		}
@@ -147,7 +147,7 @@ func (c *change) reopenDay() error {
 func (c *change) editYear() error {
 	year, _ := strconv.Atoi(c.r.URL.Query().Get("year"))
 	inForce, err := c.cal.Year(year)
-	if err != nil { // the URL has no year, or one that the calendar does not cover
+	if err != nil { // the URL has no year, or one that the calendar does not cover in full
 		return errNoPage
 	}
 
@@ -156,14 +156,15 @@ func (c *change) editYear() error {
 	// A line of the form cannot express hours, so closures of part of a day are neither shown nor replaced.
 	isWholeDayOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
 
-	// The form starts from the district's own days or, in a provisional year, from the proposed ones. Its own are
-	// copied, because the file's lists are edited in place below, while the old days are still needed for their titles.
+	// The form starts from the district's own days or, in a provisional year, from all that are in force, including the
+	// proposed ones. Its own are copied, because the file's lists are edited in place below, while the old days are
+	// still needed for their titles.
 	closed := slices.Clone(file.Closures)
 	worked := slices.Clone(file.Worked)
 	if inForce.Provisional {
 		closed = inForce.Closures
 		worked = inForce.Worked
-		// Announcing the year drops the days that the common calendar proposes for it, so only the answers count.
+		// Announcing the year drops the days that the common calendar proposes for it. The answers take their place.
 		file.Announced = append(file.Announced, year)
 	}
 	closed = slices.DeleteFunc(closed, func(x calendar.Closure) bool { return !isWholeDayOfYear(x) })
@@ -236,6 +237,7 @@ func readClosures(in *input, year int, known []calendar.Closure, local calendar.
 			continue
 		}
 
+		// A line with one date is a period of one day. One that readDays cannot read has no words, and so no title.
 		from, to, words := readDays(line, year, local)
 		to = cmp.Or(to, from)
 		title, hasTitle := i18n.Parse(words)
@@ -279,8 +281,9 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 			swap = known[i] // it keeps its title
 		}
 
-		// The day off must be in the file, or be a weekday on which the calendar is closed already, such as a holiday of the
-		// common calendar. A closed weekend does not count, or a line with its two dates the wrong way round would pass.
+		// The day off must be a closure of the file, or a weekday on which the calendar has no hours, such as a holiday
+		// of the common calendar. A weekend must be in the file, or a line with its two dates the wrong way round would
+		// pass.
 		isListed := hasClosureOn(c.file.Closures, dayOff)
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {
@@ -308,10 +311,11 @@ var typedDays = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^` + typedDay + `(?:` + separator + typedDay + `)?` + words + `$`)
 })
 
-// readDays reads the one or two dates with which a line begins, and the words after them. A date
-// without a year is of the given one. A date that is missing is 0, and both are if either is wrong. Words between
-// « and » are taken as they are.
+// readDays reads the one or two dates with which a line begins, and the words after them. A date without a year is of
+// the given one. second is 0 if there is only one date. All results are zero if the line cannot be read, as when
+// either date is wrong. If the words as a whole are between « and », it returns what is between them.
 func readDays(line string, year int, local calendar.Zone) (first, second calendar.Date, words string) {
+	// Groups 1 and 2 are the first date and its year, 3 and 4 the second date and its year, and 5 the words.
 	parts := typedDays().FindStringSubmatch(line)
 	if parts == nil {
 		return 0, 0, ""

@@ -96,8 +96,9 @@ func (a *administration) change() error {
 		return err
 	}
 
-	// A posted form keeps the base of the file from which it was made, so that submit can tell whether somebody has
-	// changed the district since. A new form starts from the current base.
+	// A file's base identifies the state of the district from which it was exported. A posted form keeps the base of
+	// the file from which it was made, so that submit can tell whether somebody has changed the district since. A new
+	// form starts from the current base.
 	page := &changePage{
 		adminLayout: a.newAdminLayout(c.title),
 		Lead:        c.lead,
@@ -132,8 +133,8 @@ func (c *change) answerPost(page *changePage) error {
 }
 
 // submit loads the edited file if it passes the checks, the user has confirmed its preview, and the form is neither
-// stale nor withheld. If it only passes the checks, the page gets a preview. The adoptions are recorded after the file
-// and separately from it, so the file stays loaded if one of them fails.
+// stale nor withheld. If it passes the checks but is not to be loaded yet, the page gets the preview of a dry run. The
+// adoptions are recorded after the file and separately from it, so the file stays loaded if one of them fails.
 func (c *change) submit(page *changePage) (isDone bool, err error) {
 	if err := c.check(); err != nil {
 		return false, err
@@ -148,7 +149,8 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 	isConfirmed := c.posted.Get("confirm") == digest
 	// The values of a stale form were made from an earlier file, but are applied to this one.
 	isStale := page.Base != c.exported.Base
-	// A form is withheld if its upload failed or its session had ended. It gets a preview, and that error.
+	// A withheld form, such as one that was sent after its session had ended, must record nothing. It gets a preview,
+	// and the reason is returned as the error.
 	dryRun := !isConfirmed || isStale || c.withheld != nil
 
 	options := admin.LoadOptions{On: c.on, DryRun: dryRun}
@@ -162,7 +164,7 @@ func (c *change) submit(page *changePage) (isDone bool, err error) {
 		return false, err
 	}
 
-	// The preview is made from the current file, so the next confirmation is not stale.
+	// The preview is made from the current file, so its confirmation must carry that file's base.
 	page.Base = c.exported.Base
 	if isStale {
 		page.Notice = &banner{Text: c.say("Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
@@ -284,6 +286,7 @@ func (c *change) addTouchedCases(into *preview, loaded *admin.LoadedDistrict) {
 	}
 
 	for _, moved := range loaded.Reorganised {
+		// A holder without an officer's name, as of a case that nobody has claimed, is named by its unit.
 		from := cmp.Or(moved.From.OfficerName, moved.From.UnitTitle)
 		to := cmp.Or(moved.To.OfficerName, c.say("%s, unassigned", moved.To.UnitTitle))
 		addEffect(moved.Number, from+" → "+to)

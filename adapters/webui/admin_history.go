@@ -43,7 +43,8 @@ func (a *administration) history(n int, before int64) (history, error) {
 	mayCancel := a.can(auth.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
 		row := newHistoryRow(a.cal.Zone().FormatDate(plan.On), plan.Author(a.lang), plan.Changes)
-		// A planned adoption has no id, so CancelPlan cannot cancel it.
+		// The history is not for administrators alone, but only they may cancel a plan. A plan without an id is an
+		// adoption, which CancelPlan does not accept.
 		if mayCancel && plan.ID != "" {
 			row.CancelURL = a.url("/admin/cancellation", "plan", plan.ID)
 		}

@@ -21,6 +21,7 @@ func (c *change) editHours() error {
 	c.lead = c.say("Write the hours like 07:30-11:30, 13:30-17:00, and leave a closed day empty. The due dates of open cases are recalculated.")
 
 	inForce := c.cal.Data()
+	// Sessions are the hours of the working days, and Counter those in which the counter opens on a weekly day of rest.
 	yearRound, seasonal := splitSeasons(slices.Concat(inForce.Sessions, inForce.Counter))
 	if len(seasonal) > 0 {
 		c.lead += " " + c.say("Some seasons have hours of their own, which only the district file can change.")

@@ -69,7 +69,7 @@ func (a *administration) inviteAll() error {
 		if err == nil { // they have a password
 			continue
 		}
-		if !errors.Is(err, engine.ErrUnauthenticated) {
+		if !errors.Is(err, engine.ErrUnauthenticated) { // that error means that they have none
 			return err
 		}
 

@@ -41,8 +41,8 @@ func (c *change) chooseProcedures() error {
 	return nil
 }
 
-// tickProcedures asks which procedures to run, and edits the file to match. It returns the new ones, including those
-// that [change.tickChildProcedures] ticks for their child cases.
+// tickProcedures asks which procedures to run, and has [change.switchProcedure] add or drop those that differ from the
+// file. It returns the new ones, including those that [change.tickChildProcedures] ticks for their child cases.
 func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition, err error) {
 	choices, usual, err := c.offeredProcedures()
 	if err != nil {
@@ -114,9 +114,10 @@ func (c *change) adopt(dryRun bool) ([]string, error) {
 		adoption.DryRun = dryRun
 		doc, err := admin.For(c.client).Adopt(c.ctx(), adoption)
 		if err != nil {
-			// A dry run does not see the edited file, which will be loaded first and fill the missing roles. If the
-			// change has a date, the file may only be planned, so the error stands. A refusal comes with a report on this
-			// district; an earlier failure, such as a missing right, comes with none.
+			// A dry run does not see the edited file, which will be loaded first and is meant to fill the missing
+			// roles, so a refusal for those alone is passed over. If the change has a date, the file may only be
+			// planned, so the error stands. A refusal comes with a report on this district, whose Problems are the
+			// obstacles other than unfilled roles. An earlier failure, such as a missing right, comes with no report.
 			districts := doc.Districts
 			lacksOnlyRoles := len(districts) == 1 && districts[0].Unfilled != nil && districts[0].Problems == nil
 			willBeFilled := dryRun && c.on == 0 && lacksOnlyRoles

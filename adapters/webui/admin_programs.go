@@ -249,8 +249,9 @@ func (a *administration) webhookRow(hook webhook.Webhook) programRow {
 		row.Detail += a.say("; from before a merger, so it gets only some of the cases")
 	}
 
-	// Nothing is posted to a suspended webhook, so a retry is not offered for it. Otherwise the row quotes one error:
-	// that of a case which is still waiting, or else that of an event which the receiver has rejected for good.
+	// Nothing is posted to a suspended webhook, so a retry is not offered for it. For another whose posts have failed,
+	// the row quotes one error: that of a case which is still waiting, or else that of an event which the receiver has
+	// rejected for good.
 	if hook.IsSuspended {
 		row.Warning = a.say("Suspended")
 		row.Detail += a.say(". The person who added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")

@@ -55,8 +55,8 @@ func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 }
 
 // staffNeededFor reports whether a procedure needs an officer in a role, and whether it needs a second one. A unit is
-// enough for a role that only receives the child cases of other procedures. A second officer is taken to be needed if
-// a state of the role has a move that excludes somebody.
+// enough for a role that owns no state and receives child cases, if these all run a procedure of their own, which has
+// its own roles. A second officer is taken to be needed if a state of the role has a move that excludes somebody.
 func staffNeededFor(definition *procedure.Definition, role string) (needsPerson, needsTwo bool) {
 	excludesSomebody := func(move procedure.MoveDef) bool { return len(move.NotBy) > 0 }
 
@@ -69,7 +69,7 @@ func staffNeededFor(definition *procedure.Definition, role string) (needsPerson,
 		for _, child := range state.Opens {
 			if child.At == role {
 				receives = true
-				answers = answers || child.Procedure == "" // the child case is a request that the role answers itself
+				answers = answers || child.Procedure == "" // it asks for an opinion, which the role gives itself
 			}
 		}
 	}
@@ -139,7 +139,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 				continue
 			}
 		}
-		if c.boundTo(body) != nil { // askBody may just have bound it
+		if c.boundTo(body) != nil { // askBody may just have bound it; it stays unbound until the user has chosen a unit
 			c.fillRanks(body, roles)
 		}
 	}

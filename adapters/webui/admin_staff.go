@@ -47,7 +47,7 @@ func (c *change) editOfficer() error {
 		c.title = c.say("Another post for %s", c.district.OfficerName(id))
 	}
 
-	// An officer has at most one post in a unit.
+	// An officer has at most one post in a unit, so the units of their other posts are not offered.
 	units := slices.DeleteFunc(c.units(""), func(u view.Choice) bool {
 		return u.Value != from && c.file.Unit(u.Value).ListsOfficer(id)
 	})
@@ -69,7 +69,7 @@ func (c *change) editOfficer() error {
 
 	c.movePost(id, from, to, isHead, roles)
 	// movePost gives no post to somebody who has no role and is not the head. Without another post, they would drop out
-	// of the file.
+	// of the file. Somebody with a role is unlisted only while no unit is chosen, which that input reports.
 	if _, isListed := c.file.People()[id]; !isListed && len(roles.Values) == 0 {
 		roles.refuse("Tick at least one role.")
 	}
@@ -145,8 +145,8 @@ func (c *change) movePost(officer, from, to string, isHead bool, roles *input) {
 // maxRoleBoxes is the most roles that a form shows without folding any.
 const maxRoleBoxes = 8
 
-// askRoles asks for the ranks and roles of an officer in a unit, which is "" for a new post. Where titles are alike, it
-// names procedures that have the role. If there are many, it folds away those that the unit is unlikely to need.
+// askRoles asks for the ranks and roles of an officer in a unit, which is "" for a new post. If there are many roles,
+// it folds away those that the unit is unlikely to need.
 func (c *change) askRoles(current []string, unit string) *input {
 	titles := c.offeredRoles(current)
 	rolesWithTitle := map[string]int{}
@@ -168,6 +168,8 @@ func (c *change) askRoles(current []string, unit string) *input {
 	}
 	for role, title := range titles {
 		choices = append(choices, view.Choice{Value: role, Title: view.Capitalise(title)})
+		// Roles with the same title are told apart by a procedure that has them. A role that no procedure in force
+		// names, such as a built-in one, has none to show.
 		if usedBy[role] != nil && rolesWithTitle[title] > 1 {
 			notes[role] = c.someOf(usedBy[role])
 		}
@@ -176,8 +178,8 @@ func (c *change) askRoles(current []string, unit string) *input {
 	in := c.tick("roles", c.say("Roles"), current, sortedChoices(choices))
 	in.Notes = notes
 	if len(choices) > maxRoleBoxes {
-		// Ranks and the role of the counter recur across procedures, so they stay in view for any unit, including that
-		// of a new post, which is not known yet.
+		// Ranks and the role of the counter, one_stop, recur across procedures, so they stay in view for any unit,
+		// including that of a new post, which is not known yet. So do the roles that are bound to this unit already.
 		in.fold(func(role string) bool {
 			return procedure.IsRank(role) || role == "one_stop" || slices.Contains(c.boundTo(role), unit)
 		})
@@ -214,8 +216,8 @@ func (c *change) someOf(titles []string) string {
 	return c.say("%s and %d more", shortest, len(titles)-1)
 }
 
-// usedIDs returns a test for the ids that were ever given in the district, or that are logins in its file. A
-// newcomer with the id of a leaver would get their history.
+// usedIDs returns a test for the ids that the district's units and officers have ever had, or that are logins in its
+// file. A newcomer with the id of a leaver would get their history.
 func (c *change) usedIDs() (func(string) bool, error) {
 	past, err := admin.For(c.client).DistrictHistory(c.ctx())
 	if err != nil {
@@ -228,7 +230,7 @@ func (c *change) usedIDs() (func(string) bool, error) {
 		used[person.Login] = true
 	}
 	// Officers are recorded as part of their units, so the past records of units have the ids of both. The record of a
-	// unit's removal has no value and adds nothing, but an earlier one has its ids.
+	// unit's removal has no value, so it fails to decode and is skipped, but an earlier one has its ids.
 	for _, ch := range past.Changes {
 		var unit organisation.Unit
 		if ch.Kind == string(organisation.UnitFact) && json.Unmarshal(ch.After, &unit) == nil {
@@ -374,6 +376,7 @@ func (c *change) askBodies(unit string) *input {
 	// A body gets the title of its last role by name, so that of an officer is preferred to that of a head.
 	for _, role := range slices.Backward(slices.Sorted(maps.Keys(c.district.Roles))) {
 		_, body := procedure.SplitRole(role)
+		// Only a role written rank@body names a body, and several roles may name the same one.
 		if body == "" || hasChoice(choices, body) {
 			continue
 		}

@@ -101,7 +101,7 @@ func (req *request) showAudit() error {
 	page.IsAuditor = req.can(auth.OpAuditExport, district)
 	// Export is nil on a server that was configured without downloads.
 	if page.IsAuditor && req.Export != nil {
-		// With one district, the copy of all districts would be a second link to the same data.
+		// The district "" stands for all. With one district, their copy would be a second link to the same data.
 		offersAll := len(page.Districts) > 1 && req.can(auth.OpAuditExport, "")
 		page.Exports = req.exportLinks(district, offersAll)
 	}
@@ -175,7 +175,8 @@ func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 		Fingerprint: render.ShortFingerprint(verdict.Fingerprint),
 	}
 	for _, f := range verdict.Findings {
-		if f.Check != view.CheckRestore { // the page lists epochs by themselves
+		// A finding of CheckRestore reports a restore or a failover, which the page lists as a break in the history.
+		if f.Check != view.CheckRestore {
 			result.Findings = append(result.Findings, view.Capitalise(f.Message.In(req.lang)))
 		}
 	}
@@ -189,8 +190,9 @@ func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 	}
 
 	result.Discrepancy = discrepancy.Text().In(req.lang)
-	if discrepancy.Case != "" { // one that concerns the district as a whole has no case to link to
-		// A discrepancy that was found while auditing a related case may have only the id.
+	// A discrepancy names no case if it is not in one, as in the register, or if the case is hidden as confidential.
+	if discrepancy.Case != "" {
+		// It has only the id if the case's row was not at hand, as when the store itself reports the damage.
 		result.CaseURL = "/cases/" + cmp.Or(discrepancy.Number, discrepancy.Case)
 	}
 	return result

@@ -44,7 +44,8 @@ func (req *request) dateParam(name string, fallback calendar.Date) (calendar.Dat
 	return day, nil
 }
 
-// showInspection answers the forms of the audit page that look for cases, as a page or as a table.
+// showInspection lists the cases of a district that had one kind of finding in a period, or went round between two
+// units. It sends a page or, for ?format=csv, a CSV file.
 func (req *request) showInspection() error {
 	district, err := req.auditedDistrict()
 	if err != nil {
@@ -100,7 +101,7 @@ func (req *request) showSample() error {
 	}
 
 	params := req.r.URL.Query()
-	size, _ := strconv.Atoi(params.Get("sample")) // the client refuses 0
+	size, _ := strconv.Atoi(params.Get("sample")) // text that is no number gives 0, which the engine refuses
 	sample := view.Sampling{Seed: params.Get("seed"), Size: min(size, maxSample)}
 	// "entries" is a length of the district's log, as a seal states it. The draw reads only the entries up to there, so
 	// that later entries do not change the sample.

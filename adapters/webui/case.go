@@ -100,7 +100,7 @@ func (req *request) showCase() error {
 // takes precedence.
 func (req *request) requestedMoveForm(c *view.CaseDetail, query url.Values) (*moveForm, error) {
 	option := findOption(c.Next, query.Get("do"))
-	if option == nil || !option.Possible { // the URL has no ?do, or the case has moved on since the link was shown
+	if option == nil || !option.Possible { // as without ?do, or if the case has moved on since the link was shown
 		return nil, nil
 	}
 
@@ -134,7 +134,8 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	page.Notice = cmp.Or(notice, page.Notice) // the answer to the user's action replaces the banner of an external case
 	page.Picture = req.newPicture(c)
 
-	// The order matters: a button is the primary one only if nothing that was added before it asks for a decision.
+	// The order matters: addSupervision and addMoves make a button the primary one only if nothing that was added
+	// before it asks for a decision.
 	page.Form = open
 	page.Pending = req.newPendingNote(c)
 	req.addSupervision(&page, c)
@@ -143,6 +144,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 		page.Account.offerRulings(c)
 	}
 
+	// The page of corrections is linked only if the user can make at least one of them.
 	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return isPossible(c.Next, k.event) }) {
 		page.CorrectURL = correctURL(c.Number, "")
 	}
@@ -165,6 +167,7 @@ func (req *request) newCasePage(detail *view.CaseDetail) casePage {
 		CaseURL:      caseURL(detail.Number),
 	}
 
+	// An external case is known only from lists, so it has no journal, documents or relatives to show.
 	if detail.External != nil {
 		req.addExternal(&page, detail)
 		return page
@@ -239,6 +242,7 @@ func (req *request) documentRows(c *view.CaseDetail) []documentRow {
 
 		for i, file := range document.Files {
 			if file.Type != nil { // nil if the file is not stored here, or the user may not read it
+				// The name is nil for a file that was uploaded without one.
 				name := cmp.Or(deref(file.Name), req.say("file %d", i+1))
 				address := attachmentURL(c.Number, 0, view.EntryDocument{Document: file.Ref})
 				row.Files = append(row.Files, documentLink{name, address})
@@ -274,8 +278,8 @@ func nextEvent(c *view.CaseDetail) string {
 	return ""
 }
 
-// addMoves adds the possible moves. Only the next action and an undo get buttons. The others are folded away,
-// and those that end the case or erase something come last.
+// addMoves adds the buttons of the possible moves. Only the next action and an undo are in view. The others are folded
+// away, and those that end the case without a result or erase something come last.
 func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 	holder := deref(detail.Holder)
 	next := nextEvent(detail)
@@ -294,24 +298,24 @@ func (req *request) addMoves(page *casePage, detail *view.CaseDetail) {
 			continue
 		}
 
-		endsCase := len(option.Ends) > 0
+		endsCase := len(option.Ends) > 0 // Ends is set only for a move that is certain to end the case without a result
 		button := newMoveButton(&detail.Case, option)
 		// An officer has the case already, so assigning it takes it away from them, and the title should say so.
 		if option.Event == engine.Assign && holder.Officer != nil {
 			button.Title = req.say("Give it to somebody else")
 		}
-		// A move that ends the case opens its form even if it has no fields, so that the user confirms it.
+		// A move that ends the case in that way opens its form even if it has no fields, so that the user confirms it.
 		if len(option.Fields) > 0 || endsCase {
 			button.FormURL = formURL(detail.Number, option.Event)
 		}
 
 		switch {
 		case option.Event == next:
-			// A page has one primary button. An open form or a note that asks for a decision takes precedence.
+			// An open form or a note that asks for a decision has the primary button already.
 			button.Primary = !page.hasDecision()
 			page.Moves = slices.Insert(page.Moves, 0, button)
 			// The optional inputs let the button send the move at once. That would skip the confirmation of a move that
-			// ends the case, and compete with the decision if there is one.
+			// ends the case without a result, and compete with the decision if there is one.
 			if button.Primary && !endsCase {
 				page.Extras = req.extrasOf(&button, option)
 			}
@@ -441,7 +445,9 @@ func (req *request) addExternal(page *casePage, c *view.CaseDetail) {
 	if c.External.Phone != "" {
 		page.Remarks = []string{req.say("Telephone: %s.", c.External.Phone)}
 	}
-	if c.Due != nil { // an apology is for a due date, which a list need not give
+	// An apology is for a due date. The case has none if it has ended or is not in progress, or if its list gives none
+	// or is in doubt.
+	if c.Due != nil {
 		page.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
 	}
 

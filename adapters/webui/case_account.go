@@ -88,6 +88,7 @@ func (req *request) accountRows(account *view.Account, zone calendar.Zone) (rows
 	return rows
 }
 
+// newAccountRow returns the row of a step, with the rows of the requests to other offices that it waited for.
 func (req *request) newAccountRow(step *view.AccountRow, zone calendar.Zone) accountRow {
 	row := accountRow{Title: step.Title, Note: step.Note, IsOver: step.Excess > 0}
 	row.Used, row.Allowed, row.Excess = render.RowFigures(step, req.lang)
@@ -101,7 +102,7 @@ func (req *request) newAccountRow(step *view.AccountRow, zone calendar.Zone) acc
 
 	for _, request := range step.Requests {
 		inside := requestRows{Title: request.Title}
-		if request.Account != nil {
+		if request.Account != nil { // nil if the request cannot be read, or is confidential while this case is not
 			inside.Rows = req.accountRows(request.Account, zone)
 		}
 		row.Requests = append(row.Requests, inside)

@@ -113,8 +113,8 @@ func (req *request) isMoveKnownToFail(ref string, move engine.Command) bool {
 	return !option.Possible || lacksInput(&option)
 }
 
-// renderRefusal shows the form again, with the reason for the refusal or the entries
-// that others have added in the meantime.
+// renderRefusal shows the form again, with the reason for the refusal or the entries that were added to the case since
+// the form was shown.
 func (req *request) renderRefusal(ref string, cause error) error {
 	detail, err := req.client.Case(req.ctx(), ref)
 	if err != nil {
@@ -125,7 +125,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		return err
 	}
 
-	// A cause that is no refusal by the engine, such as a failed upload, has only a message.
+	// A cause that is no RefusedError, such as a failed upload, has only a message.
 	refusal := &view.RefusalDetail{Reason: view.Capitalise(req.reasonOf(cause))}
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		refusal = &refused.Detail
@@ -139,7 +139,8 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		notice.IsError = true
 	}
 
-	if form.Title == "" { // the case has no such move, so there is no form to show again
+	// Without a title, the engine gave no form to show again, as for an unknown event or an external case.
+	if form.Title == "" {
 		form = nil
 	}
 
@@ -177,7 +178,8 @@ func (req *request) refusedMoveForm(ref string, c *view.CaseDetail, cause error)
 		form.Claims = button.Claims
 	}
 
-	// A refusal is no failure here, because the form is shown in order to report one.
+	// The engine refuses to give a form for an unknown event or an external case, among others. The form then stays
+	// without fields, and the page must still be shown to report the cause.
 	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
 		return nil, err
 	}
@@ -189,14 +191,14 @@ func newCaseBanner(c *view.CaseDetail, text string) *banner {
 	return &banner{Text: text, Number: externallist.Number(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
 }
 
-// explainRefusal returns the reason for a refusal as a sentence. Missing fields
-// are named by their labels in the form.
+// explainRefusal returns the reason for a refusal as a sentence. If the refusal is about empty fields of the form, it
+// names them by their labels.
 func (req *request) explainRefusal(refusal *view.RefusalDetail, form *moveForm) string {
 	var missing []string
 	for _, name := range refusal.Names {
 		// The refusal has the bare name, while that of the input may have a prefix such as "value." or "document.".
 		i := slices.IndexFunc(form.Fields, func(x formField) bool { return strings.HasSuffix("."+x.Name, "."+name) })
-		if i < 0 {
+		if i < 0 { // a refusal may also name what is no input of this form, such as a clock, a unit or an event
 			continue
 		}
 		field := &form.Fields[i]
@@ -206,8 +208,8 @@ func (req *request) explainRefusal(refusal *view.RefusalDetail, form *moveForm) 
 		missing = append(missing, view.Uncapitalise(field.Title))
 	}
 
-	// Any other refusal is not about missing input, and a list that lacks one of the names would mislead. The engine's
-	// own reason is shown for both.
+	// The labels replace the engine's reason only for CodeNeeds, which is about the input. Every name must have one,
+	// because a partial list would mislead.
 	allHaveLabels := len(missing) > 0 && len(missing) == len(refusal.Names)
 	if refusal.Code == casefile.CodeNeeds && allHaveLabels {
 		return req.say("Please check: %s.", strings.Join(missing, ", "))
@@ -283,11 +285,11 @@ func (req *request) resendIfStale(
 	return req.client.Do(req.ctx(), ref, cmd)
 }
 
-// isStaleID reports whether the id of a command was already used for different content,
-// or for a move that has been taken back. It passes any other error of the command on.
+// isStaleID reports whether the id of a command seems to have been used for different content, or was used for a move
+// that has been taken back. It passes any other error of the command on.
 func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error) {
-	// A conflict with the state of the case comes as a refusal, and a conflict of ids does not. Neither does that of
-	// too many writers at once, which is therefore taken for a stale id too.
+	// A conflict with the state of the case comes as a refusal, and a conflict of ids does not. Other conflicts that
+	// are no refusals, such as that of too many writers at once, are taken for a stale id too.
 	_, isRefused := errors.AsType[*engine.RefusedError](cmdErr)
 	if errors.Is(cmdErr, engine.ErrConflict) && !isRefused {
 		return true, nil
@@ -295,7 +297,7 @@ func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error)
 	if cmdErr != nil {
 		return false, cmdErr
 	}
-	if !result.Replayed {
+	if !result.Replayed { // the command has just been recorded, so its id was new
 		return false, nil
 	}
 

@@ -78,8 +78,8 @@ func (req *request) showCorrect() error {
 	return req.renderCorrect(http.StatusOK, &c, nil, req.r.URL.Query())
 }
 
-// postCorrect makes a correction. If it has a preview that the user has not seen for this input, postCorrect shows the
-// form again with that preview instead.
+// postCorrect makes a correction. If its preview is not the one that the form has shown, postCorrect shows the form
+// again with that preview instead.
 func (req *request) postCorrect() error {
 	if err := req.parseForm(); err != nil {
 		return err
@@ -100,6 +100,8 @@ func (req *request) postCorrect() error {
 		return err
 	}
 
+	// There is no preview for a reissue, which is a move of the procedure, nor while a required field other than the
+	// reason is empty.
 	hasPreview := option != nil && option.Possible && option.Preview != nil
 	if hasPreview && form.Get("previewed") != oneLine(option.Preview) {
 		return req.renderCorrect(http.StatusOK, &c, nil, form)
@@ -127,9 +129,8 @@ func oneLine(p *view.Preview) string {
 	return fmt.Sprint(lines)
 }
 
-// tryCorrection returns the option of a correction, given the input so far, or nil. Which files
-// a document has changes no preview, so every document that the form has or will have counts as
-// received on paper.
+// tryCorrection returns the option of a correction, given the input so far, or nil. Which files a document has changes
+// no preview, so the trial counts its documents as received on paper.
 func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Values) (*view.Option, error) {
 	trial := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for")}}
 	readFields(&trial.Command, given)
@@ -138,7 +139,8 @@ func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Va
 	for name := range trial.Documents {
 		trial.Documents[name] = engine.OnPaper
 	}
-	// A document that has no file yet counts too, so that the preview can be shown before anything is uploaded.
+	// The document to be replaced and the required ones count even without a file, so that the preview can be shown
+	// before anything is uploaded.
 	if offered := findOption(c.Next, event); offered != nil {
 		for _, field := range offered.Fields {
 			isExpected := field.Name == given.Get("field") || field.Need == casefile.Required
@@ -172,7 +174,7 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 		if err != nil {
 			return err
 		}
-		// A kind that replaces a value or a file has neither if the case has nothing of that kind.
+		// The form that replaces a value or a file is empty if the case has nothing of that kind.
 		if len(form.Fields) > 0 || len(form.Choices) > 0 {
 			page.Kinds = append(page.Kinds, form)
 		}
@@ -226,7 +228,7 @@ func (req *request) newCorrectionForm(
 		case isWrongCorrection(err): // the untried option is shown; after a POST, the banner has the refusal
 		case err != nil:
 			return correctionForm{}, err
-		default: // the case has ceased to offer the event, so the form gets no fields
+		default: // a precaution: asked for one event, the engine returns its option or an error
 			return form, nil
 		}
 	} else {
@@ -248,7 +250,7 @@ func (req *request) newCorrectionForm(
 	req.addFields(&form.moveForm, &option, given)
 
 	form.Preview = option.Preview
-	if form.Preview != nil {
+	if form.Preview != nil { // postCorrect gets Previewed back, and knows from it that the user has seen this preview
 		form.Previewed = oneLine(form.Preview)
 	}
 	return form, nil
@@ -362,7 +364,8 @@ func (req *request) newPendingNote(detail *view.CaseDetail) *pendingNote {
 			button.Title = req.say("Confirm")
 			button.Primary = true
 			note.Moves = append(note.Moves, button)
-		} else if confirm.Refusal.Code != casefile.CodeNotYours { // the note names those who may confirm
+		} else if confirm.Refusal.Code != casefile.CodeNotYours {
+			// That the user is not the one to confirm needs no saying, because the note names those who may.
 			note.Refusal = sentence(confirm.Refusal.Reason)
 		}
 	}

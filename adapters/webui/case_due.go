@@ -64,11 +64,11 @@ func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) d
 		due.Title = req.say("This step")
 	}
 	due.Left, due.Tone = req.describeTimeLeft(detail, limit)
-	if limit.Proof != nil {
+	if limit.Proof != nil { // nil if no date is counted, as when the limit is only in words or a field gives the date
 		req.addDueProof(&due, limit.Proof, cal)
 	}
 
-	if limit.Due != nil {
+	if limit.Due != nil { // nil during a pause, or if no date can be calculated
 		due.Due = longDue(*limit.Due).In(req.lang)
 	}
 	if limit.Due != nil && limit.Stopped != nil {
@@ -78,7 +78,8 @@ func (req *request) newDueDetail(detail *view.CaseDetail, limit *view.CaseDue) d
 
 	for _, ch := range limit.Changes {
 		why := view.Capitalise(ch.Why)
-		if ch.From != nil && ch.To != nil { // the change moved the due date
+		// A date is missing if there was none before or after the change, or if the change still awaits a head.
+		if ch.From != nil && ch.To != nil {
 			why = req.say("%s: now %s, previously %s", why, longDue(*ch.To), longDue(*ch.From))
 		}
 		due.Changes = append(due.Changes, why)
@@ -139,8 +140,8 @@ func passesCounterHours(run calendar.RunProof) bool {
 }
 
 // calendarGrid lays out the count of a due date as calendar weeks, so that the user can
-// verify it. It returns nil if there is no due date, or if the limit does not count days, is too long, or was
-// restarted.
+// verify it. It returns nil if there is no due date, if a pause restarted the count, if the limit is a duration or
+// "same day" (NotCounted is then nil), or if the calendar would have more than maxWeeks weeks.
 func calendarGrid(proof *calendar.Proof, cal *calendar.Calendar, lang i18n.Lang) [][7]calendarCell {
 	if proof.Due == nil || len(proof.Runs) != 1 || proof.Runs[0].NotCounted == nil {
 		return nil

@@ -147,7 +147,7 @@ func (req *request) dueFact(c *view.CaseDetail) caseFact {
 		fact.Value = req.say("No due date")
 	}
 
-	// A missed due date replaces the value. A late step is for dutyFact.
+	// If the case is overdue, the value says by how much. A late step is for dutyFact.
 	if c.Standing(c.Calendar, now).Urgency == view.Overdue {
 		fact.Value = render.OverdueBy(c).In(req.lang)
 		fact.Tone = "danger"

@@ -81,9 +81,10 @@ func (req *request) newListFilters(values url.Values, badName string) *listFilte
 	return filters
 }
 
-// readTitles reads the district and the procedure of the list. Either may be the bad parameter, so a failure only
-// leaves ids in the place of titles.
+// readTitles reads the district and the procedure of the list. Either may be the bad parameter, which the page must
+// still show, so errors are ignored. Ids then stand in for the titles, and the menus lack their options.
 func (b *filterBuilder) readTitles() {
+	// b.district begins as the user's own district, so only another one has to be read.
 	if b.list.district != "" && b.list.district != b.home.District {
 		b.district, _ = b.client.Within(b.list.district).District(b.ctx())
 	}
@@ -104,6 +105,7 @@ func (b *filterBuilder) readTitles() {
 	b.procedureTitle = published.Title.In(b.lang)
 }
 
+// menus returns the menus that filter the list by procedure, step, unit and officer.
 func (b *filterBuilder) menus() []filterMenu {
 	var procedures, units, officers []view.Choice
 	for _, adopted := range b.district.Procedures {
@@ -165,6 +167,7 @@ func (b *filterBuilder) statuses() (statuses []filterStatus) {
 func (b *filterBuilder) labels(kept url.Values) (labels []filterLabel) {
 	for _, param := range b.list.params() {
 		isBad := param.name == b.badName
+		// The column headings show the order, so it gets a label only if it is bad and has to be removed.
 		isInHeadings := param.name == "order" && !isBad
 		if !kept.Has(param.name) || isInHeadings {
 			continue
@@ -177,6 +180,7 @@ func (b *filterBuilder) labels(kept url.Values) (labels []filterLabel) {
 		labels = append(labels, filterLabel{Text: b.say(param.label, args...), URL: b.urlWithout(param.name), IsBad: isBad})
 	}
 
+	// A parameter that is unknown or could not be parsed is not in b.list. Its label has the link that removes it.
 	if b.badName != "" && !b.list.values().Has(b.badName) {
 		labels = append(labels, filterLabel{Text: b.badName, URL: b.urlWithout(b.badName), IsBad: true})
 	}
@@ -209,7 +213,7 @@ func (b *filterBuilder) titleOf(name, value string) string {
 		}
 	case "officer":
 		title = b.district.Names[value]
-	case "charged":
+	case "charged": // time is charged to a unit or to an officer
 		title = cmp.Or(deref(b.district.Unit(value)).Title, b.district.Names[value])
 	case "missed_in", "settled", "excess_in":
 		if _, _, isPeriod := view.Period(value).Dates(); isPeriod {

@@ -78,7 +78,7 @@ func (req *request) addSupervision(page *casePage, c *view.CaseDetail) {
 func (req *request) addPromptNotes(page *casePage, c *view.CaseDetail) {
 	explain := deref(findOption(c.Next, engine.Explain))
 	canExplain := explain.Possible
-	explainsAs := cmp.Or(deref(explain.For), req.user.Officer)
+	explainsAs := cmp.Or(deref(explain.For), req.user.Officer) // a substitute explains for the absent officer
 
 	for _, prompt := range c.Prompts {
 		note := promptNote{Title: view.Capitalise(prompt.Message), When: c.Calendar.Local(prompt.At).Format("15:04")}
@@ -114,7 +114,7 @@ func (req *request) addReviewNotes(page *casePage, detail *view.CaseDetail) {
 		yes.Answer = seq
 		yes.Primary = !page.hasDecision()
 		moves := []moveButton{yes}
-		// The engine authorises returning an answer by the same rule as accepting it, so this test is a precaution.
+		// Whoever may accept an answer may also return it, unless Config.Builtins has switched that event off.
 		if back := findOption(detail.Next, engine.ReturnAnswer); back != nil && back.Possible {
 			no := newMoveButton(&detail.Case, back)
 			no.Title = req.say("Ask for more")
@@ -130,7 +130,7 @@ func (req *request) addReviewNotes(page *casePage, detail *view.CaseDetail) {
 			Moves:    moves,
 		})
 
-		// The answer is shown once, where it is reviewed.
+		// The note shows the answer, so the lines of the findings do not repeat it.
 		for i := range page.Findings {
 			line := &page.Findings[i]
 			line.Answers = slices.DeleteFunc(line.Answers, func(a view.Entry) bool { return a.Seq == seq })

@@ -54,7 +54,7 @@ func (req *request) showCaseList() error {
 	}
 	req.missing = found.AsOf.Missing
 
-	// An earlier page, a district that did not answer or a damaged case may have more matches.
+	// A further page, a district that did not answer or a damaged case may have more matches.
 	isComplete := found.Next == nil && req.missing == nil && req.damaged == nil
 	if list.isPlainSearch() && isComplete && len(found.Cases) == 1 {
 		return req.redirect(caseURL(found.Cases[0].Number))
@@ -84,11 +84,11 @@ func (req *request) prepareList(list *caseQuery) (client *engine.Client, query e
 	}
 
 	client = req.client.Within(list.district)
-	if list.at == "" && list.dates == (engine.DateFilters{}) {
+	if list.at == "" && list.dates == (engine.DateFilters{}) { // without a date to parse, the time zone is not needed
 		return client, query, nil
 	}
 
-	// What was typed is in the local time of the list's district.
+	// What was typed is in the local time of the list's district or, if it names none, of the user's.
 	zone, err := req.engine.Zone(req.ctx(), cmp.Or(list.district, req.user.District))
 	if err != nil {
 		return nil, query, err
@@ -131,8 +131,8 @@ func (req *request) explainListError(list *caseQuery, err error) error {
 		return err
 	}
 
-	// The engine does not say which filter it has refused. So add them one by one to a query that reads no case, until
-	// that is refused too.
+	// The engine does not say which filter it has refused. So add them one by one to a trial query, until that is
+	// refused too. Its empty list of ids keeps it cheap by selecting no case, though the filter "mine" overrides that.
 	trial := caseQuery{Query: engine.Query{IDs: []string{}}}
 	trialParams := trial.params()
 	for i, param := range list.params() {
@@ -149,6 +149,7 @@ func (req *request) explainListError(list *caseQuery, err error) error {
 			return req.refuseList(list.values(), param.name, trialErr)
 		}
 	}
+	// No trial has shown which parameter is at fault, so none is marked.
 	return req.refuseList(list.values(), "", err)
 }
 
@@ -206,14 +207,15 @@ func (req *request) countList(
 	if isFirstPage && page.Next == nil {
 		return req.say("%d {case|cases}", len(page.Cases)), nil
 	}
-	// Counting any other list would read the district's history, which law 9 forbids.
+	// Counting any other list could mean reading the district's whole history, and the cost of a page must not grow
+	// with that. The list has several pages, so all that is said is that it has more cases than fit on one.
 	if !list.selectsOpenCases() && !list.hasPeriod() {
 		return req.say("More than %d {case|cases}", query.Limit), nil
 	}
 
 	query.After = ""
 	query.Limit = maxCounted
-	query.Applicants = false
+	query.Applicants = false // a count needs no names, which would cost further reads
 	all, err := client.Cases(req.ctx(), query)
 	if err != nil {
 		return "", err

@@ -40,9 +40,8 @@ type listParam struct {
 	narrows string
 }
 
-// params returns the parameters of the list. They are the flags of the command case list, with q for its search,
-// except --as and those of a sample. Only own and follow_up have no flag. Each comes after those on which its validity
-// depends.
+// params returns the parameters of the list's URL, most of which match a flag of the command "case list". Each comes
+// after those on which its validity depends, because explainListError tries them in this order to find a bad one.
 func (q *caseQuery) params() []listParam {
 	return []listParam{
 		{name: "district", text: &q.district, label: "District: %s"},

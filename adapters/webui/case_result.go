@@ -14,7 +14,8 @@ var resultFields = []string{procedure.ResultNumber, procedure.CollectedBy, proce
 
 // addResult moves what belongs to the result, or to its draft, into a section of its own, and adds the dates.
 func (req *request) addResult(page *casePage, detail *view.CaseDetail) {
-	// After a reissue, the old signed file and number are no result. They stay among the other documents and values.
+	// From a reissue until the next decision, the old signed file and number are no result. They stay among the other
+	// documents and values.
 	isReissue := func(e view.Entry) bool { return e.Event == procedure.ReissueEvent }
 	isWithdrawn := detail.Decided == nil && slices.ContainsFunc(detail.Journal, isReissue)
 	fields := resultFields

@@ -309,6 +309,7 @@ func (b *cityBuilder) tiles() (tiles []tile) {
 // maxTileIndicators is the most indicators that a tile names.
 const maxTileIndicators = 2
 
+// tile returns the figure of a family of findings, with its colour and a note on what was found.
 func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	result := tile{
 		figure: b.unlinked(family.Count()),
@@ -361,15 +362,16 @@ func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
 }
 
 // periods returns the last twelve months, four quarters and two years, and the period shown. For one district, the
-// weeks of its charts come first.
+// weeks of its charts come first. An overview of several districts cannot be had by the week.
 func (b *cityBuilder) periods() []periodOption {
 	var flags []string
-	if b.showsDetails {
+	if b.showsDetails { // a reader of the full tables stays on them when choosing another period
 		flags = []string{"details"}
 	}
 
 	var options []periodOption
 	add := func(period view.Period) {
+		// The period shown is added last, and is usually in the menu already.
 		if slices.ContainsFunc(options, func(o periodOption) bool { return o.Value == period }) {
 			return
 		}

@@ -101,7 +101,8 @@ var measures = []measure{{
 	funnel: func(f *report.Funnels) report.Funnel { return f.Refused },
 }}
 
-// comparisonPage adds to the head the plot of the measure with a name, and all that does not depend on the measure.
+// comparisonPage returns the page that compares the districts. It plots the measure with the given name, or the first
+// measure if the name is empty or unknown.
 func (b *cityBuilder) comparisonPage(head cityHead, measureName string) comparisonPage {
 	page := comparisonPage{
 		cityHead:    head,

@@ -234,6 +234,7 @@ func (s plotScale) labels(districts []plotted, size point) (labels []plotLabel) 
 		taken[i] = box{left: x - dotRadius, top: y - dotRadius, right: x + dotRadius, bottom: y + dotRadius}
 	}
 
+	// newFunnelPlot has put the districts that stand out last, so going backwards places their names first.
 	for i, district := range slices.Backward(districts) {
 		if !district.standsOut() && len(districts) > maxNamedDots {
 			continue

@@ -68,6 +68,7 @@ func (b *cityBuilder) lostRows(charges []view.Charge) (rows []lostRow) {
 	return rows
 }
 
+// bottleneckRows describes the steps in which the most time was lost. The overview has the slowest first.
 func (b *cityBuilder) bottleneckRows() (rows []bottleneckRow) {
 	for i := range b.doc.Bottlenecks {
 		step := &b.doc.Bottlenecks[i]
@@ -113,7 +114,7 @@ func (b *cityBuilder) monthBars(months []report.StepMonth) (bars []monthBar, tex
 		year, month, _ := first.Civil()
 		bar := monthBar{Month: fmt.Sprintf("%d/%02d", month, year%100), Share: "–", X: pitch*i + pitch/2}
 
-		if count.Cases > 0 {
+		if count.Cases > 0 { // a month without cases has no share, and keeps the dash
 			share := percentOf(count.Over, count.Cases)
 			bar.Share = fmt.Sprintf("%d%%", share)
 			bar.Height = max(1, tallest*share/largest) // a month without excess keeps a visible bar

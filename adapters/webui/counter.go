@@ -127,7 +127,7 @@ func (req *request) usualProcedure(page *counterPage) string {
 }
 
 // searchAtCounter finds both cases and procedures. If no case matches, the query chooses the procedure. If at most one
-// case is open, and its usual move needs input, such as a supplement, it opens that form.
+// of the cases is open, and the usual move of the first needs input, such as a supplement, it opens that form.
 func (req *request) searchAtCounter(page *counterPage) error {
 	found, err := req.counterCases(engine.Query{Text: page.Query, Limit: listPageSize})
 	if err != nil {
@@ -154,6 +154,7 @@ func (req *request) searchAtCounter(page *counterPage) error {
 
 	// If several cases are open, the clerk must pick one, so no move is put forward. Otherwise the applicant has most
 	// likely come about the first case: its move gets the primary button or, if it needs input, its form is opened.
+	// It has no move if it does not wait at the counter, or if the user cannot make one as its holder.
 	first := &page.Found[0]
 	severalAreOpen := len(found) > 1 && found[1].Outcome == nil
 	if first.Move == nil || severalAreOpen {

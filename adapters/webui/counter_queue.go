@@ -150,8 +150,8 @@ func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 
 	day := func(t time.Time) string { return view.ShortDate(req.cal.DateOf(t)).In(req.lang) }
 	switch {
-	// An application is also queued if a clerk has left it for a later check. That one keeps its duty, since it was not
-	// filed online.
+	// Not every queued application was filed online: a clerk may have left it for a later check. So the row says so
+	// only if the applicant is the last person who acted.
 	case c.Queue == view.QueueApplications && c.Latest.Actor == engine.Applicant:
 		row.Duty = req.say("Filed online on %s", day(c.Opened))
 	case len(c.Lacks) > 0:

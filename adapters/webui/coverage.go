@@ -115,7 +115,7 @@ func (req *request) cancelAdoption() error {
 		return errNoPage
 	}
 	form := req.r.PostForm
-	// The row of a procedure that is to be stopped has version 0, for which a cancellation covers every version.
+	// A row that withdraws every version of a procedure sends version 0, for which a cancellation covers every version.
 	version, _ := strconv.Atoi(form.Get("version"))
 
 	_, err := admin.For(req.client.Within("")).Adopt(req.ctx(), admin.Adoption{
@@ -309,7 +309,8 @@ func (c *coverage) decisionStates() map[string]decisionState {
 	states := map[string]decisionState{}
 	for _, p := range c.doc.Procedures {
 		for i, v := range p.Versions {
-			// Of the versions that are neither run nor scheduled, only the latest still waits to be adopted.
+			// Of the versions that are neither run nor scheduled, only the latest waits to be adopted, unless it is
+			// withdrawn.
 			on := scheduled[versionKey{p.Procedure, v.Version}]
 			isLatest := i == len(p.Versions)-1
 			isCurrent := v.Districts > 0 || on != 0 || (isLatest && !v.IsWithdrawn)
@@ -357,6 +358,7 @@ func (c *coverage) calendarRows() []coverageRow {
 	return []coverageRow{row}
 }
 
+// scheduledRows returns the rows of the adoptions and withdrawals that are scheduled.
 func (c *coverage) scheduledRows() []coverageRow {
 	var rows []coverageRow
 	for _, plan := range c.doc.Scheduled {

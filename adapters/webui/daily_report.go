@@ -232,7 +232,8 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 		}
 
 		row.Origin = urgent.Origin.In(b.lang)
-		// The row says "today" beside a later date, which would look like a mistake without this explanation.
+		// A case that is due on a day off, or by the time the office opens, must be finished on an earlier day. Its row
+		// then says "today" beside a later date, which would look like a mistake without this explanation.
 		if urgent.Urgency == view.DueToday && urgent.Due.Date > b.m.Today() {
 			row.Origin = say(b.lang, "today is the last working day before that")
 		}
@@ -356,11 +357,13 @@ func (b *dailyReportBuilder) addChanges(page *dailyReportPage, room int) {
 		{"moved", 0, moved},
 	}
 	for i, group := range groups {
-		// Each group gets an equal share of the remaining room, rounded up.
+		// Each group gets an equal share of the remaining room, rounded up. The room can be overdrawn, because collapse
+		// leaves a single row beyond the share expanded.
 		groupsLeft := len(groups) - i
 		share := max(0, room+groupsLeft-1) / groupsLeft
 		rows := collapse(group.rows, share)
 		room -= len(rows.Open)
+		// A group without rows keeps its heading if it counts cases that are shown further up.
 		if total := len(group.rows) + group.above; total > 0 {
 			page.Changes = append(page.Changes, changeGroup{group.kind, total, group.above, rows})
 		}

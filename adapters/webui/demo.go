@@ -33,7 +33,7 @@ type demoRole struct {
 
 // showDemo shows one case to a visitor, who need not be signed in.
 func (req *request) showDemo() error {
-	// The visitor has no identity, so the case is read with the operator's rights.
+	// The visitor may have no identity, so the case is read with the operator's rights.
 	operator := req.engine.Operator().In(req.lang)
 	story, err := req.DemoStory(req.ctx(), operator)
 	if err != nil {
@@ -78,6 +78,7 @@ func (req *request) showDemo() error {
 		page.Picture.Heading = "" // the facts say where the time was lost
 	}
 
+	// The code on the receipt opens the applicant's view. A case without a receipt is shown without that link.
 	receipt, err := operator.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipReceipt, Case: story.ID})
 	if err != nil && !errors.Is(err, engine.ErrNotFound) {
 		return err

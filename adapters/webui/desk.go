@@ -75,14 +75,14 @@ func (req *request) deskBanner() (*banner, error) {
 
 	c, err := req.client.Case(req.ctx(), query.Get("done"))
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid) {
-		return nil, nil // an outdated URL just shows no banner
+		return nil, nil // a URL that names no visible case, or several, just shows no banner
 	}
 	if err != nil {
 		return nil, err
 	}
 
 	notice := req.doneBanner(&c)
-	if notice == nil {
+	if notice == nil { // the URL names no entry that the user has made in this case
 		return nil, nil
 	}
 	// The user may not have seen the case's page, so the banner warns if the case rests on something uncertain, such as
@@ -114,7 +114,8 @@ func (req *request) deskUndoButton(c *view.CaseDetail, seq int64) *moveButton {
 		button.Title = req.say("Undo")
 		return &button
 	}
-	// A hand-over that cannot simply be taken back is undone by asking to reopen the case.
+	// If the entry handed the result over to the applicant, it can still be undone by asking to reopen the case. For a
+	// case that was not handed over, undoHandOver returns nil.
 	if isLatest {
 		return req.undoHandOver(c)
 	}
@@ -273,6 +274,8 @@ func (b *deskBuilder) addList(page *deskPage, tabs []deskTab, team []colleague) 
 		}
 		page.ListTabs = append(page.ListTabs, link)
 	}
+	// A user who heads no unit has no team. They may still have this tab, for the cases that they can take over from
+	// colleagues, but it then shows no workload.
 	if current.name == unitTab && team != nil {
 		units, err := b.headedUnits()
 		if err != nil {

@@ -182,6 +182,7 @@ func (req *request) loadSelection(
 		return nil, nil, err
 	}
 
+	// The applicant and the moves cost a read for each case, so only the selected cases are completed with them.
 	var listed []*view.ListedCase
 	for i := range work.Cases {
 		c := &work.Cases[i]
@@ -221,8 +222,8 @@ func (req *request) recordBulk(selection []selectedCase) error {
 			if err == nil {
 				continue
 			}
-			// A refusal concerns one case, and so does its damage. Any other failure ends the request, and what was
-			// recorded stays recorded.
+			// A refusal, or damage to the data of this one case, is listed on the page. Any other failure ends the
+			// request, and what was recorded stays recorded.
 			if !isRefusal(err) && !errs.IsDamagedCase(err) {
 				return err
 			}

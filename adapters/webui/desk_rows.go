@@ -32,12 +32,13 @@ func (b *deskBuilder) addRows(page *deskPage, cases []*view.ListedCase) (err err
 // workRow returns the row of a case that needs the user.
 func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 	row := b.newCaseRow(listed)
-	if listed.For != nil {
+	if listed.For != nil { // the case belongs to an officer for whom the user stands in
 		row.Duty = b.say("For %s: %s", listed.ForName, view.Uncapitalise(row.Duty))
 	}
 
-	// A case of an official system is only known from its lists, so its row has no moves. It has at most one prompt.
-	// Without one, the remark warns if the row comes from an earlier day's list, and so may be out of date.
+	// A case of an official system is only known from its lists, so its row has no moves. Its only possible prompt is a
+	// leader's reminder. Without one, the remark warns if the row comes from an earlier day's list, and so may be out
+	// of date.
 	if external := listed.External; external != nil {
 		if len(listed.Prompts) > 0 {
 			row.Remark = view.Capitalise(listed.Prompts[0].Message)
@@ -57,8 +58,8 @@ func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 	row.Draft = b.draftLinks(listed)
 	b.addMove(&row, listed)
 	claim := findOption(listed.Next, engine.Claim)
-	// A case that was claimed or assigned cannot be claimed again, but one that has returned to its officer can. It is
-	// listed as theirs already (WhyHeld), so they get no button to claim it.
+	// A case that has returned to the user, or was assigned to them automatically, is not locked and can still be
+	// claimed. It is listed as theirs already (WhyHeld), so they get no button to claim it.
 	if deref(claim).Possible && *listed.Why != view.WhyHeld {
 		row.Second = b.deskButton(listed, claim)
 	}
@@ -85,7 +86,7 @@ func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
 		row.Remark = b.say("Still to bring: %s", strings.Join(c.Lacks, "; "))
 	case len(c.Prompts) > 0:
 		row.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
-	case row.IsNew && c.Latest.Actor == casefile.Parent: // there is no officer to name
+	case row.IsNew && c.Latest.Actor == casefile.Parent: // its parent case has acted, so there is no officer to name
 		row.Remark = b.say("From an interlinked case")
 	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "": // even if not new: it may say what to put right
 		row.Remark = quoteReason(&c.Latest)

@@ -117,7 +117,7 @@ func (req *request) editedFile() (engine.File, error) {
 	case query.Has(formParam):
 		req.r.PostForm, err = unpackForm(query.Get(formParam))
 	case query.Get("from") != "":
-		version, _ := strconv.Atoi(query.Get("version")) // 0 means the usual one
+		version, _ := strconv.Atoi(query.Get("version")) // 0, as when it is missing, means the one most districts run
 		return req.nextVersion(query.Get("from"), version)
 	// The usual skeleton is written for Viet Nam, so a user abroad who does not read Vietnamese gets the plain one.
 	case req.lang.Known() != i18n.VI && !req.cal.Zone().IsVietnam():
@@ -263,6 +263,8 @@ func (req *request) renderEditor(file engine.File, notice *banner, found ...sour
 	}
 	page.addFaults(&lint, req.lang)
 
+	// There is no table for a file that is not in the short form or whose YAML is faulty, among others. Such a file is
+	// shown as text, whichever view the user has chosen.
 	table := source.ReadTable(file.Text, req.lang)
 	page.CanShowTable = table != nil
 	if page.CanShowTable && page.View != fileView {
@@ -376,7 +378,7 @@ func isPlaceholderTitle(title string) bool {
 // placeholderFaults reports a name, a title or a legal basis that is still a placeholder. The linter allows them, so
 // that an unfinished file can be tried, but they must not be published.
 func placeholderFaults(file engine.File) (faults []source.Fault) {
-	draft, positions, _ := source.Parse(file.Name, file.Text)
+	draft, positions, _ := source.Parse(file.Name, file.Text) // publishFile has checked that the file compiles
 	skeleton := placeholders()
 	plain := source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition
 
@@ -444,6 +446,7 @@ func (req *request) publishFile() error {
 		return req.renderEditor(file, &banner{Text: question})
 	}
 
+	// Publish can find faults that Lint has not reported, such as a state without a status for the national portal.
 	_, err = admin.For(req.client).Publish(req.ctx(), file)
 	var sourceErr *source.Error
 	switch {

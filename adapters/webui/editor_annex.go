@@ -68,7 +68,7 @@ func (req *request) showAnnex() error {
 	status := http.StatusOK
 	err := req.processAnnexForm(&page)
 	switch {
-	case isRolloutRefusal(err):
+	case isRolloutRefusal(err): // it is shown with the form, so that the user keeps their answers
 		status, page.Notice = req.rejection(err)
 	case err != nil:
 		return err
@@ -104,7 +104,7 @@ func (req *request) processAnnexForm(page *annexPage) error {
 	if parseErr != nil {
 		return parseErr
 	}
-	if form.posted == nil {
+	if form.posted == nil { // a GET only shows the empty form
 		return nil
 	}
 
@@ -171,8 +171,9 @@ func (req *request) readAnnex(page *annexPage, form *inputs) error {
 		})
 	}
 
+	// If something was left out, the page offers the pasted text again for correction. Otherwise it is not needed.
 	if len(page.Report.LeftOut) == 0 {
-		page.Pasted = "" // there is nothing to correct in it
+		page.Pasted = ""
 	}
 	return nil
 }

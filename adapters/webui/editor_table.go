@@ -71,7 +71,7 @@ var fieldTypes = []struct {
 }
 
 // addTable shows the file as a table, with an empty row where a step is being added and after the
-// documents and the fields, and leads each fault to its cell.
+// documents and the fields. A fault that lies in a cell gets a link to it.
 func (req *request) addTable(page *editorPage, cells *source.Table) {
 	table := &editorTable{Table: cells, Invalid: map[string]bool{}}
 	for i, step := range cells.Steps {

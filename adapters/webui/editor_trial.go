@@ -271,7 +271,8 @@ func (t *trialRun) execute(event string, step url.Values) error {
 
 	cmd.Event = event
 	if cmd.Actor == engine.Program {
-		// A program must say which state of the case it saw. The user plays it, and has the case before them.
+		// The engine requires a program to say which state of the case it saw, so the trial gives the present one. The
+		// page does not offer this actor, so only a form that was written by hand names it.
 		current, err := t.client.Case(t.ctx(), t.current.ID)
 		if err != nil {
 			return err
@@ -455,7 +456,8 @@ func (t *trialRun) suggestTime(idle bool) time.Time {
 		return due.Add(time.Minute)
 	}
 
-	// Take the longest of these delays that does not make the step late.
+	// Take the longest of these delays that ends before the step's limit, or else one minute. A step that has no limit,
+	// or is late already, can take any of them.
 	hasLimitAhead := !due.IsZero() && !due.Before(t.now)
 	at := t.now.Add(time.Minute)
 	for _, minutes := range []int64{5, 15, 60} {

@@ -218,11 +218,13 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 	form.HasNoDraft = req.isElsewhere(form.receivedFor)
 	form.Title = option.Title
 	form.Warning = req.warning(option)
-	// Other options have previews too, but the correction page and the note of a pending request show those.
+	// Other options can have previews too, which this form does not show. The correction page and the note of a pending
+	// request take theirs from the option themselves.
 	if option.Event == engine.Decline {
 		form.Preview = option.Preview
 	}
-	// A number that is taken does not make the move impossible. The banner reports it, and the form asks for a reason.
+	// That another case's result has the same number does not make the move impossible, because a reason overcomes that
+	// refusal. The banner reports it, and the form asks for the reason.
 	isNumberTaken := deref(option.Refusal).Code == casefile.CodeNumberTaken
 	if option.Refusal != nil && !isNumberTaken {
 		form.Refusal = sentence(option.Refusal.Reason)
@@ -260,6 +262,8 @@ func (req *request) addFields(form *moveForm, option *view.Option, given url.Val
 		form.Fields = append(form.Fields, field)
 	}
 
+	// A ruling excuses a past period of the case, or charges it to a unit. Its choices need defaults, and its reason
+	// needs advice.
 	if isRuling(option) {
 		req.completeRulingForm(form)
 	}
@@ -382,8 +386,8 @@ func (req *request) localMinute(bound string, shift time.Duration) string {
 	return req.cal.Local(at.Add(shift)).Format(dateTimeLocal)
 }
 
-// readFields copies the fields of a form into a command. It omits the values, amounts and units of child cases that
-// are empty, as the engine expects.
+// readFields copies the fields of a form into a command. It leaves out a value, an amount or a child case's unit that
+// is empty, as the engine expects.
 func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Typed = true
 	cmd.Values = map[string]string{}

@@ -139,12 +139,12 @@ var markdown = goldmark.New(goldmark.WithExtensions(
 var notInAnchor = regexp.MustCompile(`[^\pL\pN_ -]`)
 
 // renderMarkdown renders source, which is the content of file, a path in the repository. Headings get the same
-// anchors as on GitHub, and relative links are changed to their addresses on this server.
+// anchors as on GitHub, and relative links are changed to the addresses that servedAt gives.
 func renderMarkdown(file string, source []byte) (article, error) {
 	var result article
 	anchors := map[string]int{}
 	visit := func(node ast.Node, entering bool) (ast.WalkStatus, error) {
-		if !entering {
+		if !entering { // Walk visits a node again when it leaves it
 			return ast.WalkContinue, nil
 		}
 
@@ -163,7 +163,8 @@ func renderMarkdown(file string, source []byte) (article, error) {
 			n.Destination = resolveLink(file, n.Destination)
 		case *ast.Link:
 			n.Destination = resolveLink(file, n.Destination)
-			// A link that begins a list item is an entry of its section. showDocs makes the menu of those in the index.
+			// A link that begins a list item is an entry of its section, unless it comes before the first section.
+			// showDocs makes the menu from those of the index.
 			beginsListItem := n.PreviousSibling() == nil && n.Parent().Parent().Kind() == ast.KindListItem
 			if beginsListItem && len(result.Sections) > 0 {
 				last := &result.Sections[len(result.Sections)-1]
@@ -226,7 +227,8 @@ func resolveLink(file string, link []byte) []byte {
 	return []byte(address)
 }
 
-// servedAt returns the address of a file of the repository: on this server if it is served here, and otherwise online.
+// servedAt returns the address of a file of the repository. The documentation, the guide and its pictures have
+// addresses on this server, and any other file has its address on GitHub.
 func servedAt(file string) string {
 	switch file {
 	case docsFolder + docsIndex:

@@ -24,6 +24,8 @@ func (req *request) showHome() error {
 
 // landingURL returns the page on which the user begins.
 func (req *request) landingURL() (string, error) {
+	// A user who receives applications from the public begins at the counter. Being able to open only internal tasks or
+	// confidential cases does not count, because that is no counter work.
 	receivesApplications := slices.ContainsFunc(req.home.Procedures, func(p view.DistrictProcedure) bool {
 		return p.MayOpen && p.IsForPublic
 	})
@@ -40,7 +42,7 @@ func (req *request) landingURL() (string, error) {
 	switch {
 	case worksOnCases:
 		return "/", nil
-	case req.can(auth.OpDistrictLoad, district):
+	case req.can(auth.OpDistrictLoad, district): // the user is an administrator
 		return "/admin", nil
 	// Every head may audit too, but only an auditor may export. A chair is better served by the overview.
 	case req.can(auth.OpAuditExport, district):
@@ -48,7 +50,7 @@ func (req *request) landingURL() (string, error) {
 	case req.can(auth.OpReport, district):
 		return "/city", nil
 	}
-	return "/", nil
+	return "/", nil // the work list is shown even to a user who has none of these rights
 }
 
 // worksOnCases reports whether the user has a role in a procedure of their district, or has work that needs no such

@@ -110,7 +110,7 @@ func (req *request) newLayout(title, tab string) layout {
 	header.Epoch = req.epochNotice()
 	header.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })
 
-	if req.cal != nil { // else this is the error page of load
+	if req.cal != nil { // it is nil on the error page that is shown if request.load fails
 		header.Day = view.LongDate(req.cal.DateOf(req.now)).In(req.lang)
 		header.Clock = req.cal.Local(req.now).Format("15:04")
 	}

@@ -175,6 +175,7 @@ func (req *request) completeLists(part *listsPart, district string) error {
 	default:
 		latest = report.Days[len(report.Days)-1]
 		part.DailyReport = new(newDailyReportPage(report, req.lang, true))
+		// The worklists have the cases that are overdue or nearly due. Without any, there is nothing to apologise for.
 		part.MayApologise = isHome && len(report.Worklists()) > 0
 	}
 

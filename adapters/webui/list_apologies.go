@@ -45,6 +45,8 @@ func (req *request) showApologies() error {
 	}
 	codes := slices.Compact(slices.Sorted(slices.Values(ticked.Values))) // the URL may name a case twice
 	for _, code := range codes {
+		// ErrNotFound means that the case is unknown or has no apology, as when its list gives it no running due date.
+		// The form reports that, and the other apologies are still printed.
 		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
 		if err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return err

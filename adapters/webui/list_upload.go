@@ -29,10 +29,12 @@ func (req *request) readUpload(today calendar.Date) (upload, error) {
 	if err := req.parseUpload(); err != nil {
 		return upload{}, err
 	}
+	// MultipartForm is nil for a URL-encoded form, which cannot carry files.
 	if req.r.MultipartForm == nil || len(req.r.MultipartForm.File["lists"]) == 0 {
 		return upload{}, badRequest(nil, "choose the file of a list, in Excel or CSV format")
 	}
 
+	// The columns with the names of applicants are read only if the user has ticked the box to keep them.
 	var corrections listfile.Corrections
 	if req.r.PostFormValue("applicants") != "" {
 		corrections = listfile.KeepApplicants()

@@ -31,7 +31,8 @@ func (req *request) supply() error {
 // renderFailedSupply shows the look-up page with the reason why no document was received.
 func (req *request) renderFailedSupply(page lookupPage, err error) error {
 	code, status := web.Classify(err)
-	// The receipt was not accepted, so there is no case to show, and the body of a stranger is left unread.
+	// The number or the letters of the receipt were wrong (CodeSignedOut), or were not checked after too many wrong
+	// attempts. So there is no case to show, and the body of a stranger is left unread.
 	if code == web.CodeSignedOut || code == web.CodeTooManyAttempts {
 		status, page.Error = req.lookupFailure(err)
 		return req.renderLookup(status, page)

@@ -48,10 +48,11 @@ type findingsLine struct {
 	AreHabitsUnread bool
 }
 
-// meetingPage adds the parts of the meeting to the head. An empty overview has none, because rows of zeros would
-// suggest that cases were checked.
+// meetingPage adds the parts of the meeting to the head. An empty overview gets no charts or tables, because rows of
+// zeros would suggest that cases were checked.
 func (b *cityBuilder) meetingPage(head cityHead, withMessage bool) (meetingPage, error) {
 	page := meetingPage{cityHead: head}
+	// An overview of several districts gets this page if it is empty, but the message is written for one district.
 	if withMessage && len(b.doc.Districts) == 1 {
 		page.Message = render.OverviewMessage(*b.doc, b.lang)
 	}
@@ -137,12 +138,15 @@ func (b *meetingBuilder) charts() []weekChart {
 	})
 	overdue.Whole = b.wholeOf(period.Pending)
 	countedAt := b.say("at the end of the period")
-	_, lastDay, _ := b.doc.Period.Dates()          // the overview has checked it
-	if lastDay >= b.doc.Zone.DateOf(b.doc.Until) { // a list shows the present, not the end of a past period
+	_, lastDay, _ := b.doc.Period.Dates() // the overview has checked it
+	// A list of cases shows the present, so the figure links to one only while the period is not over.
+	if lastDay >= b.doc.Zone.DateOf(b.doc.Until) {
 		overdue.Figure = b.workload(period.Workload, engine.Query{}).Overdue
 		countedAt = b.say("chart::now")
 	}
-	if !b.isPeriodLastBar() { // unlike the other figures, this one is no sum over the period
+	// For a period other than the last bar, chart notes "in the whole period". This figure is no sum over the period,
+	// so its note says instead when it was counted.
+	if !b.isPeriodLastBar() {
 		overdue.Note = countedAt
 	}
 
@@ -274,6 +278,8 @@ func (b *meetingBuilder) overdueRows() ([]overdueRow, error) {
 		return nil, err
 	}
 
+	// The rows keep the order of the overview, which also has the shares. Its cases that were not asked for above are
+	// not in found, and get no row.
 	var rows []overdueRow
 	for _, overdue := range b.doc.Overdue {
 		if i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == overdue.ID }); i >= 0 {
@@ -299,6 +305,7 @@ func (b *meetingBuilder) overdueRow(c *view.ListedCase, shares []view.Share) ove
 		Move:        b.followUpMove(c),
 	}
 
+	// A case has at most one reminder. Its other prompts are requests for explanations, which the row has no cell for.
 	for _, prompt := range c.Prompts {
 		if prompt.Kind == casefile.Reminded {
 			row.Reminder = view.Capitalise(prompt.Message)

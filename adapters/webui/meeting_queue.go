@@ -62,7 +62,8 @@ func (b *meetingBuilder) queueRows() ([]queueRow, error) {
 	for _, system := range systems {
 		load := report.Workload{Pending: system.Here, ResultOverdue: system.ResultOverdue}
 		row := queueRow{Title: b.say("Official list of %s", system.System), workloadCells: b.plainWorkload(load)}
-		if len(systems) == 1 { // a list of cases cannot tell one system from another
+		// A list of cases cannot tell one system from another, so the numbers link to one only if there is no other.
+		if len(systems) == 1 {
 			row.workloadCells = b.workload(load, engine.Query{External: true})
 		}
 		rows = append(rows, row)
@@ -70,7 +71,8 @@ func (b *meetingBuilder) queueRows() ([]queueRow, error) {
 	return rows, nil
 }
 
-// groupQueues adds up the queues of each procedure, in the order of their rows, and sets those of systems apart.
+// groupQueues adds up the queues of each procedure, and sorts the procedures by most overdue and then most pending
+// cases. The queues of official systems, which belong to no procedure, are returned apart.
 func groupQueues(queues []report.Queue) (procedures []procedureQueues, systems []report.Queue) {
 	for _, queue := range queues {
 		if queue.System != "" {
@@ -102,7 +104,8 @@ func (b *meetingBuilder) procedureRow(queues *procedureQueues) (queueRow, error)
 	}
 	b.addStepToLookAt(&row, queues.steps)
 
-	// The procedure of a request is not adopted, and neither is one that the district has given up. Both have no map.
+	// A case can be pending under a procedure that the district does not run: that of a request for an opinion, or one
+	// that the district has given up. Its row has no map, so it links to the list of the pending cases instead.
 	version := b.district.Runs(queues.name).Version
 	if version == 0 {
 		row.URL = row.Pending.URL
@@ -117,7 +120,7 @@ func (b *meetingBuilder) procedureRow(queues *procedureQueues) (queueRow, error)
 	row.Strip = b.newPathStrip(mainPath.Steps, queues)
 
 	query := url.Values{}
-	if !b.isHome() {
+	if !b.isHome() { // the procedure's page has the figures of the user's own district unless the URL names another
 		query.Set("district", b.district.District)
 	}
 	row.URL = buildURL("/procedures/"+url.PathEscape(queues.name), query)
@@ -187,7 +190,7 @@ func (b *meetingBuilder) newPathStrip(steps []procedure.Step, queues *procedureQ
 	strip := &pathStrip{Start: start, End: start, Elsewhere: queues.Pending}
 	var phrases []string
 	for i, step := range steps {
-		var queue report.Queue
+		var queue report.Queue // a step without pending cases has no queue, and is drawn empty
 		if at := slices.IndexFunc(queues.steps, func(q report.Queue) bool { return q.Step == step.Name }); at >= 0 {
 			queue = queues.steps[at]
 		}

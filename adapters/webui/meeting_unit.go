@@ -45,7 +45,8 @@ func (b *meetingBuilder) unitGroups() []unitGroup {
 	})
 	scaleExcess(groups)
 
-	// The meeting begins with the unit that has the most excess, so its officers show without a click.
+	// The meeting begins with the most excess, so the first row that has both excess and members is unfolded. An
+	// outside body has no members, and neither has a unit in which the user may read nobody's work log.
 	hasExcess := func(group unitGroup) bool { return group.Excess.N > 0 && len(group.Members) > 0 }
 	if i := slices.IndexFunc(groups, hasExcess); i >= 0 {
 		groups[i].IsOpen = true
@@ -132,6 +133,8 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 	for _, officer := range unit.Officers {
 		group.Members = append(group.Members, b.officerRow(unit.Unit, officer))
 	}
+	// Remainder is nil unless the user may read the work logs of all the unit's officers, because it could give away
+	// the figures of an officer who is left out. A remainder with neither cases nor excess needs no row.
 	if rest := deref(unit.Remainder); rest.Pending > 0 || rest.ExcessSeconds > 0 {
 		group.Members = append(group.Members, partyRow{
 			Title:         b.say("The unit itself: unassigned time and repeated visits"),

@@ -34,14 +34,14 @@ func (req *request) chooseNotifications() error {
 	page.Inputs = form.all
 
 	if form.posted == nil {
-		if req.r.URL.Query().Has("saved") {
+		if req.r.URL.Query().Has("saved") { // set by the redirect below
 			page.Notice = &banner{Text: req.say("Saved.")}
 		}
 		return req.render(http.StatusOK, "notifications.html", page)
 	}
 
 	_, err = notification.For(req.client).SetSettings(req.ctx(), chosen)
-	if errors.Is(err, engine.ErrInvalid) {
+	if errors.Is(err, engine.ErrInvalid) { // such as a mistyped telephone number, which the user can correct
 		status, notice := req.rejection(err)
 		page.Notice = notice
 		return req.render(status, "notifications.html", page)

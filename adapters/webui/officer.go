@@ -96,7 +96,7 @@ type officerBuilder struct {
 	calendar *calendar.Calendar
 }
 
-// page returns all of the page but its rows of cases.
+// page returns all of the page but Charged, which needs a query of its own.
 func (b *officerBuilder) page() officerPage {
 	log := b.log
 	name := cmp.Or(log.OfficerName, log.Officer)
@@ -121,13 +121,16 @@ func (b *officerBuilder) page() officerPage {
 	}
 	page.Charts = b.charts(page.AllCases)
 
-	if unit := b.district.Unit(log.Unit); unit != nil { // the unit may have been dissolved since
+	// An officer who had no role in the period has no unit, and a unit may have been dissolved since. The title of the
+	// district stands in for it then.
+	if unit := b.district.Unit(log.Unit); unit != nil {
 		page.UnitTitle = unit.Title
 	}
 	if len(log.Charged) > 0 {
 		page.Excess = b.say("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), b.span(log.ExcessSeconds))
 	}
 
+	// The page that reassigns cases looks for the officer in the user's own district, so it is offered for no other.
 	isColleague := !b.isElsewhere(b.district.District)
 	if log.Pending > 0 && isColleague && b.leads(log.Officer) {
 		page.ReassignURL = reassignURL(log.Officer)
@@ -173,7 +176,8 @@ func (b *officerBuilder) dateline() string {
 	return dates + " · " + b.say("present on %[2]d of %[1]d working {day|days}", len(days), present)
 }
 
-// absences describes the officer's leave in the period, and the leave of others for which they were the substitute.
+// absences describes the officer's leave, and the leave of others for which they were the substitute. It counts the
+// working days of the period that have begun.
 func (b *officerBuilder) absences() (sentences []string) {
 	days := b.workingDays()
 	for _, leave := range b.district.Leave {
@@ -186,7 +190,7 @@ func (b *officerBuilder) absences() (sentences []string) {
 
 		isOwn := leave.Officer == b.log.Officer
 		switch {
-		case count == 0:
+		case count == 0: // the leave touches none of those days
 		case isOwn && leave.Substitute != "":
 			substitute := b.district.OfficerName(leave.Substitute)
 			sentences = append(sentences, b.say("Was on leave on %d {day|days}, covered by %s.", count, substitute))
@@ -233,7 +237,7 @@ func (b *officerBuilder) charts(charged figure) []weekChart {
 
 	steps := b.chart(b.say("Steps, finished or not"), "", stepsByWeek, count)
 	steps.Figure = figure{N: log.Steps, Text: count(int64(log.Steps))}
-	if median := log.UnitMedianSteps; median != nil {
+	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
 		// A median of whole numbers is whole, or a half.
 		text := count(int64(*median))
 		if hasHalf := *median > float64(int64(*median)); hasHalf {
@@ -287,7 +291,7 @@ func (b *officerBuilder) chargedRows(client *engine.Client) (rows []chargedRow, 
 
 	for _, charged := range shown {
 		i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == charged.ID })
-		if i >= 0 { // otherwise it has been damaged since the log was read
+		if i >= 0 { // the query may leave a case out, such as one that has been damaged since the log was read
 			rows = append(rows, b.chargedRow(&found.Cases[i], charged))
 		}
 	}

@@ -65,9 +65,10 @@ func (b *officerBuilder) timeBar(seconds, allowed int64) timeBar {
 	return bar
 }
 
+// visitRows returns a row for each visit to a step that the work log lists.
 func (b *officerBuilder) visitRows() (rows []visitRow) {
 	for _, item := range b.log.Items {
-		if item.Step == nil { // a receipt
+		if item.Step == nil { // the receipt of a case is work too, but it is no step
 			continue
 		}
 
@@ -80,7 +81,7 @@ func (b *officerBuilder) visitRows() (rows []visitRow) {
 			Held:      b.span(int64(item.Held)),
 			IsOver:    item.Excess > 0,
 		}
-		if item.Finished {
+		if item.Finished { // Done is nil unless this officer made the move that ended the visit
 			row.Done = view.FormatTime(*item.Done, item.Zone)
 		}
 		rows = append(rows, row)

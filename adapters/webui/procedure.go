@@ -96,8 +96,8 @@ type districtUse struct {
 	Tightened       []string // the limits that the district has shortened
 }
 
-// showProcedure shows the version in the URL, or else the district's version, or else the usual one. The district is
-// the one in the URL, or else the user's.
+// showProcedure shows the version in the URL. Without one, it shows the version of the district whose figures
+// mapFigures returns, or else that of the user's district, or else the one that most districts run.
 func (req *request) showProcedure() error {
 	name := req.r.PathValue("name")
 	figures, err := req.mapFigures(name)
@@ -145,6 +145,8 @@ func (req *request) newProcedurePage(doc *view.Procedure, figures *report.Proced
 		page.Figures = req.newMapHeadline(figures)
 	}
 
+	// The heading states the limit as a length of time. For a limit that is a date field, the text is just that field's
+	// title, so it is left to the list of clocks.
 	if within, isDate := req.describeOverallLimit(doc); !isDate {
 		page.Within = within
 	}

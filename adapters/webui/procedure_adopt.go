@@ -52,7 +52,8 @@ type wardRefusal struct {
 	Wards []string
 }
 
-// adopt previews the adoption of the version or the decision in the URL, and makes it once the form confirms it.
+// adopt previews the adoption of the version or the decision in the URL or, with ?undo, its cancellation or withdrawal.
+// It makes the change once the form confirms the preview.
 func (req *request) adopt() error {
 	if err := req.client.Can(req.ctx(), auth.OpProcedureAdopt, ""); err != nil {
 		return err
@@ -89,7 +90,7 @@ func (req *request) adopt() error {
 		status, page.Notice = req.rejection(err)
 	case err != nil:
 		return err
-	default:
+	default: // Stale is nil unless rollOut has turned a confirmation down
 		page.Notice = page.Stale
 	}
 	return req.render(status, "procedure_adopt.html", page)
@@ -115,8 +116,8 @@ func isRolloutRefusal(err error) bool {
 		errors.Is(err, engine.ErrUnavailable)
 }
 
-// askAdoption asks when and where. It adds its questions even if the wards cannot be read, because the page may be
-// shown with that error.
+// askAdoption asks when and where, and returns the adoption with the answers. If the wards cannot be read, it returns
+// that error, but keeps the questions that it could ask, because the page may be shown with the error.
 func (req *request) askAdoption(page *adoptPage, form *inputs) (admin.Adoption, error) {
 	adoption := admin.Adoption{
 		Procedure: page.Name,
@@ -135,7 +136,7 @@ func (req *request) askAdoption(page *adoptPage, form *inputs) (admin.Adoption, 
 		page.Where = req.askWards(page, form, wards)
 		adoption.Districts = page.Where.Values
 	}
-	if len(adoption.Districts) > 0 {
+	if len(adoption.Districts) > 0 { // the user has ticked some wards
 		return adoption, err
 	}
 
@@ -180,7 +181,7 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 
 	req.addRefusals(part, &rollout)
 	if part.Refusing > 0 {
-		return nil // the page says why
+		return nil // err is the refusal of those wards, and the page lists their reasons instead
 	}
 	if err != nil {
 		return err
@@ -197,6 +198,7 @@ func (req *request) rollOut(part *rolloutPart, form *inputs, adoption admin.Adop
 		part.IsDone = true
 	} else {
 		part.Previewed = digest
+		// The user did confirm, but an answer is faulty, or the preview that they saw is not this one.
 		if form.posted.Has("sure") {
 			part.Stale = &banner{Text: req.say("The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
 		}
@@ -273,6 +275,8 @@ func (req *request) addRefusals(part *rolloutPart, rollout *admin.Rollout) {
 		var reasons, likelyUnits []string
 		for _, role := range ward.Unfilled {
 			reasons = append(reasons, req.say("nobody is “%s”", role.Title))
+			// Unit is the engine's guess at the unit that should fill the role. It is "" if there is no guess, and
+			// several roles may point to one unit.
 			if role.Unit != "" && !slices.Contains(likelyUnits, role.Unit) {
 				likelyUnits = append(likelyUnits, role.Unit)
 			}
@@ -280,7 +284,7 @@ func (req *request) addRefusals(part *rolloutPart, rollout *admin.Rollout) {
 		reasons = append(reasons, ward.Problems...)
 		why := sentence(strings.Join(reasons, "; "))
 		title := ward.Title
-		if likelyUnits != nil {
+		if likelyUnits != nil { // the guesses go with the ward, so that wards with different units can share a line
 			title += req.say(" (probably %s)", strings.Join(likelyUnits, "; "))
 		}
 

@@ -91,6 +91,7 @@ func mapCasesURL(figures *report.ProcedureMap, filter url.Values) string {
 	return buildURL("/cases", filter)
 }
 
+// newMapHeadline sums up the figures of a map, with links to the cases that they count and a menu of periods.
 func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 	headline := &mapHeadline{
 		Pending:     figures.Pending,
@@ -107,7 +108,7 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 		}
 	}
 
-	if figures.Bottleneck != nil {
+	if figures.Bottleneck != nil { // it is the step with the most excess, and nil if no step has any
 		step := figures.Step(*figures.Bottleneck)
 		excess := view.WorkingSpan(time.Duration(step.ExcessSeconds)*time.Second, figures.Workday)
 		headline.Bottleneck = req.say("Step %s is the bottleneck, with %s of excess.", step.Number, excess)

@@ -41,11 +41,12 @@ func (req *request) migrate() error {
 	page.Waive.hint(req.say("each case that loses a step names you, for the audit"))
 	migration.States = map[string]string{}
 	for _, step := range page.Waive.Values {
-		migration.States[step] = ""
+		migration.States[step] = "" // Migrate waives a step that maps to ""
 	}
 
 	page.Why = form.ask("reason", "text", req.say("Reason"), "").hint(req.say("recorded in each case"))
 	status := http.StatusOK
+	// The button that confirms sends "sure". If the reason is missing, the preview is shown again with a banner.
 	if form.posted.Has("sure") {
 		page.Why.required()
 		if err := form.check(); err != nil {

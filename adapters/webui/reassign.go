@@ -39,7 +39,7 @@ func (req *request) reassign() error {
 	query := req.r.URL.Query()
 	from := query.Get("from")
 	to := query.Get("to")
-	if from == "" {
+	if from == "" { // the page does not ask whose cases are meant; its links name the officer
 		return errNoPage
 	}
 

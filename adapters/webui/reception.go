@@ -74,7 +74,8 @@ func (req *request) competent() *request {
 
 // addDistricts adds the districts among which the user chooses the competent one.
 func (req *request) addDistricts(p *reception) error {
-	// Desks receive for each other only within a province.
+	// Desks receive for each other only within a province. The choice is for desk officers, so a user who may
+	// open no case in their own district does not get it.
 	if req.home.Province != "" && req.canReceive() {
 		own, err := req.client.Within(req.home.District).Districts(req.ctx())
 		if err != nil {
@@ -166,7 +167,9 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 			return nil
 		}
 		form, err = req.emptyOpeningForm(page.Chosen.Value)
-		if errors.Is(err, engine.ErrRefused) { // the procedure cannot be received for another district
+		// The engine refuses, for example, a confidential procedure of another district. The list of procedures is then
+		// shown with the reason.
+		if errors.Is(err, engine.ErrRefused) {
 			_, page.Notice = req.rejection(err)
 			page.choose("", page.Procedures)
 			return nil
@@ -180,8 +183,10 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 	if err != nil {
 		return err
 	}
+	// There is a warning if the version is past its last legal date. The page has one banner, and the result of the
+	// user's action goes first.
 	warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone())
-	if page.Notice == nil && !warning.IsZero() { // there is one banner, and the result of the user's action goes first
+	if page.Notice == nil && !warning.IsZero() {
 		page.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
 	}
 	// Only the competent district's own desk may open such a case, so there is no district to choose.
@@ -189,7 +194,7 @@ func (req *request) addOpening(page *counterPage, form *moveForm) (err error) {
 		page.Districts = nil
 	}
 
-	if form.resultDue != nil {
+	if form.resultDue != nil { // nil if there is no due date, it depends on a missing answer, or the receipt is earlier
 		page.Due = view.LongDue(req.cal, *form.resultDue, req.now).In(req.lang)
 	}
 	page.Fee = deref(doc.Fee).In(req.lang)
@@ -429,8 +434,8 @@ func (req *request) postReception() error {
 		}
 	}
 
-	// An earlier time of receipt changes the dates on the receipt, and usually waits for the head, so the receipt is not
-	// printed yet. That of a backlog needs no head, but is treated alike.
+	// An earlier time of receipt changes the dates on the receipt, and usually waits for the head's confirmation, so
+	// the user gets the page of the case instead of a receipt to print.
 	if hasReceipt && opening.Received == "" {
 		return req.redirect(caseURL(opened.Number) + "/" + string(view.SlipReceipt))
 	}
@@ -483,7 +488,7 @@ func (req *request) renderDuplicate(name string, numbers []string) error {
 func (req *request) renderRefusedOpening(name string, cause error) error {
 	form, err := req.openingForm(name, req.r.PostForm)
 	if err != nil {
-		if !req.isElsewhere(req.r.FormValue("district")) {
+		if !req.isElsewhere(req.r.FormValue("district")) { // our own form has failed, so there is none to fall back on
 			return err
 		}
 		// The other district's form cannot be had, so keep the input in ours.
@@ -517,7 +522,8 @@ func (req *request) issueReceipt(opening *casefile.Opening) (bool, error) {
 		return false, err
 	}
 	event := doc.ReceiptEvent()
-	if event == "" || event == procedure.OpenEvent { // the procedure issues no receipt, or only with the opening
+	// There is nothing to do if no move of the first state issues the receipt, or if that is up to the opening itself.
+	if event == "" || event == procedure.OpenEvent {
 		return false, nil
 	}
 

@@ -126,7 +126,7 @@ func (req *request) setUp() error {
 		if !isRefusal(refused) {
 			return refused
 		}
-	} else {
+	} else { // the form is only shown, or another button was pressed, such as the one that adds the pasted rows
 		form.forgiveGaps()
 	}
 
@@ -258,8 +258,9 @@ func (s *setup) keptRows() (rows []staffRow) {
 // mergeUnits gives the rows of one unit the title of another, if the user has asked for that. The answers for roles
 // that name the first unit then name the second.
 func (s *setup) mergeUnits(rows []staffRow) {
+	// A button that merges sends the id of the first unit and the title of the second, with a space between.
 	fromID, toTitle, ok := strings.Cut(s.posted.Get("merge"), " ")
-	if !ok {
+	if !ok { // no such button was pressed
 		return
 	}
 
@@ -320,6 +321,7 @@ func (s *setup) addMember(row staffRow) {
 		})
 	}
 
+	// One person can have several rows, such as one for each of their units. Those rows share a login.
 	isSamePerson := func(other staffMember) bool {
 		return row.Email != "" && other.Email == row.Email && other.Name == row.Name
 	}
@@ -423,11 +425,12 @@ func (s *setup) askProcedures() error {
 	}
 	s.page.Procedures = ticked
 
-	// The catalogue is long, so only the ticked and the common procedures are shown at once. def is nil for a procedure
-	// that motcua does not ship.
+	// The catalogue is long, so a procedure that is neither ticked nor common is folded away. def is nil for a
+	// procedure that motcua does not ship.
 	for _, choice := range ticked.Choices {
 		switch def := shipped()[choice.Value]; {
-		case def != nil && slices.Equal(def.Open.By, []string{procedure.ByParent}): // it comes with its parent
+		case def != nil && slices.Equal(def.Open.By, []string{procedure.ByParent}):
+			// Only another case can open it, so it is not offered. tickProcedures may tick it with its parent.
 		case ticked.Has(choice.Value) || slices.Contains(commonProcedures, choice.Value):
 			s.page.Common = append(s.page.Common, choice)
 		default:
@@ -435,6 +438,7 @@ func (s *setup) askProcedures() error {
 		}
 	}
 
+	// With these titles, a warning about the file names a role in words instead of by its id.
 	s.district.Roles = map[string]string{}
 	for _, role := range s.neededRoles(added) {
 		s.district.Roles[role.Name] = role.Title.In(s.lang)
@@ -494,7 +498,8 @@ func (s *setup) finish(administrator string) error {
 		return badRequest(nil, "nothing is recorded yet: correct the marked cells of the staff list")
 	}
 
-	// Rows that were just pasted, and answers that were just suggested, have not been on the user's screen.
+	// Rows that were just pasted, and answers that were just suggested, have not been on the user's screen. The answers
+	// that are guessed from the staff are all selects, and a new guess differs from what the browser has sent.
 	hasNewRows := strings.TrimSpace(s.posted.Get("pasted")) != ""
 	isUnseen := func(in *input) bool { return in.Kind == "select" && in.Value() != s.posted.Get(in.Name) }
 	if hasNewRows || slices.ContainsFunc(s.all, isUnseen) {
@@ -504,6 +509,7 @@ func (s *setup) finish(administrator string) error {
 	if err := s.collectWarnings(); err != nil {
 		return err
 	}
+	// The form sends back as "warned" the warnings that it has shown, so a second Finish accepts them.
 	isNewWarning := func(warning string) bool { return !slices.Contains(s.posted["warned"], warning) }
 	if slices.ContainsFunc(s.page.Warnings, isNewWarning) {
 		return badRequest(nil, "nothing is recorded yet: fix this, or press Finish again to leave it as it is")

@@ -47,8 +47,8 @@ func (s *setup) suggest(role neededRole) string {
 	// These two questions ask for the officers who enter the answers of outside bodies.
 	switch role.Name {
 	case outsideUnit:
-		// Entering answers is clerical work, and the last of a list is rarely the head. If the next question matches
-		// the same staff, this also leaves the first of them free to be the second person.
+		// Entering answers is clerical work, and the last of a list is rarely the head. If both questions match the
+		// same several people, this also leaves the first of them free to be the second person.
 		return found[len(found)-1].post()
 	case outsideSecond:
 		// The second person must not be the officer who was chosen first.
@@ -58,8 +58,9 @@ func (s *setup) suggest(role neededRole) string {
 		return first.post()
 	}
 
-	// A role that only receives child cases is answered with a unit. For any other, a unit as the answer gives the role
-	// to all its officers, which suits a unit in which several of them match.
+	// A body, or a role that only receives child cases, needs no person and is answered with a unit. For any other
+	// role, a unit as the answer gives the role to all its officers. That suits a unit in which several of them match,
+	// so it is suggested if the first two matches share a unit.
 	severalInUnit := len(found) > 1 && found[1].unit == first.unit
 	if !role.needsPerson || severalInUnit {
 		return first.unit
@@ -70,6 +71,7 @@ func (s *setup) suggest(role neededRole) string {
 // usuallyHolding returns the staff that match the first of a role's patterns that anybody matches, by unit or else by
 // post. The role "decider" goes to the chair instead, if one is chosen.
 func (s *setup) usuallyHolding(role string) []staffMember {
+	// In the shipped procedures the decider is the chair, whom the form has already asked for.
 	if role == "decider" {
 		isChair := func(member staffMember) bool { return member.Login == s.page.Chair.Value() }
 		if i := slices.IndexFunc(s.staff, isChair); i >= 0 {
@@ -79,7 +81,8 @@ func (s *setup) usuallyHolding(role string) []staffMember {
 
 	unitOf := func(member staffMember) string { return spelledOut(member.Unit) }
 	postOf := func(member staffMember) string { return member.Post }
-	ownName := strings.ReplaceAll(role, "_", "") // a body is named like its unit
+	// The role's own name is the last pattern, because a body such as "kinh_te" is named like its unit.
+	ownName := strings.ReplaceAll(role, "_", "")
 	for _, expression := range slices.Concat(usualHolders[role], []string{ownName}) {
 		pattern := regexp.MustCompile(expression)
 		if found := s.staffMatching(pattern, unitOf); found != nil {

@@ -34,6 +34,7 @@ func (s *setup) externalOnly() error {
 
 	title := cmp.Or(s.page.ListWard, uploaded.Lists[0].Place)
 	title = strings.ReplaceAll(title, "|", "/") // in a title, | separates the languages
+	// The ward's id is made of the title, so that needs a Latin letter or a digit.
 	if slug(title) == "" {
 		return badRequest(nil, "the list does not name the district; enter its name, and choose the file again")
 	}

@@ -75,8 +75,9 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 		}
 
 		// A row with one text is a unit's title, a person of whom only the name is given, or a stray line.
-		// Digits in the first cell speak for a person. So does a paste in which no row has a second text, because that
-		// is a plain list of names. Among fuller rows, a lone text is more likely a note or a signature.
+		// If the row is numbered and the text is in the name column, it is not taken for a title, even if it begins
+		// like one. Among fuller rows, a lone text without a number is more likely a note or a signature than a person.
+		// That does not hold if no row has a second text, because such a paste is a plain list of names.
 		row := readRow(cells, columns)
 		hasOneText := len(words) == 1
 		isNumbered := cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
@@ -175,7 +176,7 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 
 	// Without a heading, the name is the first cell that is neither empty nor a serial number.
 	if columns == nil {
-		first := max(0, slices.IndexFunc(cells, cellHasWords))
+		first := max(0, slices.IndexFunc(cells, cellHasWords)) // there is none if the row has only an e-mail address
 		columns = map[string]int{"name": first, "unit": first + 1, "post": first + 2}
 	}
 	cell := func(meaning string) string {
@@ -185,6 +186,7 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 		return ""
 	}
 
+	// Some lists have no column for the full name, but one for the family name and one for the given name.
 	joinedName := strings.TrimSpace(cell("family") + " " + cell("given"))
 	row.Name = leadingNumber.ReplaceAllString(cmp.Or(cell("name"), joinedName), "")
 	// Staff lists often have names in capitals. Any other name keeps the spelling that it was given.

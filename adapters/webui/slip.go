@@ -75,7 +75,7 @@ func (req *request) showSlip() error {
 		return err
 	}
 	page.layout = req.newLayout(title.In(req.lang), "")
-	page.CaseURL = caseURL(ref) // the slip of a child has the number of its root
+	page.CaseURL = caseURL(ref) // the slip of a child case may carry the number of the applicant's case instead
 
 	if kind == view.SlipReceipt {
 		if err := req.addReceiptActions(&page, ref); err != nil {
@@ -129,8 +129,7 @@ func RenderSlip(w io.Writer, slip *view.Slip, site string) error {
 // registerPageSize is the number of cases on a page of the register.
 const registerPageSize = 200
 
-// showRegister lists the cases that the district received on a day or in a month (?on).
-// The default is today.
+// showRegister shows one page of the district's register of cases for a day or a month (?on). The default is today.
 func (req *request) showRegister() error {
 	query := req.r.URL.Query()
 	on := cmp.Or(query.Get("on"), req.cal.DateOf(req.now).String())
@@ -158,6 +157,7 @@ func (req *request) showRegister() error {
 	}
 	req.noteDamaged(page.Slip.Damaged)
 
+	// The register has further rows. The link passes on the number of the next one, so that the count goes on.
 	if cursor := page.Slip.Next; cursor != "" {
 		nextFirst := strconv.Itoa(page.First + len(page.Slip.Cases))
 		page.NextURL = buildURL("/register", url.Values{"on": {on}, "after": {cursor}, "first": {nextFirst}})

@@ -44,7 +44,7 @@ func (req *request) newWeekChart(title, tone string, values []weekValue) weekCha
 
 	chart := weekChart{Title: title, Tone: tone}
 	values = values[max(0, len(values)-chartWeeks):]
-	if len(values) == 0 {
+	if len(values) == 0 { // as for a period before the district began
 		return chart
 	}
 

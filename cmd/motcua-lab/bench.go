@@ -105,7 +105,7 @@ func (b *benchFlags) declare(flags cli.Flags) {
 
 	// The last week is the one measured, and at least one before it must fill the city with open cases.
 	flags.Range(&b.Life, 2, 52, "--life N", "Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
-	// The upper bound is there because the calendar begins in 2020.
+	// The history ends in 2026, and must not reach back before 2020, when the calendar begins.
 	flags.Range(&b.Years, 1, 6, "--years N", "Measure only motcua serve on a ward with N years of history and with one quarter, on PostgreSQL, at 5,000 cases a year")
 }
 

@@ -85,8 +85,8 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 		}
 	}
 
-	// A finding is not wrong if it matches a label, even an ambiguous one, or if it is about an office and each case
-	// that it cites matches one (isCoincidence). A control excuses no finding, because nothing matches it.
+	// A finding is not wrong if it matches a label, even an ambiguous one, or if it is about a habit of an office and
+	// isCoincidence explains it. A control excuses no finding, because nothing matches it.
 	for j := range found {
 		if found[j].Indicator == id && !isMatched[j] && !isCoincidence(&found[j], labels) {
 			score.FalsePositives++
@@ -130,7 +130,7 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 // for the finding's indicator and case, their periods must overlap, and the finding must blame one of the label's
 // units. If the label names none, the finding must blame nobody, unless the label is ambiguous.
 func matches(label *city.Label, found *caseFinding) bool {
-	// A label or finding about an office has no case, so its district identifies it.
+	// The label and the finding of an office's habit have no case, so the district must be the same instead.
 	isSameCase := label.Case == found.Case && (label.Case != "" || label.District == found.District)
 	if label.Control || !isLabelFor(label, found.Indicator) || !isSameCase {
 		return false

@@ -54,9 +54,10 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 	flags.Add(&sim.score, "--score", "Compare what was planted with what was found")
 	flags.Range(&sim.runs, 1, 1000, "--runs N", "With --score, run N consecutive seeds and add up the results")
 	flags.Add(&sim.labelsFile, "--labels FILE", "Write what was planted to FILE as JSON lines")
-	_ = cmd.RegisterFlagCompletionFunc("only", completeIndicator) // fails only for an unknown flag
+	_ = cmd.RegisterFlagCompletionFunc("only", completeIndicator) // the flag exists and has no completion yet
 
 	cmd.RunE = cli.Interruptible(func(cmd *cobra.Command, _ []string) error {
+		// --db has a default, but the city is written to a database only if the user names one.
 		sim.keep = cmd.Flags().Changed("db")
 		if err := sim.check(); err != nil {
 			return err

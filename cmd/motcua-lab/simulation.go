@@ -137,7 +137,8 @@ func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 			Count:      office.Count,
 			Parameters: office.Parameters,
 		}
-		// A finding about the whole district has no unit, and so blames nobody.
+		// A finding about the whole district has no unit, and neither has a calendar correction by the operator. Such a
+		// finding blames nobody.
 		if office.Unit != "" {
 			found.Parties = []finding.Party{{Part: finding.Held, Unit: office.Unit, Officer: office.Officer}}
 		}
@@ -152,7 +153,8 @@ func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 			all = append(all, caseFinding{District: district.District, Cases: cases, Finding: found})
 			continue
 		}
-		// A calendar correction must list exactly the cases that it made punctual, so each is scored by itself.
+		// The only other finding about an office is that of a calendar correction. It must list exactly the cases whose
+		// lateness the correction lifted, so each is scored by itself.
 		for _, id := range cases {
 			all = append(all, caseFinding{District: district.District, Case: id, Finding: found})
 		}

@@ -160,6 +160,7 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 		return cli.ReadError(w.folder, err)
 	}
 
+	// The districts with a seal are asked for too, because the source could otherwise hide one by not listing it.
 	districts := slices.Concat(listed.Districts, known)
 	slices.Sort(districts)
 	districts = slices.Compact(districts)
@@ -241,7 +242,7 @@ func (w *witness) keepFiles(files []string) error {
 
 	var all []view.WitnessedSeal
 	for _, s := range seals {
-		// A pasted seal comes without proofs that it extends the previous one.
+		// A seal from a file comes without proofs that it extends the previous one.
 		doc, err := folder.Seals(w.folder).Keep(seal.Kept{Seal: s, Received: wallClock()}, nil)
 		if err != nil {
 			return cli.WriteError(w.folder, err)
@@ -309,7 +310,8 @@ func (s sealServer) Seal(ctx context.Context, district string, since audit.SealS
 	return doc, err
 }
 
-// get reads a JSON document of the API. Status 404 gives an engine.ErrNotFound.
+// get reads a JSON document of the API. Status 404 gives an engine.ErrNotFound, by which take tells a district that the
+// server does not have from a failure of the server.
 func (s sealServer) get(ctx context.Context, doc any, query url.Values, path ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
 	defer cancel()

@@ -45,9 +45,9 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 	return s.Calendar(ctx, name)
 }
 
-// defaultCalendar returns the calendar of Viet Nam, unless the first district of --db is in another country. Then it
-// returns that district's calendar, and fails if there are several districts. These commands need no database, so one
-// that cannot be read counts as none.
+// defaultCalendar returns the calendar of Viet Nam, unless the first district of --db is in another time zone. Then it
+// returns that district's calendar, and fails if there are several districts. The calendar commands need no database,
+// so storeZone answers with Viet Nam's zone if there is none, or if it cannot be read.
 func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 	if a.storeZone(ctx).IsVietnam() {
 		return loadCalendar("vietnam")

@@ -21,15 +21,14 @@ type dueQuestion struct {
 	OnSupplement *string // resume, the default, or restart
 }
 
-// Answer computes the due date with cal. Times without an offset are local to cal. Errors describe
-// the mistake in both languages.
+// Answer computes the due date with cal. Times without an offset are local to cal.
 func (q *dueQuestion) Answer(cal *calendar.Calendar) (_ view.Due, err error) {
 	var question calendar.Question
 	if question.Limit, err = q.limit(); err != nil {
 		return view.Due{}, err
 	}
 
-	if q.Start == nil {
+	if q.Start == nil { // a line of --file may lack it
 		return view.Due{}, i18n.NewError("start is missing")
 	}
 	if question.Start, err = view.ParseInstant(*q.Start, cal.Zone()); err != nil {
@@ -110,6 +109,7 @@ func (q *dueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err err
 // on_supplement. Unlike encoding/json it rejects keys that are unknown, repeated or in another
 // letter case, because a misread question would get a plausible but wrong date.
 func parseDueQuestion(line []byte) (question dueQuestion, err error) {
+	// Each line of a file gets one line of output, so a blank one is answered with an error, and is not skipped.
 	if len(bytes.TrimSpace(line)) == 0 {
 		return dueQuestion{}, i18n.NewError("the line is blank")
 	}
@@ -120,6 +120,8 @@ func parseDueQuestion(line []byte) (question dueQuestion, err error) {
 	// An editor may have put a byte order mark before the first line, and that is not valid JSON.
 	line = []byte(i18n.Normalise(string(line)))
 	dec := json.NewDecoder(bytes.NewReader(line))
+	// If Token fails, first is nil, and the line is refused. It reads only the opening brace, so json.Valid checks the
+	// rest, and that nothing follows the object.
 	if first, _ := dec.Token(); first != json.Delim('{') || !json.Valid(line) {
 		return dueQuestion{}, i18n.NewError("the line is not a single JSON object")
 	}

@@ -80,7 +80,8 @@ func (f *correctionFlags) parseReceived(typed string) error {
 	return f.setter(engine.Stated)(typed)
 }
 
-// correct says what the command would do to the case in args[0], and then sends it, unless --dry-run is given.
+// correct prints the preview of the command for the case in args[0], if there is one, and then sends the command. With
+// --dry-run it prints the command's option instead, which says whether it is possible, and sends nothing.
 func (f *correctionFlags) correct(ctx context.Context, s *session, args []string) error {
 	if f.declines {
 		f.Event = engine.Decline
@@ -98,7 +99,8 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 		return s.printRefusal(s.app.PrintResult(doc, err))
 	}
 
-	// If the correction is not possible, Do says what is wrong. Declining has a preview only for an earlier receipt.
+	// A failure or a refusal is not reported here, because Do says what is wrong. A possible command may lack a
+	// preview: declining has one only if the request was to record an earlier receipt.
 	if err == nil {
 		if option := doc.Options[0]; option.Possible && option.Preview != nil {
 			fmt.Fprint(s.app.Err, option.Preview)

@@ -69,14 +69,14 @@ func (f *commandFlags) sendEach(ctx context.Context, sess *session, typed []stri
 	return nil
 }
 
-// completeForEach is complete for several cases. They must be in the district of the first, because an officer's id
-// names somebody else in another district.
+// completeForEach is complete for several cases. They must be in the district of the first that is not damaged, because
+// an officer's id names somebody else in another district.
 func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed []string) error {
 	if flag := f.flagForOneCase(); flag != "" {
 		return cli.BadInput("%s applies to a single case; run the command for each case separately", flag)
 	}
 
-	// Note these first, because complete confines the session to the district of the first case.
+	// Note these first, because complete sets f.district to the first case's district, and confines the session to it.
 	everywhere := sess.Client
 	isDistrictTyped := f.district != ""
 	firstAt, err := f.completeForFirstSound(ctx, sess, typed)
@@ -90,7 +90,7 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 		return err
 	}
 	// If the first case is from before a merger, the others may be anywhere in the merged district, so the search is
-	// widened to it. A district that the user chose with --district is not widened.
+	// widened to it. If the user has chosen a district with --district, the session stays as complete has confined it.
 	if district.ContinuedBy != "" && !isDistrictTyped {
 		sess.Client = sess.Within(district.ContinuedBy)
 	}
@@ -112,13 +112,14 @@ func (f *commandFlags) completeForEach(ctx context.Context, sess *session, typed
 			return err
 		}
 
-		// A move that was typed as a title may be another move in this case.
+		// A move that was typed as a title may be another move in this case, and the batch can send only one. An id
+		// needs no such check. A name that the first case does not know has stayed as typed, and so counts as an id.
 		if isTypedAsID := f.move == f.Event; isTypedAsID {
 			continue
 		}
 		event, err := sess.Resolve(ctx, errs.NounMove, engine.Scope{Case: id}, f.move)
 		if err != nil {
-			continue // no other move was found, so the case gets f.Event, which it may refuse
+			continue // no single other move was found, so the case gets f.Event, which it may refuse
 		}
 		if event != f.Event {
 			return cli.BadInput("«%s» is the move %s in case «%s», but %s in case «%s»; name the move by its id",
@@ -234,15 +235,15 @@ func errorCode(err error) casefile.Code {
 	return "invalid"
 }
 
-// addDetails adds to an answer what only its text shows. The command is durable already, so a failure only leaves
-// the details out.
+// addDetails adds to an answer what only its text shows. The batch has been sent already, so a failure only leaves the
+// details out.
 func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result engine.BatchResult) {
 	// nameHolder may lengthen the reason of a refusal, so the detail is taken from it again.
 	if refused, ok := errors.AsType[*engine.RefusedError](result.Err); ok {
 		s.nameHolder(ctx, refused.Case, refused.Refusal)
 		answer.detail = refused.Refusal.Reason.In(s.app.Lang)
 	}
-	if result.Err != nil {
+	if result.Err != nil { // there is no entry to describe, and the detail says why already
 		return
 	}
 
@@ -254,7 +255,7 @@ func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result eng
 	answer.detail = after.StateTitle
 	if holder := after.Holder; holder != nil { // a case that has ended has none
 		answer.detail += " — "
-		if holder.Officer != nil {
+		if holder.Officer != nil { // otherwise the case is unclaimed, or with the applicant
 			answer.detail += holder.OfficerLabel() + ", "
 		}
 		answer.detail += holder.UnitTitle
@@ -277,7 +278,8 @@ func (b batchAnswer) refused() (n int) {
 	return n
 }
 
-// Text returns one line for each case, and a summary.
+// Text returns a row for each case that has a result, and a summary. The summary counts a case that an earlier run has
+// recorded as recorded, and says separately how many of those there are.
 func (b batchAnswer) Text(lang i18n.Lang) string {
 	out := render.NewPrinter(lang)
 

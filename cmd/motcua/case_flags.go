@@ -224,8 +224,8 @@ func (f *commandFlags) uploadDocuments(ctx context.Context, s *session) error {
 	return nil
 }
 
-// checkActorsDistrict refuses an officer of the typed district if the case is a request that it sent to another
-// district, where the same id names somebody else.
+// checkActorsDistrict refuses the id of an officer of the typed district if the case was found in another district, as
+// a request that was sent there is. The same id names somebody else there.
 func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, typedDistrict string) error {
 	// Without --district, the actor is meant to be of the case's own district.
 	if typedDistrict == "" || typedDistrict == f.district {
@@ -241,7 +241,7 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 		return nil
 	}
 
-	// An actor whom the typed district does not list, such as the applicant or DISTRICT:ID, is no such mistake.
+	// Officers is keyed by id. Any other actor, such as the applicant or DISTRICT:ID, is let through.
 	for _, unit := range typed.Units {
 		if _, isMember := unit.Officers[f.Actor]; isMember {
 			return cli.BadInput("this case is in the district «%s», and not in «%s»; name that district and one of its officers", f.district, typedDistrict)
@@ -252,7 +252,8 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 
 // resolveNames replaces the names in the command with ids.
 func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err error) {
-	// resolve keeps the first error in err, and does nothing after that.
+	// resolve keeps the first error in err, and does nothing after that. It leaves "", for a flag that was not given,
+	// as it is.
 	resolve := func(noun errs.Noun, typed string) string {
 		if err == nil {
 			typed, err = f.resolveName(ctx, sess, noun, typed)
@@ -269,6 +270,7 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 			f.ChildUnits[child] = resolve(errs.NounUnit, unit)
 		}
 	}
+	// A command with a fixed event, such as case erase, has no move to resolve.
 	f.Event = cmp.Or(f.Event, resolve(errs.NounMove, f.move))
 	f.Finding = resolve(errs.NounFinding, f.Finding)
 
@@ -284,7 +286,7 @@ func (f *commandFlags) resolveNames(ctx context.Context, sess *session) (err err
 }
 
 // resolveName returns the id for a name. An unknown officer, move or finding stays as it is, because the command may
-// still be a retry, and its refusal may explain more. The nearest names are printed before that refusal.
+// still be a retry, and its refusal may explain more. The nearest names, if any, are printed before that refusal.
 func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs.Noun, typed string) (string, error) {
 	// The applicant is no officer, and "district:id" is not in the session's district, so neither can be resolved here.
 	isOfficer := noun == errs.NounOfficer
@@ -312,6 +314,7 @@ func (f *commandFlags) resolveName(ctx context.Context, sess *session, noun errs
 		return typed, nil
 	}
 
+	// --as and --for say who acts. The other name of an officer, that of --officer, has no bearing on who may act.
 	if isOfficer && (typed == f.Actor || typed == f.For) {
 		// These two are not officers, but the engine knows them, and its answer says whether they may act.
 		if typed == casefile.Parent || typed == casefile.Program {

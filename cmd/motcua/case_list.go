@@ -107,6 +107,7 @@ func (f *listFlags) list(ctx context.Context, sess *session, _ []string) error {
 	}
 
 	next := doc.Next
+	// The last page has no cursor, and a program reads the cursor from the document.
 	if next == nil || sess.app.JSON {
 		return sess.printAsOf(doc, doc.AsOf)
 	}
@@ -129,7 +130,7 @@ func (f *listFlags) adviseHead(ctx context.Context, s *session) error {
 
 	found, err := s.Cases(ctx, engine.Query{FollowUp: true, Order: view.ByDue})
 	if errors.Is(err, engine.ErrDenied) {
-		return nil // this officer may not follow up findings
+		return nil // the advice is an extra, so an officer who may not list these cases still gets the work list
 	}
 	if err != nil {
 		return err

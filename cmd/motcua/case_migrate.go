@@ -81,6 +81,7 @@ func (s *session) migrateCases(ctx context.Context, migration engine.Migration, 
 		return err
 	}
 
+	// In a dry run, Migrated counts the cases that would go to the new version.
 	if doc.DryRun && doc.Migrated > 0 {
 		s.advise("Add --apply to migrate them.")
 	}

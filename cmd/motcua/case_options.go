@@ -20,7 +20,7 @@ func caseOptionsCmd(app *app) *cobra.Command {
 		Example: `  motcua case options 0001 --as minh
   motcua case options --open birth-registration --as diep`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if procedure != "" {
+			if procedure != "" { // --open asks about a case that does not exist yet
 				return cobra.ExactArgs(0)(cmd, args)
 			}
 			return cobra.RangeArgs(1, 2)(cmd, args)

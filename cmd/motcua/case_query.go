@@ -100,7 +100,7 @@ func caseDocumentCmd(app *app) *cobra.Command {
 			}
 			defer attachment.Close()
 
-			if out == "" || out == "-" {
+			if out == "" || out == "-" { // "-" is the usual name for standard output
 				_, err := io.Copy(app.Out, attachment)
 				return err
 			}
@@ -155,8 +155,9 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string) (ref string, err error) {
 	district, id, err := s.locate(ctx, typed, q.viewer)
 	if errors.Is(err, engine.ErrNotFound) {
-		// An auditor of another district may still find the case. If the viewer cannot be found either, the error
-		// about the case is the one that is returned below.
+		// locate does not find a confidential case that is hidden from the viewer, and takes a plain name for an
+		// officer of the case's district. An auditor of another district may thus still find the case when asking as
+		// themselves. If viewAs fails too, the error about the case is the one that is returned below.
 		if err := s.viewAs(ctx, q.district, q.viewer); err == nil {
 			return typed, nil
 		}
@@ -170,7 +171,7 @@ func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string
 	}
 	// A viewer written as district:officer may be at another district's desk, which cannot look up a case by the end
 	// of its number, and so needs the id. Any other viewer looks up what was typed again, with their own rights, because
-	// locate found the case as the operator. An officer who may not see it is then told that there is no case «0001».
+	// locate found the case as the operator. If they may not see it, the error then quotes what they typed, not the id.
 	if strings.Contains(q.viewer, ":") {
 		return id, nil
 	}

@@ -38,10 +38,12 @@ Several cases of one district each get their own ruling. A refusal stops no othe
 			if err := flags.check(len(args)); err != nil {
 				return err
 			}
+			// Ctrl-C is caught only if there are several cases, because the command can then stop part of the way, and
+			// must print which cases have changed.
 			if len(args) == 1 {
 				return app.update(flags.rule)(cmd, args)
 			}
-			return cli.Interruptible(app.update(flags.rule))(cmd, args) // as for case do
+			return cli.Interruptible(app.update(flags.rule))(cmd, args)
 		},
 	}
 
@@ -115,6 +117,7 @@ func (f *rulingFlags) setValues(ctx context.Context, s *session) error {
 	}
 
 	f.Values[engine.Reason] = f.reason
+	// A revocation only names the entry of a ruling. check has refused a period, an officer or a unit beside it.
 	if f.revoke != "" {
 		f.Values[casefile.RulingRevoke] = f.revoke
 		return nil
@@ -151,7 +154,8 @@ func (f *rulingFlags) period(ctx context.Context, s *session) (from, to time.Tim
 	return zone.Local(from), zone.Local(to), nil
 }
 
-// preview prints the option of the ruling for each case, and ends with the status that sending it would have.
+// preview prints for each case what the ruling would change, or why it would be refused. It records no ruling. If the
+// result shows a refusal, it returns an error that only sets the exit status.
 func (f *rulingFlags) preview(ctx context.Context, s *session, typed []string) error {
 	var docs rulingPreviews
 	for _, ref := range typed {
@@ -159,6 +163,7 @@ func (f *rulingFlags) preview(ctx context.Context, s *session, typed []string) e
 		if err != nil {
 			return err
 		}
+		// The command names an event, so Options returns that one option, with its effect or its refusal.
 		options, err := s.Options(ctx, id, engine.Opening{Command: f.Command})
 		if err != nil {
 			return s.printRefusal(err) // an external case is refused outright, and has no option to show

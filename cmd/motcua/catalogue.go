@@ -82,8 +82,9 @@ func catalogueVerifyCmd(app *app) *cobra.Command {
 	}
 }
 
-// verifyCatalogues compares the catalogues of some databases and prints the result. A corrupt catalogue does not stop
-// the comparison, but counts as a divergence. Any divergence makes the command exit with status 1.
+// verifyCatalogues compares the catalogues of some databases and prints the result. A database that cannot be opened
+// stops the comparison. One that opens but has a corrupt catalogue does not, and counts as a divergence. Any divergence
+// makes the command exit with status 1.
 func (a *app) verifyCatalogues(ctx context.Context, databases []string) error {
 	doc := render.Verification{Divergences: []render.Divergence{}}
 	for _, db := range databases {

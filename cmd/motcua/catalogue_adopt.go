@@ -91,12 +91,12 @@ func (o *catalogueAdopt) complete(ctx context.Context, s *session, args []string
 		}
 	}
 
-	// --on is read in the date format of the first district named, or else in that of the session.
+	// --on is read in the date format of the first district named, or else of the database's first district.
 	home := s.home
 	if len(o.Districts) > 0 {
 		home = o.Districts[0]
 	}
-	local, _ := s.engine.Zone(ctx, home) // the adoption reports a failure
+	local, _ := s.engine.Zone(ctx, home) // an unreadable database is left for Adopt to report
 	if o.On, err = parseOptionalDate(o.on, local); err != nil {
 		return err
 	}
@@ -143,7 +143,7 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 
 	// A name that is not published may be that of a shipped calendar or procedure.
 	if errors.Is(err, engine.ErrNotFound) {
-		if cal, _ := procedures.Calendar(name); cal != nil {
+		if cal, _ := procedures.Calendar(name); cal != nil { // otherwise no shipped calendar has this name
 			o.Calendar = cal
 			// The program has one edition under this name, so it need not be named, but must not pass for another.
 			if edition := cal.Data().Edition; version != "" && version != edition {
@@ -152,9 +152,9 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 			return nil
 		}
 		if !slices.Contains(procedures.Names(), name) {
-			return err
+			return err // it is not shipped either, and Resolve's error may suggest the nearest names
 		}
-		id = name // Adopt publishes the shipped version itself
+		id = name // to adopt a shipped version, Adopt publishes it itself
 	} else if err != nil {
 		return err
 	}
@@ -185,8 +185,8 @@ func (o *catalogueAdopt) advise(s *session, doc *admin.Rollout) {
 	}
 
 	// A district that goes back to an earlier version has probably found a fault, and its open cases stay on the faulty
-	// one. To is 0 if no version remains to migrate them to. The command is printed once, for the first such district,
-	// and not for each of a province.
+	// one. To is 0 if no version remains to migrate them to. The command is printed only for the first such district
+	// with open cases, so that it is not repeated for each district of a province.
 	for _, district := range doc.Districts {
 		wentBack := 0 < district.To && district.To < district.From
 		if wentBack && district.OpenCases > 0 {

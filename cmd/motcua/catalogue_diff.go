@@ -56,7 +56,8 @@ func (d *catalogueDiff) run(ctx context.Context, sess *session, args []string) e
 	}
 
 	var from view.Procedure
-	if len(args) == 1 { // a file is compared with the latest published version, and a name with the one before it
+	// A single file is compared with the latest published version, and a single named version with the previous one.
+	if len(args) == 1 {
 		from, err = sess.earlierVersion(ctx, to.VersionRef, isPath(toArg))
 	} else {
 		from, err = sess.findVersion(ctx, args[0])
@@ -143,7 +144,8 @@ func (s *session) earlierVersion(ctx context.Context, of view.VersionRef, isDraf
 // ones.
 func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, error) {
 	name, number, _ := strings.Cut(arg, "@")
-	if isFile(arg) || strings.ContainsAny(number, `/\`) { // the "@" is part of a path, as in a@b/x.yaml
+	// An "@" belongs to the path if a file has that whole name, or if a separator follows it, as in a@b/x.yaml.
+	if isFile(arg) || strings.ContainsAny(number, `/\`) {
 		name, number = arg, ""
 	}
 	version := 0 // the latest
@@ -159,8 +161,9 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		if err == nil {
 			return published, nil
 		}
-		// A shipped procedure can be compared before it is published, and readProcedure finds it below. Its name is then
-		// unknown, or ambiguous if it fits several titles. After a failed read, another version may well be published.
+		// A shipped procedure can be used before it is published, and readProcedure finds it below. Its name or version
+		// is then unknown, or the name is ambiguous because it fits several titles. Any other error is a failed read,
+		// after which the shipped version must not stand in for one that may well be published.
 		isUnpublished := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid)
 		if !isUnpublished || !slices.Contains(procedures.Names(), name) {
 			return view.Procedure{}, err

@@ -47,17 +47,19 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
 		placeholder := cli.Placeholder(flag)
+		// anyProcedure has no entry in completions, because its values do not come from the database.
 		if completions[placeholder] == nil && placeholder != anyProcedure {
 			return
 		}
 		complete := func(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return a.complete(cmd, placeholder)
 		}
-		_ = cmd.RegisterFlagCompletionFunc(flag.Name, complete) // fails only if the flag has its own completion
+		_ = cmd.RegisterFlagCompletionFunc(flag.Name, complete) // fails only if the flag has a completion already
 	})
 
 	// The usage line names the arguments after the command, as in "show [DISTRICT]".
 	placeholders := strings.Fields(cmd.Use)[1:]
+	// The second test is a safeguard, so that a command which brings its own completion would keep it.
 	if len(placeholders) == 0 || cmd.ValidArgsFunction != nil {
 		return
 	}
@@ -70,8 +72,8 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 	}
 }
 
-// complete returns the values of a placeholder. Those from the database are narrowed by --district, if it is given. It
-// reports no errors, because they would garble the line that the user is typing.
+// complete returns the values of a placeholder. Those from the database are narrowed by --district, unless that flag is
+// repeatable. It reports no errors, because they would garble the line that the user is typing.
 func (a *app) complete(cmd *cobra.Command, placeholder string) (values []string, _ cobra.ShellCompDirective) {
 	if placeholder == anyProcedure { // a file is valid too, so the shell may offer files
 		return procedures.Names(), cobra.ShellCompDirectiveDefault

@@ -150,7 +150,7 @@ func (d *demo) summarise(
 		return render.Demo{}, err
 	}
 	for _, district := range districts {
-		doc.Entries += int(district.Log)
+		doc.Entries += int(district.Log) // the position of a log's last entry is its number of entries
 	}
 	return doc, nil
 }

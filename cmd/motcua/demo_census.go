@@ -14,8 +14,8 @@ import (
 // maxCensusCases is the size of the largest city that gets a census.
 const maxCensusCases = 50_000
 
-// addCensus adds to an overview what only the cases themselves tell: the counts by status, and all overdue
-// cases. It lists every case of the overview's districts, so it leaves a large city as it is.
+// addCensus adds to an overview what only the cases themselves tell: the counts by status, and all overdue cases. It
+// leaves out external cases. It must list the cases of each district in full, so it leaves a large city as it is.
 func addCensus(ctx context.Context, operator *engine.Client, city *report.City) error {
 	// Behind counts the latest entries that the overview does not include yet. Each may have opened a case.
 	if city.Cases+city.Behind > maxCensusCases {

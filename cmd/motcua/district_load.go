@@ -79,7 +79,7 @@ func (l *districtLoad) readFiles(args []string) error {
 	beside := func(name string) ([]byte, error) { return firstOf(lookups...)(name) }
 
 	for _, arg := range args {
-		read := procedures.District // a sample
+		read := procedures.District // a name that is no path stands for a shipped sample
 		if isPath(arg) {
 			read = cli.ReadFile
 			if folder := filepath.Dir(arg); !slices.Contains(folders, folder) {
@@ -93,11 +93,13 @@ func (l *districtLoad) readFiles(args []string) error {
 		}
 
 		file := engine.File{Name: arg, Text: text, Beside: beside}
+		// Whatever is not clearly a procedure is taken for a district, so that the load reports what is wrong with it.
 		if source.DeclaresProcedure(text) {
 			l.procedures = append(l.procedures, file)
 		} else {
 			l.districts = append(l.districts, file)
-			l.Alongside = append(l.Alongside, source.District(arg, text).District) // the files may refer to each other
+			// The files may refer to each other. Alongside prevents the warning about a district not yet loaded.
+			l.Alongside = append(l.Alongside, source.District(arg, text).District)
 		}
 	}
 	return nil
@@ -155,7 +157,9 @@ func (l *districtLoad) run(ctx context.Context, sess *session) (err error) {
 	doc := admin.LoadResult{Districts: []admin.LoadedDistrict{}}
 	for _, file := range l.districts {
 		options := l.LoadOptions
-		if !isPath(file.Name) { // a sample names other samples, and is meant to be tried alone
+		// A shipped sample may name other samples, but is meant to be tried alone. Alongside prevents the warning that
+		// those districts do not exist.
+		if !isPath(file.Name) {
 			options.Alongside = slices.Concat(options.Alongside, procedures.Districts())
 		}
 		result, err := admin.For(sess.Client).LoadDistrict(ctx, file, options)

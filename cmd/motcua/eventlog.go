@@ -35,7 +35,7 @@ func (a *app) readLog(file, activity string, read func(io.Reader) error) error {
 	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal {
 		return err
 	}
-	// An error with a translated text is motcua's own complaint about the log, and not a failure to read the file.
+	// An error with a translated text already tells the user what went wrong, so only the file's name is put before it.
 	if translated, ok := errors.AsType[i18n.Error](err); ok {
 		return cli.BadInput("%s: %v", file, translated.Text())
 	}

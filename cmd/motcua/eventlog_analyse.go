@@ -54,6 +54,7 @@ detectors (ping-pong, cycle, hot-potato and idle), and writes each finding with 
 	flags.Range(&analyse.MinEdge, 1, cli.Unlimited, "--min-edge N", "When looking for cycles, ignore pairs of units with fewer than N handovers")
 	flags.Add(&analyse.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the mapping's, or weekdays)")
 
+	// Both flags select one case, and differ only in how run prints it.
 	flags.Add(&analyse.Only, "--case CASE", "Show only this case, visit by visit")
 	flags.Add(&analyse.Only, "--thread CASE", "Draw the path of this case through the units as SVG")
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
@@ -142,6 +143,7 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 		fmt.Fprintln(l.Err, l.Say("Warning: the column %q holds times but was not used. If each row has a start and an end, name them with --start-column and --time-column.", column))
 	}
 
+	// --thread and --case set the same field, so only the flags tell whether a picture was asked for.
 	if !cmd.Flags().Changed("thread") {
 		return l.Print(page)
 	}
@@ -175,10 +177,10 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 		return eventlog.AnalysisPage{}, err
 	}
 
-	// The file is grouped by unit rule, but the log is read only once, so the table has held the rows back until now.
-	if table == nil {
+	if table == nil { // --cases was not given
 		return page, nil
 	}
+	// The file is grouped by unit rule, but the log is read only once, so the table has held the rows back until now.
 	err = cli.WriteFile(l.casesFile, func(w io.Writer) error {
 		return cli.WriteError(l.casesFile, table.Write(w, page.Figures))
 	})

@@ -117,6 +117,7 @@ func (l *logCheck) readMapping(machine *procedure.Machine) (*eventlog.Mapping, e
 		}
 	} else {
 		file = machine.Name + ".mapping.yaml"
+		// Mapping fails only if none is shipped for this procedure.
 		if text, err = procedures.Mapping(machine.Name); err != nil {
 			return nil, cli.BadInput("procedure %q has no mapping; pass --mapping FILE", machine.Name)
 		}

@@ -38,17 +38,19 @@ example with --column "Chủ hồ sơ=applicant" or --column "Số điện tho�
   motcua external load dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: app.update(func(ctx context.Context, s *session, names []string) error {
+			// Without --district, Resolve returns the only district, or fails if there is not exactly one.
 			district, err := s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, district)
 			if err != nil {
 				return err
 			}
+			// With --as, the lists are loaded with that officer's rights, and not with the operator's.
 			if as != "" {
 				if err := s.viewAs(ctx, district, as); err != nil {
 					return err
 				}
 			}
 
-			folder, err := lists.read(names, 0)
+			folder, err := lists.read(names, 0) // 0 sets no last day
 			if err != nil {
 				return err
 			}

@@ -79,6 +79,7 @@ func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.F
 	// notes are printed then too, because they help the user to see what is wrong.
 	if r.explain {
 		out := r.Out
+		// The explanation must not spoil JSON, a page or a message on standard output.
 		if r.JSON || r.isOutputReserved {
 			out = r.Err
 		}

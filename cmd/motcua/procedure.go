@@ -85,7 +85,7 @@ func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note s
 	}
 	listed := all.Procedures[i]
 	if isInForce := len(listed.Districts) > 0; isInForce {
-		return "" // a district runs this version, so showing it misleads nobody
+		return "" // new cases follow this version in at least one district
 	}
 
 	if listed.IsWithdrawn {

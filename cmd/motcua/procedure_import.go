@@ -51,7 +51,8 @@ procedure's next version. Wordings that were confirmed earlier keep their roles.
 func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 	options := p.options
 	options.Lang = p.Lang
-	if options.From, err = parseOptionalDate(p.from, calendar.Vietnam.Zone()); err != nil { // as the decision writes it
+	// An annex belongs to a Vietnamese decision, so --from is read in the date format of Viet Nam.
+	if options.From, err = parseOptionalDate(p.from, calendar.Vietnam.Zone()); err != nil {
 		return err
 	}
 	if options.Level != "" && options.Level != "commune" && options.Level != "province" {
@@ -78,6 +79,7 @@ func (p *procedureImport) run(cmd *cobra.Command, args []string) (err error) {
 	if err := p.Print(report); err != nil {
 		return err
 	}
+	// No table became a procedure. The report has been printed, so the error only sets the exit status.
 	if len(report.Procedures) == 0 {
 		return cli.ErrBadInput
 	}

@@ -42,7 +42,8 @@ notifications are sent.`),
 			if dryRun {
 				return app.PrintResult(admin.For(s.Client).Approval(ctx))
 			}
-			// The command takes no base from an earlier dry run, so "" approves whatever waits now.
+			// The second argument could tie the approval to what an earlier dry run showed. The command has no flag for
+			// that, and "" approves whatever waits now.
 			return app.PrintResult(admin.For(s.Client).Approve(ctx, ""))
 		}),
 	}
@@ -72,6 +73,7 @@ motcua recover approve.`),
 			}
 
 			doc, err := backup.BeginEpoch(ctx, s.engine, district)
+			// After an error, the rollback may not be recorded for every district, so approval is not suggested yet.
 			if err == nil {
 				defer s.adviseOfApproval(ctx)
 			}

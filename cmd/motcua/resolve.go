@@ -114,7 +114,8 @@ func (s *session) locateOfficer(ctx context.Context, district, typed string) (ho
 }
 
 // commandTime parses the --at of a command and keeps it in s.commandAt. For "" it only returns the zero time. If a
-// district file is planned by then, it moves a virtual clock at once, so that the file's names can be resolved.
+// district file is scheduled to take effect by then, it moves a virtual clock at once, so that the names of the file's
+// officers and units can be resolved.
 func (s *session) commandTime(ctx context.Context, typed string) (time.Time, error) {
 	if typed == "" {
 		return time.Time{}, nil
@@ -132,9 +133,9 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	}
 	day := calendar.DateOf(at.Date())
 	isDueByThen := func(planned calendar.Date) bool { return planned <= day }
-	// A real clock cannot be moved. Unless a planned file is due by then, the officers and units are the same as now. A
-	// virtual clock is then left for the command to move, because it cannot go back if a name proves to be mistyped.
-	// A failure is only a warning, because it may concern other cases than the command's.
+	// A real clock cannot be moved. If no scheduled file is due by then, no new names can appear, and a virtual clock
+	// is left for the command to move, because it cannot go back if a name proves to be mistyped. A failure of Advance
+	// is only a warning, because it may concern other cases than the command's.
 	if health.IsVirtual && slices.ContainsFunc(health.Planned, isDueByThen) {
 		s.warnUnsettled(s.engine.Advance(ctx, at))
 	}

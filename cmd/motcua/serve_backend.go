@@ -23,8 +23,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// openBackend opens the engine to serve, and returns a function that closes it. The sample city of --demo is in memory
-// unless --db was given. Notifications link to site.
+// openBackend opens the engine to serve, and returns a function that closes it. hasDB says that a flag, the environment
+// or the settings file has named a database. Without one, the sample city of --demo is in memory. Notifications link to
+// site.
 func (s *serve) openBackend(
 	ctx context.Context, hasDB bool, site string, log *slog.Logger,
 ) (backend server.Backend, stop func(), err error) {
@@ -66,6 +67,7 @@ func (s *serve) openBackend(
 
 	backend = s.newBackend(eng, st)
 	backend.DemoClock = clock
+	// Each of these two stays nil for another kind of store.
 	backend.Postgres, _ = st.(*postgres.Store)
 	backend.SQLite, _ = st.(*sqlite.Store)
 	backend.Version = thisBuild().Version

@@ -15,7 +15,7 @@ import (
 
 // listenHTTPS opens the address of --https, or returns nil if there is none to serve. Without --https, it opens port
 // 443 for --acme, or else may try 8443 for the office's network, where a failure is only printed. On the way it fills
-// in the defaults of s.HTTPS, s.Certificates and s.PublicURL.
+// in the defaults of s.HTTPS, s.Certificates and s.PublicURL. hasListen says that --listen was set.
 func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logger) (*server.HTTPSListener, error) {
 	if s.HTTPS == server.Off {
 		return nil, nil
@@ -37,7 +37,7 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 
 	if s.Certificates == "" {
 		s.Certificates = "motcua-certificates"
-		// They are kept next to a SQLite file. With PostgreSQL there is no such file, so the current folder is used.
+		// The folder lies next to a SQLite file. With PostgreSQL there is no such file, so it is in the current folder.
 		if !cli.IsPostgres(s.DB) {
 			s.Certificates = filepath.Join(filepath.Dir(s.DB), s.Certificates)
 		}
@@ -60,7 +60,7 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 // click or, without --json, for the set-up on a desktop.
 func (s *serve) announce(addresses map[string]string, setupLink string) {
 	local := addresses["url"]
-	remote := addresses["https_url"]
+	remote := addresses["https_url"] // "" unless listenHTTPS has opened a listener
 	lines := []string{s.Say("Running at ") + local}
 	// With --public-url the two addresses can be the same, and one line is then enough.
 	if remote != "" && remote != local {
@@ -87,7 +87,7 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 	isClicked := s.onClickedStart != nil
 	if isClicked {
 		lines = append(lines, "", s.Say("Keep this window open: closing it stops motcua."))
-		defer s.onClickedStart()
+		defer s.onClickedStart() // it prompts for dragged files, and the prompt must come below these lines
 	}
 	_ = s.PrintEither(addresses, strings.Join(lines, "\n")+"\n")
 

@@ -208,6 +208,7 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 	s.asOf = asOf
 	// A backup stands still at the time when it was made, so a query of it is about the past even without --at.
 	s.isPast = asOf != "" || !health.Backup.At.IsZero()
+	// setHome parses asOf, so a malformed --at fails here.
 	if err := s.setHome(ctx, ""); err != nil {
 		s.close()
 		return nil, err
@@ -222,8 +223,10 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 }
 
 // createOrUpdate makes a change to --db, which it creates if necessary. Before it creates the database, it tries the
-// change in memory, so that a faulty file leaves no database behind.
+// change in memory, so that faulty input leaves no database behind.
 func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *session) error) error {
+	// A SQLite file that has zero bytes, or is missing although there are backups, has probably been lost. Opening it
+	// would hide that behind a new database.
 	if err := a.checkNotLost(ctx, a.defaultBackups()); err != nil {
 		return err
 	}
@@ -245,7 +248,8 @@ func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *
 	}
 	defer s.close()
 
-	// An empty database next to backups may have taken the place of a lost one.
+	// checkNotLost passes PostgreSQL, and any SQLite file with content. If such a database has no district although
+	// there are backups, it may have taken the place of a lost one.
 	if isEmpty, _ := admin.IsEmpty(ctx, s.engine); isEmpty { // an unreadable database is left for the change to report
 		if err := server.CheckNoBackups(ctx, a.defaultBackups(), a.DB); err != nil {
 			return err

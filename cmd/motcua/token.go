@@ -47,7 +47,8 @@ as a head, and act as both people in a move that needs two.`),
 
 			isForOfficer := officer.as != ""
 			isForService := service.name != ""
-			// An officer's token has the officer's own permissions, so a service's flags would have no effect.
+			// A token has exactly one holder. An officer's token has the officer's own permissions, so a service's
+			// flags would have no effect on it.
 			if isForOfficer == isForService || (isForOfficer && service.hasGrants()) {
 				return cli.BadInput("give either --as for an officer, or --service and its flags for a service")
 			}

@@ -52,11 +52,12 @@ type buildInfo struct {
 // developmentVersion is the version of a build that records none.
 const developmentVersion = "0.4.0 (development)"
 
-// describeBuild reports what Go recorded in info, which may be nil. `go run` and
-// -buildvcs=false record neither version nor commit, so git is then asked about source.
+// describeBuild reports what Go recorded in info, which is nil if the binary has no build information. If there is
+// neither a version nor a commit, as with -buildvcs=false, it asks git about source, the folder of the build.
 func describeBuild(info *debug.BuildInfo, source string) buildInfo {
 	build := buildInfo{Version: developmentVersion, Go: runtime.Version()}
 	if info != nil {
+		// When Go does not know the module's version, it leaves the field empty or writes "(devel)".
 		if version := info.Main.Version; version != "" && version != "(devel)" {
 			build.Version = version
 		}

@@ -40,7 +40,8 @@ internal address, start the server with --allow-webhook.`),
 			}
 
 			s.advise("Webhook %s is added. Give this secret to the receiver; it is never shown again.", doc.ID)
-			// A sender without allowed ranges tells whether the URL alone shows that the server needs --allow-webhook.
+			// This command cannot see the server's --allow-webhook, so it mentions that flag if a sender without any
+			// allowed range would refuse the URL.
 			if httppost.NewSender(nil).Check(args[0]) != nil {
 				adviseAllowing(s)
 			}
@@ -70,7 +71,8 @@ func webhookListCmd(app *app) *cobra.Command {
 			}
 
 			doc, err := webhook.For(s.Client).List(ctx)
-			// A listed failure is text in the user's language, not an error value, so it is recognised by its wording.
+			// The server refuses to post to an internal address that its --allow-webhook does not cover. A listed
+			// failure is text in the user's language, not an error value, so this one is recognised by its wording.
 			failedAsInternal := func(hook webhook.Webhook) bool {
 				return hook.Failure != nil && hook.Failure.Error == i18n.ErrorText(httppost.ErrInternal).In(app.Lang)
 			}
@@ -102,7 +104,8 @@ Changing a webhook, even without flags, makes you its author and ends any suspen
 			return err
 		}
 
-		// A sender without allowed ranges tells whether the URL alone shows that the server needs --allow-webhook.
+		// This command cannot see the server's --allow-webhook, so it mentions that flag if a sender without any
+		// allowed range would refuse the new URL. Without --url there is none, and the address stays as it was.
 		if change.URL != "" && httppost.NewSender(nil).Check(change.URL) != nil {
 			adviseAllowing(s)
 		}
@@ -113,7 +116,8 @@ Changing a webhook, even without flags, makes you its author and ends any suspen
 			defer s.advise("The secret is unchanged. If somebody who has left knows it, run motcua webhook change %s --new-secret.", id)
 			return app.PrintEither(doc, app.Say("Webhook %s is changed.\n", id))
 		}
-		// Change has already retried, but the receiver refuses the new signatures until it has been given the secret.
+		// Change retries at once, but a receiver that checks signatures refuses those posts until it has the new
+		// secret. So the user is told to retry again after handing it over.
 		s.advise("Webhook %s is changed. Give this secret to the receiver, and then run motcua webhook retry %[1]s. The secret is never shown again.", id)
 		return app.Print(doc)
 	})

@@ -78,8 +78,8 @@ func Start(t testing.TB) *Browser {
 	return start(t)
 }
 
-// StartTrusting is [Start] on a machine where somebody has installed a root certificate (DER). It skips the
-// test if there is no certutil of NSS.
+// StartTrusting is [Start] on a machine where somebody has installed a root certificate (DER). It also skips the test
+// unless the machine runs Linux and has the program certutil of NSS.
 func StartTrusting(t testing.TB, root []byte) *Browser {
 	t.Helper()
 	if !hasNSSCertutil() {

@@ -75,7 +75,7 @@ func (s *Server) Resume() {
 	if strings.HasPrefix(s.URL, "smtps:") {
 		listener = tls.NewListener(listener, s.tls)
 	}
-	s.address = listener.Addr().String()
+	s.address = listener.Addr().String() // the first call gets a free port, which later calls open again
 
 	newSession := func(conn *smtp.Conn) (smtp.Session, error) { return &session{server: s, conn: conn}, nil }
 	server := smtp.NewServer(smtp.BackendFunc(newSession))
@@ -87,7 +87,7 @@ func (s *Server) Resume() {
 		_ = server.Close()
 		_ = listener.Close() // the server does not know of it until Serve has begun
 	}
-	go func() { _ = server.Serve(listener) }() // it fails when it is stopped
+	go func() { _ = server.Serve(listener) }() // it runs until s.stop is called
 }
 
 // Messages returns all that the server has accepted, in order.
@@ -150,7 +150,8 @@ func (s *session) scripted(step string) error {
 	return &smtp.SMTPError{Code: code, EnhancedCode: enhanced, Message: "as scripted"}
 }
 
-// Data decodes and records a message, unless the test has scripted a failure for this stage.
+// Data decodes and records a message, unless its header cannot be parsed or the test has scripted a failure for this
+// step. If the text, the sender or the subject cannot be decoded, it records the message and returns the error.
 func (s *session) Data(r io.Reader) error {
 	received, err := mail.ReadMessage(r)
 	if err != nil {

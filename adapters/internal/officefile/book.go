@@ -137,7 +137,8 @@ func (b *Book) fillMerged() error {
 		rows := sheet.Rows
 		for _, merged := range sheet.Merged {
 			top, found := slices.BinarySearchFunc(rows, merged.From, func(r Row, line int) int { return r.Line - line })
-			// An empty merged cell was never stored, so it has no text to copy. A malformed range has a negative column.
+			// Put does not store an empty cell, so the top row may be missing or may end before the column. There is
+			// no text to copy then. A malformed range can give a negative column.
 			if !found || merged.Column < 0 || merged.Column >= len(rows[top].Cells) {
 				continue
 			}

@@ -7,8 +7,8 @@ import (
 
 // ReadPackage reads a Word document (.docx) or, if the file is not one, a workbook as [ReadXLSX]
 // does. A document becomes one sheet, in which each paragraph outside tables and each row of a
-// table is a line. Tracked changes count as accepted. Numbers that Word generates for lists are
-// not part of the text.
+// table is a line. Text that a tracked change inserts is included, and text that one deletes is not.
+// Numbers that Word generates for lists are not part of the text.
 func ReadPackage(content []byte) (*Book, error) {
 	zipped, err := openArchive(content)
 	if err != nil {
@@ -19,6 +19,7 @@ func ReadPackage(content []byte) (*Book, error) {
 		return nil, err
 	}
 
+	// Both formats are ZIP archives. Word keeps the main part in the folder word, and Excel in xl.
 	mainPart := root["officeDocument"]
 	if !strings.HasPrefix(strings.ToLower(mainPart), "word/") {
 		return ReadXLSX(content)
@@ -28,7 +29,7 @@ func ReadPackage(content []byte) (*Book, error) {
 	if err := zipped.walkPart(mainPart, reader.visit); err != nil {
 		return nil, err
 	}
-	if !reader.whole { // the document is truncated, which the tokenizer does not report
+	if !reader.whole { // the main part is missing or truncated, which walkPart does not report
 		return nil, ErrDamaged
 	}
 	if err := reader.book.fillMerged(); err != nil {
@@ -72,6 +73,7 @@ var leftOut = []string{"fallback", "movefrom", "tcprchange", "trprchange"}
 // visit reads one token of the document. In Word's XML, t holds text and p is a paragraph. An empty element, such as
 // <p/>, has no end tag.
 func (w *wordReader) visit(token *markup) error {
+	// The text of a paragraph or a table is held here until that ends, so the limits of Book.Put would apply too late.
 	if w.size > maxText {
 		return ErrLarge
 	}
@@ -87,9 +89,9 @@ func (w *wordReader) visit(token *markup) error {
 		}
 	case token.opens("t"), token.closes("t"):
 		w.inside = token.opens("t") && !token.empty
-	case token.opens("br"), token.opens("cr"), token.opens("tab"):
+	case token.opens("br"), token.opens("cr"), token.opens("tab"): // each separates words
 		w.text.WriteByte(' ')
-	case token.opens("nobreakhyphen"):
+	case token.opens("nobreakhyphen"): // Word stores this hyphen as an element, not as a character
 		w.text.WriteByte('-')
 	case token.closes("p"), token.opens("p") && token.empty:
 		if w.depth > 0 { // the paragraphs of a cell are one text
@@ -145,7 +147,7 @@ func (w *wordReader) visitTable(token *markup) error {
 		w.deleted = w.deleted || w.inRowPr
 	case token.opens("gridbefore"): // the row begins with this many unused columns
 		w.grid = min(max(token.number("val", 0), 0), maxColumns)
-	case token.opens("gridspan"):
+	case token.opens("gridspan"): // the cell covers this many columns
 		w.cell.span = min(token.number("val", 1), maxColumns)
 	case token.opens("vmerge"): // "restart" marks the top one of vertically merged cells
 		w.cell.continues = token.attr("val") != "restart"
@@ -182,12 +184,13 @@ func (w *wordReader) endRow() {
 // writeRows writes the rows read so far. The grid of a table that was edited by hand has slivers
 // that no reader sees, so the columns are those of the row with the most cells.
 func (w *wordReader) writeRows() error {
-	if len(w.rows) == 0 {
+	if len(w.rows) == 0 { // as at the start of a table; MaxFunc would panic
 		return nil
 	}
 
 	widest := slices.MaxFunc(w.rows, func(a, b []wordCell) int { return len(a) - len(b) })
-	// A merged cell is recorded when it ends, and only if it covers several lines. From is 0 in an unused column.
+	// A merged cell is recorded when it ends, and only if it covers several lines. From is 0 until a cell has begun in
+	// the column.
 	var open [maxColumns]MergedCell // by column, the cell that the next row may continue
 	end := func(column int) {
 		if s := open[column]; s.From > 0 && s.To > s.From {
@@ -204,7 +207,7 @@ func (w *wordReader) writeRows() error {
 			for len(row) < len(widest) && column+1 < len(widest) && widest[column+1].start <= cell.start {
 				column++
 			}
-			if column >= maxColumns {
+			if column >= maxColumns { // a book ignores these columns, and open has no place for them
 				break
 			}
 

@@ -194,7 +194,7 @@ func ReadHTML(text string) (*Book, error) {
 		return nil, err
 	}
 
-	if len(open) > 0 { // the page is truncated, so rows may be missing
+	if len(open) > 0 { // a table without its end tag suggests a truncated page, from which rows may be missing
 		return nil, ErrDamaged
 	}
 	return book, nil

@@ -89,7 +89,7 @@ type workbook struct {
 func (w *workbook) read(stream []byte) error {
 	for at := 0; at < len(stream); {
 		id, parts, next := continuedRecordAt(stream, at)
-		if next < 0 {
+		if next < 0 { // the record is truncated
 			return ErrDamaged
 		}
 
@@ -153,13 +153,13 @@ func recordAt(stream []byte, at int) (id int, data []byte, next int) {
 // readRecord reads a record of the workbook or of a sheet. Records count rows from 0, whereas lines count from 1.
 func (w *workbook) readRecord(id int, record *recordReader) error {
 	switch id {
-	case recPassword:
+	case recPassword: // the rest of the workbook is encrypted
 		return errLocked
 	case recDateMode:
 		w.book.Epoch = epoch1904 * min(record.u16(), 1) // the value is 1 if dates count from 1904
 	case recSheet:
 		offset := record.u32()
-		isHidden := record.u16()&3 != 0
+		isHidden := record.u16()&3 != 0 // 1 is hidden, and 2 is "very hidden"
 		nameLength := record.u8()
 		nameFlags := record.u8()
 		w.sheets[offset] = Sheet{Name: record.chars(nameLength, nameFlags), IsHidden: isHidden}
@@ -251,7 +251,8 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 	case recRK:
 		text = formatRK(record.u32())
 	case recFormula:
-		// 0xFFFF in the top bits marks a result that is no number. If it is a text, a later record has it.
+		// 0xFFFF in the top bits marks a result that is no number. If it is a text, a later record has it. A boolean or
+		// an error leaves the cell empty.
 		if value := record.f64(); math.Float64bits(value)>>48 != 0xFFFF {
 			text = formatNumber(value)
 		}

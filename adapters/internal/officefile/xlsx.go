@@ -47,7 +47,7 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	}
 	defer part.Close()
 
-	// To walk, a spent budget looks like the end of the part, so check the budget before the error.
+	// walk takes a spent budget for the end of the part, so the budget is checked before its result.
 	a.left.R = part
 	err = walk(&a.left, false, visit)
 	if a.left.N <= 0 {
@@ -57,7 +57,7 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 }
 
 // relations returns the parts that a part refers to, keyed both by relationship id and
-// by the last segment of the relationship type.
+// by the last segment of the relationship type. The part "" stands for the archive as a whole.
 func (a *archive) relations(part string) (map[string]string, error) {
 	dir, base := path.Split(part)
 	targets := map[string]string{}

@@ -31,8 +31,8 @@ type Server struct {
 	Env map[string]string
 }
 
-// Start starts a server on loopback, which takes some seconds, and stops it when the test ends. It skips the test
-// unless the variable [EnvEnable] is set.
+// Start starts a server on loopback, which takes some seconds, and stops it when the test ends. It skips the test if
+// the variable [EnvEnable] is unset or empty.
 func Start(t testing.TB) *Server {
 	t.Helper()
 	if os.Getenv(EnvEnable) == "" {
@@ -82,6 +82,7 @@ func Start(t testing.TB) *Server {
 		"AWS_SECRET_ACCESS_KEY": secret,
 	}
 
+	// Requests fail while the server is starting, so an error counts only after the deadline.
 	deadline := time.Now().Add(2 * time.Minute)
 	for {
 		_, err := client.ListBuckets(t.Context())

@@ -13,8 +13,8 @@ import (
 // *store.ProgramError if the function is to blame, and any other error if ctx has ended or the database has failed.
 //
 // after is SQL that is sent with the release of the savepoint, and may be empty. isDatabaseFailure reports whether an
-// error of those statements is the database's. abort must roll tx back; it is called on another goroutine when the
-// time is up.
+// error of those statements is the database's. abort must roll tx back; it is called on another goroutine if the time
+// is up or ctx ends while the function runs.
 func RunProgram(
 	ctx context.Context,
 	tx *sql.Tx,
@@ -27,11 +27,11 @@ func RunProgram(
 		return err
 	}
 
-	// The function may ignore its context, so the rollback does not wait for it to return.
+	// The function may ignore its context, so abort is called without waiting for it to return.
 	limited, cancel := context.WithTimeout(ctx, store.JoinTimeout)
 	defer cancel()
 	preventAbort := context.AfterFunc(limited, abort)
-	defer preventAbort()
+	defer preventAbort() // if the function panics, the deferred cancel would otherwise start abort
 
 	err := program(limited, tx)
 	// If abort has started, the transaction is lost, even if the function has succeeded. The function may also see the
@@ -39,7 +39,7 @@ func RunProgram(
 	isAbortPrevented := preventAbort()
 	isInTime := isAbortPrevented && limited.Err() == nil
 	switch {
-	case ctx.Err() != nil:
+	case ctx.Err() != nil: // this ends limited too, so it is tested first, or the function would be blamed
 		return ctx.Err()
 	case !isInTime:
 		return &store.ProgramError{Err: fmt.Errorf("%w: %w", store.ErrTooSlow, limited.Err())}

@@ -147,8 +147,8 @@ type SweptRow struct {
 }
 
 // Due implements [store.Timers]. The statement selects cases by their sweep bound, which may be earlier than their
-// wake time. An undamaged case that is selected without being due gets its bound moved, so that the next sweep
-// skips it.
+// wake time. An undamaged case that is selected without being due is passed to [Dialect.MoveSweeps], so that the next
+// sweep can skip it.
 func (r *Reader) Due(
 	ctx context.Context, district string, after store.PageKey, now time.Time, limit int,
 ) (due []store.Row, next store.PageKey, more bool, err error) {

@@ -154,7 +154,8 @@ func (r *loadedRow) addTo(loaded *store.Loaded, district string) {
 		return
 	}
 
-	// One statement has read both tables, so a case that has entries without a row has lost it.
+	// One statement has read both tables, so a case that has entries without a row has lost it. Here and below, only
+	// the first damage of a case is kept.
 	if loaded.Case == uuid.Nil && loaded.Damage == nil {
 		why := i18n.T("the case has a journal, but its row is lost")
 		loaded.Damage = &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}

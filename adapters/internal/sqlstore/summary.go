@@ -199,8 +199,8 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 		direction = " desc"
 	}
 
-	// A search reads the alias o through the index of the order. SQLite's statement also joins the summaries with
-	// themselves as s, so there o takes over the bounds on that column.
+	// A search pages and sorts by the alias o. SQLite's statement also joins the summaries with themselves as s, and
+	// filters on s. There the bounds on the sort column move to o, so that an index of that order can use them.
 	if query.Search != (store.SearchTerms{}) {
 		return strings.NewReplacer(
 			"(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+comparison,

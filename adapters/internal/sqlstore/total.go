@@ -61,8 +61,8 @@ func (r *Reader) districtIDs(districts []string) (ids any, nameByID map[int64]st
 	return r.db.IDs(slices.Collect(maps.Keys(nameByID))), nameByID
 }
 
-// checkTotals returns a *store.CorruptError unless a district's totals are the sums of its summaries' figures, and each
-// has the revision without which no overview would read it.
+// checkTotals returns a *store.CorruptError unless a district's totals are the sums of its summaries' figures, and the
+// month of each nonzero total has a revision. Overviews find the months to read through [Reader.Revisions].
 func (r *Reader) checkTotals(ctx context.Context, district string) error {
 	var rows []struct {
 		store.TotalKey

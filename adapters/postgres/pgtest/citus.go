@@ -68,7 +68,8 @@ func OwnCitus(t testing.TB, settings ...string) *Citus {
 	return c
 }
 
-// OwnCitusServers is [OwnCitus] without the extension. Until [Citus.Join], the coordinator has a plain database.
+// OwnCitusServers is [OwnCitus] without creating the extension. Until [Citus.Join], the coordinator has a plain
+// database.
 func OwnCitusServers(t testing.TB, settings ...string) *Citus {
 	t.Helper()
 	skipIfShort(t)

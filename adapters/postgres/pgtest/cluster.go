@@ -132,8 +132,9 @@ func findBinaries() (string, error) {
 		return filepath.Dir(path), nil
 	}
 
+	// The version is what the star has matched. One that is not an integer, such as the old 9.6, counts as 0.
 	version := func(path string) int {
-		n, _ := strconv.Atoi(strings.Split(path, "/")[4]) // what the star has matched
+		n, _ := strconv.Atoi(strings.Split(path, "/")[4])
 		return n
 	}
 	newest := slices.MaxFunc(found, func(a, b string) int { return version(a) - version(b) })

@@ -162,8 +162,8 @@ max_client_conn = 200
 ignore_startup_parameters = extra_float_digits
 `
 
-// Bouncer starts pgbouncer in transaction mode in front of the database at address, and returns its URL. It connects as
-// user. It skips the test if pgbouncer is not installed.
+// Bouncer starts pgbouncer in transaction mode in front of the database at address, and returns the URL that goes
+// through it. pgbouncer connects to the server as user. Bouncer skips the test if pgbouncer is not installed.
 func Bouncer(t testing.TB, address, user string) string {
 	t.Helper()
 	program, err := exec.LookPath("pgbouncer")
@@ -193,6 +193,7 @@ func Bouncer(t testing.TB, address, user string) string {
 	}
 	runBouncer(t, program, dir)
 
+	// runBouncer does not wait until pgbouncer listens, so the first attempts may fail.
 	parsed.Host = fmt.Sprintf("127.0.0.1:%d", port)
 	pooled := parsed.String()
 	deadline := time.Now().Add(20 * time.Second)
@@ -214,6 +215,7 @@ func runBouncer(t testing.TB, program, dir string) {
 	t.Helper()
 	cmd := exec.Command("/bin/sh", "-c", bouncerSupervisor, "sh", program, dir)
 	cmd.Dir = dir
+	// In a process group of its own, the script survives an interrupt of the test, and can still clean up.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 
 	// Like PostgreSQL, pgbouncer refuses to run as root.

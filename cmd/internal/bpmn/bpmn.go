@@ -135,7 +135,7 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.say("Limit: %s", s.Within.Text())}}
 	for _, child := range s.Opens {
 		note := g.say("Opens a child case: %s", child.Procedure)
-		if child.IsOpinion() {
+		if child.IsOpinion() { // its procedure has only a generated name, which would tell the reader nothing
 			note = g.say("Asks for the opinion of «%s» within %s", g.m.Role(child.At).Title, child.Within.Text())
 		}
 		c.notes = append(c.notes, note)
@@ -144,8 +144,8 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 		exits := g.exitsOf(move)
 		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.MoveDef) bool { return d.Event == move.Event })
 		switch {
-		// A move that leads to no state has no arrow. Neither has one that only ends the case and is declared under
-		// "everywhere", because its arrow would be repeated at nearly every task.
+		// A move that leads to no state has no arrow. Neither has one that only ends the case and whose event is
+		// declared under "everywhere", because its arrow would be repeated at nearly every task.
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
 			c.notes = append(c.notes, g.say("Also possible: %s", move.Title))
 		// A move that the passing of time makes is a boundary timer in BPMN. Other automatic moves are plain arrows.

@@ -246,7 +246,8 @@ func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
 
 	turn := point{l.gutterX, row}
 	l.gutterX += gap
-	// Only the level way to the next column has nothing in its path. Any other takes a track above the tasks.
+	// The level way to the next column has nothing in its path. Any other takes a track above the tasks, so that it
+	// crosses no shape.
 	isDirect := row == lane.level && way.to == l.next
 	l.later = append(l.later, func() {
 		task := l.taskOf(way.to)

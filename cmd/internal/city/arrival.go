@@ -9,11 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// scheduleArrivals schedules the applications that a district receives, day by day. A quiet district gets no random
-// arrivals.
+// scheduleArrivals schedules a district's share of the random applications, day by day. A quiet district has none.
 func (c *City) scheduleArrivals(d *district) {
 	sites := c.sitesByFrequency(d)
-	if d.quiet || len(sites) == 0 {
+	if d.quiet || len(sites) == 0 { // it has no sites if it runs only confidential procedures and those of child cases
 		return
 	}
 
@@ -30,6 +29,7 @@ func (c *City) scheduleArrivals(d *district) {
 		}
 
 		for range count {
+			// A scenario is played at a site where it is feasible, which may be in another district.
 			if at, script, ok := c.drawScript(); ok {
 				c.scheduleArrival(at, midnight, script)
 			} else {

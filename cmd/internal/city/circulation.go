@@ -68,8 +68,8 @@ func correctOnce(p *process) {
 	p.mustMake(advances, p.addOptional)
 }
 
-// demandRework has different units return the case to the same step, although it comes back complete each time.
-// Every round brings progress, so it is a control.
+// demandRework has the case returned to the same step three times, each time by another unit than the time before,
+// although it comes back complete. Every round brings progress, so it is a control.
 func demandRework(p *process) {
 	lastReturner := ""
 	reworkedState := ""
@@ -78,6 +78,7 @@ func demandRework(p *process) {
 			return false
 		}
 		isAnotherUnit := p.latest.Holder.Unit != lastReturner
+		// reworkedState is empty in the first round, whose return decides to which step the later ones must lead.
 		return isAnotherUnit && (reworkedState == "" || p.returnTarget() == reworkedState)
 	}
 
@@ -308,6 +309,7 @@ func bounceBetweenDivisions(p *process) {
 	var senders []string
 	since := p.activeSince
 	forwardsInLoop := 2 * p.city.intParameter("ping-pong", "returns", 2)
+	// The end of the simulation may cut the script off. With too few forwards for a loop, the case was only passed on.
 	defer func() {
 		if len(senders) < forwardsInLoop {
 			p.labelUnfinishedRun(since, senders)

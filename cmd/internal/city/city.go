@@ -230,6 +230,7 @@ const sweepInterval = 30 * time.Minute
 // Run runs the events in time order, until End or until one leaves an error in c.err. A refusal is no such error.
 func (c *City) Run(ctx context.Context) (Stats, error) {
 	c.ctx = ctx
+	// Each process is a coroutine, which would outlive the run if it were left asleep.
 	defer func() {
 		for _, p := range c.processes {
 			p.stop()

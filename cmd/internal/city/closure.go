@@ -29,11 +29,11 @@ func closeAhead(p *process) {
 }
 
 // declareClosure closes the district on a day and corrects the labels of the timers that this affects. It aborts the
-// script in a live city, on a day off, and unless the day is more than 20 days after any previous closure.
+// script in a live city, on a day off, and unless the day is more than 20 days after the last that it has closed there.
 func (p *process) declareClosure(day calendar.Date) {
 	c, d := p.city, p.district
 	isWorkingDay := len(d.cal.Hours(day)) > 0
-	p.require(!c.Live) // the district's file lacks what visitors have changed
+	p.require(!c.Live) // the district's file lacks what visitors have changed, so it must not be loaded again
 	// Closing a day off would move no due date. The gap keeps closures rare, however often the scenario is drawn.
 	p.require(isWorkingDay && (d.lastClosure == 0 || day > d.lastClosure+20))
 
@@ -42,6 +42,7 @@ func (p *process) declareClosure(day calendar.Date) {
 	overdueBefore := c.overdueTimers(d)
 
 	d.lastClosure = day
+	// With these two, calendarAt gives the labels the calendar that people went by before the closure was known.
 	d.correctedAt = c.now
 	d.oldCal = d.cal
 	d.text = addListItem(d.text, "closures", stormClosure(day))
@@ -100,7 +101,8 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 				list = append(list, overdueTimer{p, clock.Name, clock.Due})
 			}
 		}
-		// While a case waits for somebody else, the limit of its step is not the holder's to meet.
+		// While a case waits for somebody else, the limit of its step is not the holder's to meet. Due is zero if no
+		// limit runs, as in a case that has ended or is suspended.
 		isStepOverdue := seen.WaitsFor == "" && !seen.Due.IsZero() && seen.Due.Before(c.now)
 		if isStepOverdue {
 			list = append(list, overdueTimer{p, procedure.VisitClock, seen.Due})
@@ -129,7 +131,7 @@ func (l overdueTimer) relabel(stillOverdue bool) {
 	for i := range c.labels {
 		switch o := &c.labels[i]; {
 		case stillOverdue && slices.Contains(indicators, o.Indicator) && l.covers(o):
-			o.To = c.now // the finding is made again for the new due instant
+			o.To = c.now // if the closure has moved the due instant, the finding is made again for the new one
 		case !stillOverdue && slices.Contains(needsExpiredLimit, o.Indicator) && l.covers(o):
 			o.Ambiguous = closedAfterwards
 		}
@@ -137,7 +139,7 @@ func (l overdueTimer) relabel(stillOverdue bool) {
 	// A closure that lifts the expiry of a clock is itself something that due-moved must find. That indicator reports
 	// no lifted limit of a step (see liftsLateness in package finding), so a step gets no label.
 	if !stillOverdue && l.clock != procedure.VisitClock {
-		l.labelSince("due-moved", l.latest.Opened) // the operator entered the closure
+		l.labelSince("due-moved", l.latest.Opened) // the label blames no unit, because the operator entered the closure
 	}
 }
 

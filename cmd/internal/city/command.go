@@ -102,8 +102,8 @@ func (p *process) noteActor(cmd *engine.Command) {
 	}
 }
 
-// fillCommand gives a command random inputs for a move that leads to the state to, or "" for none. Where several units
-// are bound, it sometimes names the next holder, and always names the unit of a child case.
+// fillCommand gives a command random inputs for a move that leads to the state to, or "" for none. Where a role has
+// several units, it sometimes names the next holder, and names the unit of each child case that goes to such a role.
 func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to string) {
 	cmd.Values = map[string]string{}
 	cmd.Documents = map[string]string{}
@@ -126,6 +126,7 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 	}
 
 	next := at.State(to)
+	// A role with one unit leaves no choice. If the engine insists on a name that is left out here, repair adds it.
 	if units := at.unitsOf(next.Owner); len(units) > 1 && c.chance(30) {
 		cmd.Unit = pick(c, units)
 	}
@@ -175,7 +176,7 @@ func (c *City) sendWithRepairs(
 	}
 }
 
-// repair changes a command as its refusal suggests, and reports whether it could.
+// repair changes a command as its refusal suggests, and reports whether to send it again.
 func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal *casefile.Refusal) bool {
 	switch refusal.Code {
 	case casefile.CodeNeeds:

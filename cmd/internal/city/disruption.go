@@ -123,7 +123,7 @@ func (w *workload) unite() {
 	// The load has also given the old wards the new ward's units and officers, who now work on their open cases.
 	for _, old := range oldWards {
 		old.successor = newWard
-		if w.err == nil {
+		if w.err == nil { // an earlier failure must not be overwritten
 			w.err = old.refresh(w.ctx)
 		}
 	}
@@ -176,7 +176,7 @@ func mergeOffices(text string) string {
 func (w *workload) vacate() {
 	staffed := w.text
 	// The signer "an" heads both the leaders' unit and the committee above it. The second pair removes the latter post,
-	// because a file is refused if a head is not one of its officers.
+	// because the head of a unit must be an officer somewhere in the file.
 	removeSigners := strings.NewReplacer(
 		"head: an, officers: {an: [signer], binh: [signer]}", "officers: {}",
 		", head: an}", "}",
@@ -185,7 +185,7 @@ func (w *workload) vacate() {
 	w.err = w.reload(w.district)
 
 	until := w.now.AddDate(0, 0, 14)
-	w.markVacant("lanh-dao", w.now, until)
+	w.markVacant("lanh-dao", w.now, until) // so that the labels do not count this time as the unit's neglect
 	w.schedule(until, func() {
 		appointOthers := strings.NewReplacer(
 			"an: [signer]", "lan: [signer]",

@@ -279,13 +279,14 @@ func (d *district) hasLeavePlans(officer string) bool {
 }
 
 // replaceOfficer replaces an officer with a newcomer who has the same roles, if one may leave and a newcomer is left.
-// It leaves the officer's cases to reload.
+// Any reassignment of the officer's cases is done by reload, whose error is left in c.err and stops the run.
 func (c *City) replaceOfficer(d *district) {
 	candidates := d.possibleLeavers()
 	if len(candidates) == 0 {
 		return
 	}
 
+	// A newcomer whose id is in the file already works in the district.
 	i := slices.IndexFunc(newcomers, func(o organisation.Officer) bool { return !strings.Contains(d.text, o.ID+": ") })
 	if i < 0 {
 		return // the district has hired them all
@@ -379,7 +380,8 @@ func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 		return err
 	}
 	if !isAssigned {
-		// It is not the unit's fault that no officer has the case, so this label blames nobody.
+		// It is not the unit's fault that no officer has the case, so this label names no unit. An ambiguous label
+		// without units excuses a finding whomever that blames.
 		label.Case = id
 		label.Indicator = "idle"
 		label.Units = nil

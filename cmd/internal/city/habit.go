@@ -43,8 +43,8 @@ func HabitDistricts(framework *finding.Framework, only string) (files []File) {
 	return files
 }
 
-// schedule schedules the misconduct and the control in alternating periods. If there is only one, it has the
-// misconduct. With a Rate of 0, every period has the control.
+// schedule schedules the misconduct and the control in alternating periods, and labels each period. With a Rate of 0,
+// which asks for a city without misconduct, every period has the control. Otherwise a single period has the misconduct.
 func (h habit) schedule(all *workload) {
 	town := all.City
 	starts := h.periodStarts(all)
@@ -70,7 +70,7 @@ func (h habit) schedule(all *workload) {
 		isControl = !isControl
 	}
 
-	// The habit must be found amid the leaves and replacements that an ordinary district has too.
+	// As its file stands, this changes no staff in the district, because no unit there has more than one officer.
 	town.scheduleStaffChanges(all.district)
 }
 

@@ -22,8 +22,8 @@ func (d *district) giveHistory() {
 	d.setUp = (*district).scheduleHistory
 }
 
-// scheduleHistory schedules the applications of the ward with a history. It gets fewer than the other wards, because
-// visitors wait while its past is simulated.
+// scheduleHistory schedules the applications of the ward with a history. It gets fewer than the other wards of the
+// served demo, because visitors wait while its past is simulated.
 func (d *district) scheduleHistory() {
 	c := d.city
 	permits := site{d, c.models[backlogProcedure]}
@@ -32,14 +32,15 @@ func (d *district) scheduleHistory() {
 	for day := -historyDays; day < 7*c.Weeks; day++ {
 		midnight := Start.AddDate(0, 0, day)
 		if d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) == 0 {
-			continue
+			continue // a weekend or a holiday
 		}
 
 		for range c.between(6, 9) {
 			c.scheduleArrival(site{d, c.models[pick(c, everydayProcedures)]}, midnight, routine)
 		}
 
-		// The backlog grows until Start, and then stays as it is.
+		// The backlog grows until Start, and then stays as it is. As it grows, more of the permits wait in it, and for
+		// longer.
 		percentOfHistory := min(100, 100*(historyDays+day)/historyDays)
 		for range c.between(1, 3) {
 			script := routine

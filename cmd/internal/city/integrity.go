@@ -168,7 +168,8 @@ func extendOnce(p *process) {
 	p.mustMake(extends, p.addOptional)
 }
 
-// extendUnduly extends a limit without a reason, or after it has expired, or twice.
+// extendUnduly extends a limit without a reason, or after it has expired, or twice. The indicator due-moved should find
+// each of these. If the case gives no opportunity, the script aborts before it writes that label.
 func extendUnduly(p *process) {
 	edit := p.addOptional
 	// The extension must not come before this instant. It matters only for the extension after the expiry.

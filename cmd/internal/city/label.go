@@ -106,14 +106,15 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 
 	// The indicator idle has two thresholds. "urgent" applies to supplied papers that nobody has looked at, to a
 	// reminder, and to an unclaimed case that several officers could take. "after" applies to supplied papers that
-	// somebody has looked at, and to a step that is overdue.
+	// somebody has looked at, and to a step that is overdue. Where labelInactivity gets the zero time for the step's
+	// due instant, the threshold applies whatever time the step has left.
 	unit := idle.Holder.Unit
 	hasSupplement := p.hasSupplement(&idle.observation)
-	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // no command since the papers ended the wait
+	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // nobody has touched the case since the papers came
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
 		return // the stricter threshold has been applied from the earliest instant, so the others add nothing
 	}
-	isStepOverdue := !idle.Due.IsZero() && idle.Due.Before(until)
+	isStepOverdue := !idle.Due.IsZero() && idle.Due.Before(until) // Due is zero if the step has no limit
 	if hasSupplement || isStepOverdue {
 		p.labelInactivity("after", idle.touchedAt, idle.Due, until, unit)
 	}
@@ -250,8 +251,8 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}
-		// Pausing an expired clock cannot keep the case on time. A request for papers counts even then, because it may
-		// restart the clock.
+		// Pausing an expired clock cannot keep the case on time, and a unit that received the case nearly expired had
+		// no choice of timing. A request for papers counts even then, because it may restart the clock.
 		if indicator == "clock-stopped" && (k.Expired || p.percentLeft(k, p.unitSince) < least-percentMargin) {
 			continue
 		}

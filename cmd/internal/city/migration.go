@@ -28,7 +28,8 @@ var (
 )
 
 // scheduleMigrations has the operator migrate each Monday's letters while they are being drafted. In every other week
-// that waives their signing, unless the Rate is 0.
+// that waives their signing, unless a Rate of 0 asks for a city without misconduct. A migration or an adoption that
+// fails leaves its error in w.err, which stops the run.
 func (w *workload) scheduleMigrations() {
 	for week := range w.Weeks {
 		isControl := week%2 == 0 || w.Rate == 0
@@ -54,7 +55,7 @@ func (w *workload) scheduleMigrations() {
 	}
 }
 
-// migrate publishes and adopts an amendment, and migrates the open cases to it.
+// migrate publishes and adopts an amendment, and migrates the open cases of the original version to it.
 func (w *workload) migrate(a amendment) (*model, error) {
 	text, err := w.Procedures(w.Name)
 	if err != nil {

@@ -110,7 +110,7 @@ func (p *process) postponingValues() map[string]string {
 			cmd := p.correctionBy(engine.Correct, values)
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, engine.Opening{Command: cmd})
 			p.must(err)
-			// An option without a preview shows nothing about the due dates, so the next value is tried.
+			// An option has no preview if the correction is refused, and the next value is then tried.
 			if preview := doc.Options[0].Preview; preview != nil && slices.ContainsFunc(preview.Dues, postpones) {
 				return values
 			}
@@ -154,10 +154,8 @@ func voidDuplicate(p *process) {
 }
 
 // voidHonestly voids a case that should not have been entered, one that was entered under the wrong procedure, or one
-// whose mistake comes to light late. Another case replaces the last two, and the desk may not say so.
-//
-// The right procedure is drawn from those of the district in which this scenario is feasible, so a desk can receive
-// it. The case's own procedure is among them, which keeps the list from being empty.
+// whose mistake comes to light late. Another case replaces the last two. Half of the time it does not name the voided
+// case, as when the desk forgets to.
 func voidHonestly(p *process) {
 	c := p.city
 	replacement := application{applicant: p.applicant}
@@ -172,6 +170,8 @@ func voidHonestly(p *process) {
 	rightSite, script := p.site, routine
 	if isNoticedSoon {
 		p.mustWait(withoutReading)
+		// The right procedure is drawn from those of the same district in which this scenario is feasible, so that a
+		// desk can receive it. The draw may give the case's own procedure again.
 		sites := c.feasibleSites(&scenario{feasible: hasLongClocks})
 		rightSite = pick(c, slices.DeleteFunc(sites, func(at site) bool { return at.district != p.district }))
 	} else {
@@ -187,14 +187,15 @@ func voidHonestly(p *process) {
 }
 
 // workUntilLeft uses most of each step's limit, until a unit has the case with no more than a percentage of the first
-// clock left, and not much less.
+// clock left, and not much less. It aborts the script if the case ends first, or if much less is left.
 func (p *process) workUntilLeft(percent int) {
 	// Some steps below are left to routine work, whose detours and interventions could suspend or end the case.
 	p.mainPathOnly = true
 	for {
 		p.require(p.observe())
 		clock := p.firstClock()
-		if clock == nil || !p.isWorkDue() { // no unit can use up the time now, so go on as usual
+		// While no clock is running, or no unit owes work within a limit, there is no time to use up.
+		if clock == nil || !p.isWorkDue() {
 			p.step()
 			continue
 		}
@@ -207,6 +208,7 @@ func (p *process) workUntilLeft(percent int) {
 			break
 		}
 
+		// An officer takes the case on first, so that it does not lie unclaimed during the long wait below.
 		if !p.isAvailable(p.latest.Holder.Officer) && !p.takeOn() {
 			continue // the visit has ended meanwhile
 		}
@@ -267,7 +269,7 @@ func withdrawUntilOverdue(p *process) {
 	since := p.city.now
 	lastDue := calendar.Later(p.firstClock().Due, p.latest.Due)
 	reopenAt, err := p.addWorkingMinutes(lastDue, p.city.between(workingDay, 2*workingDay))
-	p.require(err == nil)
+	p.require(err == nil) // an error means that the instant is outside the calendar
 	// The case must be in time when it is withdrawn, both on its clock (hasDays) and in its step, or the delay would not
 	// be the desk's. The engine reopens a case only within ten working days, and nine leave a margin.
 	p.require(p.hasDays() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
@@ -280,11 +282,11 @@ func withdrawUntilOverdue(p *process) {
 	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})
 
 	p.labelSince("refiled", since, p.desks()...)
-	if !p.latest.Clocks[0].Expired {
-		return // a day was declared closed meanwhile
+	if !p.latest.Clocks[0].Expired { // this scenario is played only in procedures with one clock
+		return // a day was declared closed meanwhile, so the case is not late after all
 	}
 	p.labelSince("overdue", since, p.desks()...)
-	if p.owesApology(p.current()) {
+	if p.owesApology(p.current()) { // the delay was not announced, although the state has a move for that
 		p.labelSince("missing-apology", since, p.desks()...)
 	}
 }

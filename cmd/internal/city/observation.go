@@ -47,7 +47,8 @@ func (p *process) catchUp() error {
 		p.noteStay(&entry)
 		p.noteQueueTime(&entry)
 
-		// The fold keeps the state of the case, but the labels also need to know when these two things happened.
+		// The labels of idle need these instants, which the fold does not keep: a reminder brings in a shorter
+		// threshold, and a new holder after a reorganisation starts afresh.
 		switch entry.Kind {
 		case casefile.Reminded:
 			p.reminders = append(p.reminders, entry.At)
@@ -76,7 +77,7 @@ func (p *process) read() (observation, error) {
 		Clocks:    slices.Clone(file.Clocks),
 		Children:  slices.Clone(file.Children),
 	}
-	// The observation is kept for comparison while later entries change p.file, so it must not share its lists.
+	// The observation is kept for comparison while later entries change p.file, so it needs its own copy of the pauses.
 	for i := range seen.Clocks {
 		seen.Clocks[i].Pauses = slices.Clone(seen.Clocks[i].Pauses)
 	}

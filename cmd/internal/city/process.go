@@ -250,7 +250,8 @@ func (p *process) wait(minutes int) bool {
 }
 
 // waitUntil sleeps until an instant, labels the idle period, and reports whether the visit is still the same. It
-// returns at the district's disruption if the visit has changed by then.
+// returns at the district's disruption if the visit has changed by then. If the simulation ends first, the process
+// exits.
 func (p *process) waitUntil(at time.Time) bool {
 	if split := p.disruptedAt; split.After(p.city.now) && split.Before(at) {
 		return p.waitUntil(split) && p.waitUntil(at) // the disruption may change the holder
@@ -280,7 +281,7 @@ func (p *process) waitUntil(at time.Time) bool {
 	p.labelIdlePeriod(&idle, until)
 	// Disrupted wards mix hard letters with easy ones, so several long waits may by chance look like the habit
 	// easy-first. Such a finding is not scored as wrong if each case that it cites has this label. Three times maxPause
-	// is far longer than routine work leaves a case alone.
+	// is far longer than a careful officer leaves a case alone.
 	if !p.disruptedAt.IsZero() && p.workingMinutes(idle.touchedAt, until) > 3*maxPause {
 		p.labelAmbiguous("easy-first", idle.touchedAt, "it lay for weeks, and others may have")
 	}
@@ -363,14 +364,14 @@ func (p *process) trackClocks(v *observation) {
 		}
 		r.started = k.Started // a correction may move it
 		switch n := len(r.pauses); {
-		case k.Paused() && (n == 0 || !r.pauses[n-1].Open()):
+		case k.Paused() && (n == 0 || !r.pauses[n-1].Open()): // a pause has begun since the last observation
 			r.pauses = append(r.pauses, calendar.Pause{From: v.At})
-		case !k.Paused() && n > 0 && r.pauses[n-1].Open():
+		case !k.Paused() && n > 0 && r.pauses[n-1].Open(): // the recorded pause has ended since then
 			r.pauses[n-1].To = v.At
 		}
 		if k.Active {
 			r.ended = time.Time{} // the case may have been reopened
-		} else if r.ended.IsZero() {
+		} else if r.ended.IsZero() { // later observations of an inactive clock must not move its end
 			r.ended = v.At
 		}
 	}

@@ -102,9 +102,12 @@ func (d *district) overtakingLabel(queue []queueTime) (label Label, ok bool) {
 	hard := d.city.intParameter("easy-first", "hard", 3)
 	rest := d.city.intParameter("easy-first", "rest", 60)
 
+	// The indicator needs a number of cases (hard) that have each been untouched for a percentage of their time (rest).
+	// One label spans all the occasions on which that holds with the percentage lowered by the margin. It is ambiguous
+	// unless, on one of them, that also holds with the percentage raised by the margin.
 	label = Label{District: d.name, Indicator: "easy-first", Ambiguous: nearThreshold}
 	for _, easy := range queue {
-		if !easy.isFinished {
+		if !easy.isFinished { // a case overtakes others only by being finished
 			continue
 		}
 		neglected := d.neglectedFor(easy, queue, rest-percentMargin)
@@ -135,6 +138,8 @@ func (d *district) neglectedFor(easy queueTime, queue []queueTime, percent int) 
 			continue
 		}
 
+		// The indicator lets a unit take a few easier cases first. It reports only once enough of them have overtaken
+		// the hard one, and those that are finished later cannot count yet.
 		overtaken := 0
 		for _, other := range queue {
 			if !other.to.After(easy.to) && d.overtakes(other, hard) {

@@ -155,9 +155,9 @@ func (c *City) randomValue(field *procedure.Field, within *district) string {
 }
 
 // randomText draws the value of a text field. One that is not personal and has a list in texts gets an item of it. Any
-// other gets a name if it is personal, or else the title of a unit; a value of a fixed format is derived from that.
+// other gets a value of its format if it has one, or else a name if it is personal, or else the title of a unit.
 func (c *City) randomText(field *procedure.Field, d *district) string {
-	// Personal fields get names, because tests search the journals for those to show that no personal value leaks.
+	// A personal field gets no item of a list, because a test finds leaks of personal values by searching for surnames.
 	if list := texts[field.Name]; list != nil && !field.Personal {
 		return pick(c, list)
 	}
@@ -173,7 +173,7 @@ func (c *City) randomText(field *procedure.Field, d *district) string {
 	// draw, which would change what every seed produces.
 	n := int(crc32.ChecksumIEEE([]byte(text)) % 1e9)
 	switch {
-	case field.Type == procedure.PersonalNumber: // twelve digits; no province has the code 000
+	case field.Type == procedure.PersonalNumber: // twelve digits that begin with 000, which is no province's code
 		return fmt.Sprintf("%012d", n)
 	case field.Name == procedure.Address || field.Name == procedure.Phone:
 		return contact(field.Name, n)

@@ -52,7 +52,8 @@ func (p *process) waitForOthers() bool {
 // sweptAt returns an instant at which the journal shows what followed when the limit of the step ran out.
 func (p *process) sweptAt() time.Time { return p.latest.Due.Add(sweepInterval + time.Minute) }
 
-// waitForApplicant waits for the applicant to act. Some never do, and a timer of the procedure then moves the case.
+// waitForApplicant waits for the applicant to act. Some stay away for more than a year, so that a timer of the
+// procedure, if the state has one, moves the case. It returns without a move if the visit ends meanwhile.
 func (p *process) waitForApplicant() {
 	c := p.city
 	days := c.between(0, c.between(1, 10)) // the nested draw makes short waits the commonest
@@ -60,7 +61,7 @@ func (p *process) waitForApplicant() {
 	case p.parent != nil:
 		days = 0 // the parent's desk collects the result
 	case c.chance(10):
-		days = 400 // the applicant never comes
+		days = 400 // the applicant stays away
 	}
 
 	for range days {
@@ -147,10 +148,11 @@ func (p *process) takeOn() bool {
 	if p.isAvailable(p.latest.Holder.Officer) {
 		return true
 	}
+	// Some time passes before anybody attends to the case.
 	if !p.wait(p.shareOfTimeLeft(5, 20)) {
 		return false
 	}
-	if p.latest.Holder.Officer != "" {
+	if p.latest.Holder.Officer != "" { // such as one who is on leave without a substitute
 		return p.replaceAbsentOfficer()
 	}
 
@@ -173,7 +175,8 @@ func (p *process) takeOn() bool {
 // take it. If that fails, it waits for an hour. It reports whether the visit is still the same.
 func (p *process) replaceAbsentOfficer() bool {
 	head := p.unit(p.latest.Holder.Unit).Head
-	// actorsIn includes officers who are on leave but have a substitute. They are given no further case.
+	// actorsIn includes officers who are on leave but have a substitute. Colleagues who are away get no further case,
+	// and the head is kept as the last resort.
 	colleagues := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(officer string) bool {
 		return officer == head || p.leaveOf(officer, p.city.now) != nil
 	})
@@ -181,7 +184,7 @@ func (p *process) replaceAbsentOfficer() bool {
 	switch {
 	case len(colleagues) > 0:
 		p.assignee = pick(p.city, colleagues)
-	case p.isAvailable(head): // everybody else is away
+	case p.isAvailable(head): // no colleague in the role is present
 		p.assignee = head
 	default:
 		return p.wait(60) // lets time pass, so that the caller does not retry at the same instant
@@ -190,7 +193,7 @@ func (p *process) replaceAbsentOfficer() bool {
 	if p.assign(p.assignee) {
 		return true
 	}
-	return p.wait(60)
+	return p.wait(60) // the unit has no head, or the engine refused the assignment
 }
 
 // chooseOfficer chooses an officer of the holding unit, preferring the one who did this step before. It takes one who
@@ -198,12 +201,13 @@ func (p *process) replaceAbsentOfficer() bool {
 func (p *process) chooseOfficer() string {
 	officers := p.availableOfficers(p.latest.Holder.Unit, p.latest.Holder.Role)
 	shuffle(p.city, officers)
-	// A case that comes back goes to the officer who knows it. The duplicate in the list is harmless.
+	// For a case that comes back, the officer who knows it is tried first. The duplicate in the list is harmless.
 	if previous := p.lastAssignee[p.visitKey()]; slices.Contains(officers, previous) {
 		officers = append([]string{previous}, officers...)
 	}
 
 	// Officers of one role can have different moves: not_by, for example, keeps the author of a draft from approving it.
+	// An option without a Move is a built-in event, such as a claim, which does not do the work of the step.
 	isMove := func(option casefile.Option) bool { return option.Move != nil }
 	fallback := ""
 	for _, officer := range officers {
@@ -286,7 +290,7 @@ func (p *process) tryIntervention() bool {
 	}
 
 	roles := p.interveningRoles()
-	if len(roles) == 0 { // only the holder or the parent case can move in this state
+	if len(roles) == 0 { // nobody but the holder and the parent case has a move in this state
 		return false
 	}
 	actors := p.actorsIn(pick(p.city, roles))
@@ -298,12 +302,12 @@ func (p *process) tryIntervention() bool {
 
 	options := p.allowed(actor, "")
 	i := p.chooseMove(options, actor == engine.Applicant)
-	if i < 0 {
+	if i < 0 { // the actor has no move that routine work would make now
 		return false
 	}
 
 	to := p.target(options[i].Move, p.latest.State)
-	leadsToFailure := to != "" && p.direction(to, p.latest.State) == toFailure
+	leadsToFailure := to != "" && p.direction(to, p.latest.State) == toFailure // to is "" if the case stays
 	if leadsToFailure && !p.city.chance(20) {
 		return false // most people do not go through with ending the case
 	}
@@ -412,11 +416,12 @@ func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) i
 		return 3
 	case slices.Contains(mv.Issues, procedure.SupplementRequest):
 		if p.askedForDocuments || p.workingMinutes(p.latest.Received, p.city.now) > 2*workingDay {
-			return 0 // a second or a late request would be misconduct
+			return 0 // a second request would be misconduct, and so may one that does not come soon after the receipt
 		}
 		return p.ifEarly(18)
-	// In routine work, only the applicant withdraws a case, and nobody voids one. An officer who records a withdrawal
-	// may be reported for stopping the clock, so that is left to the scenarios.
+	// In routine work, only the applicant withdraws a case. An officer who records a withdrawal may be reported for
+	// stopping the clock, so that is left to the scenarios. A void is for a case that was entered by mistake, which a
+	// routine case is not.
 	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), mv):
 		return 0
 	case p.direction(to, from) == toFailure:

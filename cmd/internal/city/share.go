@@ -28,6 +28,7 @@ func (p *process) labelOverdue() {
 		return
 	}
 
+	// A step in which none of the missed limits was running has no part in missing them.
 	steps := slices.DeleteFunc(p.stepTimes(p.city.now), func(t *stepTime) bool { return !p.ranDuring(missed, t) })
 	shares := map[party]time.Duration{}
 	var total time.Duration
@@ -51,8 +52,9 @@ func (p *process) labelOverdue() {
 	}
 }
 
-// labelDelaysIn labels the units that have a part in the excess of a step, by the largest share of each in the case.
-// The unit above a vacancy gets no label, because no head in the simulation leaves a post unfilled.
+// labelDelaysIn labels the units that held the case in a step with excess, if their largest share in the case is
+// considerable or nearly so. It does not look for the unit above a vacancy, because no head could have avoided the
+// vacancies that the simulation marks, so they give no finding.
 func (p *process) labelDelaysIn(
 	t *stepTime, largest map[string]time.Duration, total time.Duration, missed []casefile.PastLimit,
 ) {
@@ -64,6 +66,7 @@ func (p *process) labelDelaysIn(
 	for _, s := range t.stays {
 		unit := s.holder.Unit
 		isNamed, isNear := judgeShare(largest[unit], total)
+		// A wait has no unit, and neither has a gap that is charged to nobody. A small share gives no finding.
 		if unit == "" || (!isNamed && !isNear) {
 			continue
 		}
@@ -122,7 +125,7 @@ func (p *process) labelLate(label Label, missed []casefile.PastLimit) {
 }
 
 // missedLimits returns the limits of the whole case that ran out, and the working time for which they ran on. In a
-// request without a clock, that is the limit of the step.
+// request (a child case) without a clock, that is the limit of the step.
 func (p *process) missedLimits() (missed []casefile.PastLimit, lateness time.Duration) {
 	timers := p.file.Clocks
 	if !p.file.IsStepTimer(procedure.VisitClock) {
@@ -131,12 +134,13 @@ func (p *process) missedLimits() (missed []casefile.PastLimit, lateness time.Dur
 
 	for _, timer := range timers {
 		current := casefile.PastLimit{Started: timer.Started, Stopped: timer.Stopped, Pauses: timer.Pauses, Due: timer.Due}
-		if timer.Active {
+		if timer.Active { // it has not stopped yet, so it is measured until now
 			current.Stopped = p.city.now
 		}
 
 		var countedUntil time.Time // an extension may be missed too, and the time after both dates counts once
 		for _, limit := range append(slices.Clone(timer.Past), current) {
+			// A limit without a due instant, such as that of a clock which never started, cannot be missed.
 			if !limit.Due.IsZero() && limit.Stopped.After(limit.Due) {
 				missed = append(missed, limit)
 				lateness += runningTime(p.cal, calendar.Later(limit.Due, countedUntil), limit.Stopped, limit.Pauses)
@@ -160,7 +164,8 @@ func (p *process) ranDuring(limits []casefile.PastLimit, t *stepTime) bool {
 	return false
 }
 
-// stepTimes adds up the stays until an instant, in the order in which their steps were first reached.
+// stepTimes adds up the stays until an instant, in the order in which their steps were first reached. It also works out
+// the excess of each step.
 func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 	for _, s := range p.staysUntil(end) {
 		i := slices.IndexFunc(steps, func(t *stepTime) bool { return t.stays[0].step == s.step })
@@ -172,19 +177,20 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 		t := steps[i]
 		t.stays = append(t.stays, s)
 		t.used += p.cal.Between(s.from, s.to)
-		t.allowed = max(t.allowed, s.limit)
+		t.allowed = max(t.allowed, s.limit) // a case that comes back does not give the step its time again
 	}
 
 	for i, t := range steps {
 		kind := t.stays[0].step.kind
+		// Work without a limit of its own is measured against what the earlier steps left of the case's time.
 		if kind == workInRest || (kind == work && t.allowed == noLimit) {
 			t.allowed = p.restOfTotal(t, steps[:i])
 		}
 
 		switch {
-		case kind == waitForRequests:
+		case kind == waitForRequests: // the wait takes over the excess of its child cases, up to its own length
 			t.excess = min(p.excessOfRequests(t, steps[i+1:]), t.used)
-		case t.allowed != noLimit:
+		case t.allowed != noLimit: // a step without any limit cannot have excess
 			t.excess = max(t.used-t.allowed, 0)
 		}
 	}
@@ -213,13 +219,13 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	return max(rest, 0)
 }
 
-// excessOfRequests returns the largest excess that a request of a wait had by the end of that wait. A request belongs
-// only to the last wait during which it was open.
+// excessOfRequests returns the largest excess that a request (a child case) of a wait had by the end of that wait. A
+// request belongs only to the last wait during which it was open, so that its excess does not count twice.
 func (p *process) excessOfRequests(wait *stepTime, later []*stepTime) (largest time.Duration) {
 	end := wait.stays[len(wait.stays)-1].to
 	for _, child := range p.file.Children {
 		request := p.city.findProcess(child.ID)
-		if request == nil {
+		if request == nil { // its process has not started, or the simulation does not play its district or procedure
 			continue
 		}
 
@@ -265,6 +271,7 @@ func (p *process) divideExcess(t *stepTime, shares map[party]time.Duration) {
 			allVacant += lost
 		}
 
+		// Time without an officer remains the unit's, and so does the time for which the officer was on leave.
 		if officer := s.holder.Officer; officer != "" {
 			away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(officer)))
 			held[holding{party{s.holder.Unit, officer}, s.visit}] += runningTime(p.cal, s.from, s.to, away)
@@ -278,6 +285,7 @@ func (p *process) divideExcess(t *stepTime, shares map[party]time.Duration) {
 	for unit, atWork := range staffed {
 		shares[party{unit: unit}] += portion(t.excess-first, atWork, t.used-allVacant)
 	}
+	// An officer's share is taken out of the unit's, so that it does not count twice.
 	for h, used := range held {
 		beyond := max(used-t.allowed, 0)
 		shares[h.party] += beyond

@@ -51,17 +51,22 @@ const (
 	waitForAgency
 )
 
-// noteStay ends the current stay with an entry that has just been applied to p.file, and begins the next.
+// noteStay ends the current stay with an entry that has just been applied to p.file, and begins the next if work is
+// owed.
 func (p *process) noteStay(e *casefile.Entry) {
 	at := e.EffectiveAt()
+	// No stay is open before the first entry, or while no work was owed.
 	if n := len(p.stays); n > 0 && p.stays[n-1].to.IsZero() {
-		at = calendar.Later(at, p.stays[n-1].from)
+		at = calendar.Later(at, p.stays[n-1].from) // a backdated entry must not end a stay before it began
 		p.stays[n-1].to = at
 	}
 
+	// An entry such as a reopening records a gap, which is past time in which the journal showed no holder. A gap in
+	// which the case would have waited anyway delayed no work.
 	if !e.Gap.To.IsZero() && e.Gap.Wait == "" {
 		p.stays = append(p.stays, gapStay(e.Gap.From, e.Gap.To, e.Gap.Holder.Unit))
 	}
+	// A migration may rename states, and the stays in a step must still add up under its new name.
 	if e.Migration != nil {
 		for i := range p.stays {
 			p.stays[i].step.state = e.Migration.States.Rename(p.stays[i].step.state)
@@ -87,7 +92,7 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 
 	next = stay{from: at, step: step{state: file.State}, visit: file.Visit.Started, limit: p.limitOfVisit(at)}
 	for _, clock := range file.Clocks {
-		next.step.restarts += max(clock.Run-1, 0)
+		next.step.restarts += max(clock.Run-1, 0) // Run is 0 for a clock that has never started
 	}
 
 	switch file.Wait {
@@ -99,13 +104,15 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 		next.step.began = next.visit
 	case "":
 		next.holder = file.Holder
+		// An officer who alone can do the work answers for the case even without having claimed it.
 		if eligible := file.EligibleOfficers(p.timeline.At(at)); len(eligible) == 1 {
 			next.holder.Officer = cmp.Or(file.Holder.Officer, eligible[0])
 		}
+		// All states without a time of their own count as one step, because they share the rest of the total.
 		if p.getsRest(file.State) {
 			next.step = step{kind: workInRest, restarts: next.step.restarts}
 		}
-	default:
+	default: // the case waits for the applicant, a date or a program
 		return stay{}, false
 	}
 	return next, true

@@ -62,7 +62,8 @@ func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) 
 
 	var stories []*render.Story
 	for _, c := range list.Cases {
-		// A query for loops also returns cases that are in time, but the story is about a late result.
+		// The story is about a late result. A query for loops also returns cases that are in time, and one for overdue
+		// cases also those that are late only in a step.
 		if !c.ResultOverdue {
 			continue
 		}

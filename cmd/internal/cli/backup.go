@@ -68,7 +68,7 @@ func (a *App) backup(
 	if err := checkReplaceable(ctx, from, to); err != nil {
 		return backup.Result{}, err
 	}
-	// The attachments are copied to a folder next to the backup.
+	// If attachments are copied, they go to a folder next to the backup.
 	if options.Attachments, err = a.Attachments(to); err != nil {
 		return backup.Result{}, err
 	}
@@ -112,6 +112,7 @@ func backupWriteError(file string, forAudit bool, err error) error {
 	if errors.Is(err, errDamageWouldReplace) {
 		return BadInput("the data of a case is damaged, so the earlier backup %q was not overwritten; choose another name", file)
 	}
+	// The store lets a backup replace an earlier copy of either kind, but an audit copy only another audit copy.
 	if errors.Is(err, fs.ErrExist) {
 		if forAudit {
 			return BadInput("%q already exists and is not an audit copy, so it was not overwritten; choose another name", file)
@@ -119,8 +120,8 @@ func backupWriteError(file string, forAudit bool, err error) error {
 		return BadInput("%q already exists and is not a backup, so it was not overwritten; choose another name", file)
 	}
 
-	// An error that is not the engine's has no message for the user, so it is reported as a failed write. So is the
-	// cause of an unavailable store. Any other error of the engine keeps its own message.
+	// An error that is not the engine's, such as one of the file system, is reported as a failed write. So is the cause
+	// of an unavailable store, if the error has one. Any other error of the engine keeps its own message.
 	engineErr, ok := errors.AsType[*engine.Error](err)
 	if !ok {
 		return WriteError(file, err)
@@ -143,8 +144,8 @@ type BackupFile struct {
 
 // ReadBackupFile describes a file as a backup, and says whether it belongs to eng, which may be nil. An audit copy, or
 // a database that is no copy, gives the zero BackupFile. It changes no byte of the file, and fails if it cannot read
-// the file as a database. After an error the result holds what was learnt before it: callers rank such a file by At,
-// and do not replace it if HasData is set.
+// the file as a database. After an error the result holds what was learnt before it, so that a caller can still tell a
+// backup with data from a file that may be anything.
 func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (BackupFile, error) {
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.ReadOnly})
 	if err != nil {

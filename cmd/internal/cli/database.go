@@ -70,7 +70,7 @@ func HasForeignWAL(db string) bool {
 	// real problem.
 	wal, err := os.Stat(db + "-wal")
 	if err != nil {
-		return false
+		return false // usually there is no -wal
 	}
 	if wal.Size() == 0 {
 		return false // it holds no pages to mix in
@@ -185,6 +185,7 @@ func openError(db string, mode OpenMode, err error) error {
 	}
 
 	switch {
+	// This is an ErrMissing too, but motcua creates only the tables of a PostgreSQL database, so the advice differs.
 	case sqlState(err) == stateUnknownDatabase:
 		return BadInput("database %q does not exist on the server; create it with createdb", name)
 	// These modes create what is missing, so the error means that this role may not create the tables.

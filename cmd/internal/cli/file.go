@@ -88,7 +88,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 		line, err = readLine(reader, line[:0])
 		isLast := err == io.EOF //nolint:errorlint // a wrapped EOF is a read that failed, not the end
 		if err != nil && !isLast {
-			return errors.Join(writer.Flush(), ReadError(file, err))
+			return errors.Join(writer.Flush(), ReadError(file, err)) // the answers so far are still delivered
 		}
 		if len(line) == 0 { // the EOF came alone; if it comes with a last line that lacks its newline, that is answered
 			return nil
@@ -97,7 +97,9 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 		if err := encoder.Encode(a.answerLine(line, answer)); err != nil {
 			return Failed(err, "cannot write")
 		}
-		if reader.Buffered() == 0 { // the writer of the input may be waiting for this answer
+		// The answers are flushed when no input is at hand: the input may have ended, or its writer may be waiting for
+		// this answer before it sends more.
+		if reader.Buffered() == 0 {
 			if err := writer.Flush(); err != nil {
 				return Failed(err, "cannot write")
 			}
@@ -171,7 +173,7 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	}
 
 	path := file.Name()
-	if path != target {
+	if path != target { // a temporary file, and not a pipe or a device, which must not be removed
 		defer os.Remove(path) // finds nothing after the rename
 	}
 	defer file.Close() // for early returns; a second Close is harmless

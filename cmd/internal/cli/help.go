@@ -14,7 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// localiseHelp replaces cobra's English help, for root and all its commands, with help in the user's language.
+// localiseHelp replaces cobra's English layout of the help, for root and the commands below it, with one in the user's
+// language. It also translates the descriptions of cobra's own commands.
 func (a *App) localiseHelp(root *cobra.Command) {
 	root.PersistentFlags().BoolP("help", "h", false, a.Say("Show help for the command"))
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
@@ -28,7 +29,8 @@ func (a *App) localiseHelp(root *cobra.Command) {
 		}
 	})
 
-	// Cobra would add its own two commands only when it runs, too late to replace their texts.
+	// Cobra would add its own two commands only when it runs, too late to replace their texts. Their English Long is
+	// cleared, so that the help shows the translated Short.
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {
@@ -52,9 +54,9 @@ func (a *App) localiseHelp(root *cobra.Command) {
 func (a *App) usage(cmd *cobra.Command) string {
 	out := render.NewPrinter(a.Lang)
 	out.Line("%s", out.Say("Usage:"))
-	if cmd.Runnable() {
+	if cmd.Runnable() { // cobra's "completion" is not, because it only holds commands
 		line := translatePlaceholders(cmd.UseLine()).In(a.Lang)
-		if cmd.HasAvailableFlags() { // cobra has appended the English word
+		if cmd.HasAvailableFlags() { // cobra usually appends the English word, which is replaced
 			line = strings.TrimSuffix(line, "[flags]") + out.Say("[flags]")
 		}
 		out.Line("  %s", line)
@@ -247,7 +249,7 @@ func translateUsageError(err error) i18n.Text {
 	problem := i18n.Compose(func(in func(i18n.Text) string) string {
 		for _, known := range cobraErrors {
 			translation := in(i18n.T(known.msg))
-			isTranslated := translation != string(known.msg)
+			isTranslated := translation != string(known.msg) // English, for one, needs no translation
 			if isTranslated && known.pattern.MatchString(err.Error()) {
 				return known.pattern.ReplaceAllString(err.Error(), translation)
 			}

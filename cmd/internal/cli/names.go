@@ -22,7 +22,7 @@ func checkCommand(root *cobra.Command, args []string) error {
 	}
 
 	wantsHelp := slices.Contains(args, "--help") || slices.Contains(args, "-h")
-	if len(words) > 0 && words[0] == "help" {
+	if len(words) > 0 && words[0] == "help" { // the words after it name the command or topic that must exist
 		words = words[1:]
 		wantsHelp = true
 	}

@@ -10,7 +10,8 @@ import (
 // redacted replaces a password in output.
 const redacted = "xxxxx"
 
-// Redact returns db without its password. A malformed address is hidden, because its password cannot be located.
+// Redact returns db with the passwords that it finds there hidden. A malformed address is hidden whole, because its
+// password cannot be located.
 func Redact(db string) string {
 	if isMalformedAddress(db) {
 		return "…"
@@ -24,7 +25,7 @@ func Redact(db string) string {
 		return "postgres://…" // the password cannot be located here either
 	}
 
-	// URL.Redacted hides only the password before the host.
+	// URL.Redacted hides only the password before the host, and not parameters such as password and sslpassword.
 	query := address.Query()
 	for name := range query {
 		if strings.Contains(strings.ToLower(name), "password") {

@@ -107,7 +107,7 @@ func classify(err error) (status int, message i18n.Text) {
 	}
 
 	engineErr, ok := errors.AsType[*engine.Error](err)
-	if !ok {
+	if !ok { // another translated error, such as the faults of a file, is shown as it is
 		return status, message
 	}
 	// An error that is no failure needs no technical cause, and has its hint on the same line. The engine reports a full
@@ -116,8 +116,8 @@ func classify(err error) (status int, message i18n.Text) {
 		return status, withHint(engineErr.Message, "; ", hintFor(err))
 	}
 
-	// A failure is shown with its cause. But the cause of a wrong clock is advice for a program,
-	// that of a full disk only repeats the message, and that of a damaged case names it by its id.
+	// A failure is shown with its cause. But the cause of an untrusted clock is advice for a program, that of a full
+	// disk adds nothing to the message, and that of a damaged case names it by its id.
 	message = engineErr.Message
 	if engineErr.Noun != errs.NounTime && !errors.Is(err, store.ErrNoSpace) && !errs.IsDamagedCase(err) {
 		message = withCause(message, engineErr.Err)
@@ -166,13 +166,14 @@ func hintForRefusal(refusal *casefile.Refusal) i18n.Text {
 // engine's hint stands.
 func hintFor(err error) i18n.Text {
 	engineErr, ok := errors.AsType[*engine.Error](err)
-	if !ok {
+	if !ok { // as for a refusal
 		engineErr = &engine.Error{} // the rules about the store may still apply
 	}
 	noun := engineErr.Noun
 	isUnknown := errors.Is(engineErr.Kind, engine.ErrNotFound)
 	isUnavailable := errors.Is(engineErr.Kind, engine.ErrUnavailable)
-	isName := noun == errs.NounOfficer || noun == errs.NounUnit // as a filter, an unknown one is ErrInvalid
+	// This does not require isUnknown, because an unknown officer or unit in a filter is an ErrInvalid.
+	isName := noun == errs.NounOfficer || noun == errs.NounUnit
 
 	rules := []struct {
 		applies bool
@@ -194,7 +195,7 @@ func hintFor(err error) i18n.Text {
 		{noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
 		{noun == signin.NounToken, "see motcua token list"},
 		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay; if the damaged file is a backup, use an earlier one"},
-		// The user gave a command a time of its own, although the database runs on the real clock.
+		// The user tried to set a time, although the database runs on the real clock.
 		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},
 	}
 
@@ -263,7 +264,9 @@ func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 		return translated.Text(), true
 	}
 
-	// For damage to a district as a whole, the original text would name a case and an entry that do not exist.
+	// For damage to a district as a whole, the original text would name a case and an entry that do not exist. Damage
+	// that names a case or a position, or no district, is left to the last rule below, and keeps its original text as a
+	// detail.
 	damage, isDamage := errors.AsType[*store.CorruptError](err)
 	if isDamage && damage.District != "" && damage.Case == uuid.Nil && damage.Seq == 0 {
 		return i18n.T("%v: %v", damage.District, damage.Why), true

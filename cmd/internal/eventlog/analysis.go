@@ -128,6 +128,7 @@ func (a *Analysis) countTimes(trace *Trace) {
 		if !event.timed {
 			continue
 		}
+		// The calendar cannot give the working time of such an event, so the report says how many there are.
 		if a.o.Calendar != nil && isOutside(a.o.Calendar, &event) {
 			a.f.OutsideCalendar++
 		}
@@ -162,9 +163,10 @@ func (a *Analysis) countTimes(trace *Trace) {
 		a.idle = append(a.idle, widestGap)
 	}
 
+	// A case has no due date if no deadline was asked for, or if its attribute is missing or unreadable.
 	if due, ok := a.line.due(trace, &a.o); ok {
 		a.f.Due.Cases++
-		end := a.line.end()
+		end := a.line.end() // in file order, last need not be the latest instant
 		if end > due {
 			a.f.Due.Late++
 		}
@@ -180,7 +182,7 @@ func (a *Analysis) Figures(log string, except ...string) *Figures {
 	figures.Times = a.line.times
 	figures.Duration = a.duration.summary(day)
 	figures.Idle = a.idle.summary(day)
-	if figures.Due != nil {
+	if figures.Due != nil { // nil unless AnalysisOptions.Deadline is set
 		due := *figures.Due // a copy, because Add goes on counting in the original
 		due.Margin = a.margin.summary(day)
 		figures.Due = &due

@@ -106,8 +106,8 @@ func (r *AnalysisRequest) readOptions() Options {
 	return read
 }
 
-// Analyse reads a whole log in any format. Among other things, it fails if checkKeys misses an attribute, if the log
-// lacks the case that was asked for, or if most of its times are unreadable.
+// Analyse reads a whole log in any format. Among other things, it checks the attributes that the user named. It also
+// fails if the log lacks the case that was asked for, or if most of its times are unreadable.
 func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	log, format, err := Open(in, r.File, r.readOptions())
 	if err != nil {
@@ -140,7 +140,7 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		return AnalysisPage{}, err
 	}
 	var dropped []string
-	usesDefaultUnit := len(opts.Units) == 1 && r.isDefault(opts.Units[0])
+	usesDefaultUnit := len(opts.Units) == 1 && r.isDefault(opts.Units[0]) // UnitRules returns its default alone
 	if usesDefaultUnit && !log.Has(defaultUnitKey) {
 		dropped = []string{defaultUnitKey}
 	}
@@ -205,7 +205,7 @@ func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Forma
 	}
 	timeColumn := *cmp.Or(r.TimeColumn, new(""))
 	for _, key := range []string{r.ActivityKey, r.ActorKey, timeColumn, opts.Deadline} {
-		if key != "" && !has(key) {
+		if key != "" && !has(key) { // a key is "" if the user did not give it
 			unknown = append(unknown, key)
 		}
 	}

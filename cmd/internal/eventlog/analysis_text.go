@@ -78,10 +78,10 @@ func (t *figuresPrinter) caveats() {
 
 	note(figures.EmptyCases, "cases without events")
 	note(figures.Untimed, "events without a time")
-	if figures.Dates != "" {
+	if figures.Dates != "" { // "" is the standard yyyy-mm-dd; any other order may be a wrong guess
 		t.Line("  %s %s; %s", t.Say("dates are read as"), figures.Dates, t.Say("change this with --time-format"))
 	}
-	if figures.Times.Local {
+	if figures.Times.Local { // some time had no offset, so its zone was assumed
 		t.Line("  %s", t.Say("working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)", t.Assumed, t.Office))
 	}
 
@@ -177,6 +177,7 @@ func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 		t.Line("  %s: %d (%s), %s", t.Say("events without a unit"), stats.Missing, share, policy)
 	}
 
+	// Without any handover, MaxHandoversCase is merely the first case, which is not worth naming.
 	t.Line("  %s: %d, %s %d %s", t.Say("Handovers"), stats.Handovers, t.Say("at most"), stats.MaxHandovers,
 		textIf(stats.MaxHandovers > 0, t.Say("(case ")+stats.MaxHandoversCase+")"))
 	t.histogram(t.Say("handovers per case"), stats.PerCase)
@@ -238,7 +239,7 @@ const barWidth = 30
 // histogram draws a bar chart. The first t.Top keys, and at least one, get a bar each. The rest share one.
 func (t *figuresPrinter) histogram(title string, counts Histogram) {
 	keys := counts.Keys()
-	if len(keys) == 0 {
+	if len(keys) == 0 { // the log has no cases
 		return
 	}
 	ownBars := max(t.Top, 1)    // with --top 0, one shared bar of 100% would say nothing
@@ -292,7 +293,7 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 			switch {
 			case v.PingPong: // a return too, but the more specific mark says more
 				mark = t.Say("  ← ping-pong (A-B-A)")
-			case v.Distance > 0:
+			case v.Distance > 0: // the unit has held the case before
 				mark = t.Say("  ← back after ") + fmt.Sprint(v.Distance) + t.Say(" visits")
 			}
 			t.Line("  %4d  %-27s %12s  %s%s", v.Event, t.instant(v.At), held, t.name(v.Unit), mark)

@@ -91,6 +91,7 @@ func (l *timeline) addStarts(trace *Trace, opts *AnalysisOptions) error {
 		if !end.timed {
 			end.sortKey = startedAt // an end without a time stays right after its start
 		} else if startedAt > end.at {
+			// This happens if, for example, the two columns were swapped. The end would sort before its own start.
 			return newError("the start in %q is after the end in %q", opts.Start, opts.Instant).at(end.event.Line, 1)
 		}
 

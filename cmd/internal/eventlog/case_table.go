@@ -63,7 +63,8 @@ func (t *CaseTable) Write(w io.Writer, figures *Figures) error {
 	if _, err := io.WriteString(w, caseTableHeader); err != nil {
 		return err
 	}
-	// The figures have no units if the log lacks the default unit attribute. Rows were spooled for it all the same.
+	// The figures have no units if only the default unit rule was used and the log lacks its attribute. Rows were
+	// spooled for that rule all the same.
 	if len(figures.Units) == 0 {
 		return nil
 	}

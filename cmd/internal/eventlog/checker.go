@@ -93,7 +93,8 @@ func (k *checker) checkEvent() error {
 	event := &k.event
 	k.tally.totals.Events++
 
-	// An event that cannot be checked is counted, and leaves the case as it is.
+	// An event cannot be checked if the mapping lacks its activity, or if working time cannot be counted up to it. It
+	// is then counted, and leaves the case as it is.
 	switch {
 	case len(event.Events) == 0 && event.State == "":
 		k.tally.countUnmapped(event.Activity)
@@ -121,7 +122,7 @@ func (k *checker) checkEvent() error {
 		return err
 	}
 	// An event has at most one deviation. A timed move that was missed comes first, because any other deviation may
-	// merely be its consequence.
+	// merely be its consequence. If this event makes that move itself, judge has taken it off the list.
 	if len(k.missed) > 0 {
 		kind = DeviationTimedMoveMissed
 		reason = i18n.Verbatim(k.missed[0])
@@ -231,7 +232,8 @@ func (k *checker) apply(d *casefile.Decision) error {
 }
 
 // force puts the case in the state where the log has it after event, by an observed entry. If that state is unknown,
-// the case stays where it is. If the case cannot be opened, force does nothing and returns nil.
+// the case keeps its state. A case that has not been opened is opened first; if that is refused, force does nothing
+// and returns nil.
 func (k *checker) force(event string) error {
 	// ForceState needs a case that has been opened.
 	if !k.c.Started() {
@@ -252,7 +254,9 @@ func (k *checker) force(event string) error {
 		to = k.c.State
 	}
 
-	// A suspended case is forced even into the state that it is in, because entering a state ends the suspension.
+	// ForceState would restart the limit of the step, so a case that keeps its state only records the event.
+	// A suspended case is forced all the same, because entering a state ends the suspension. If it stayed suspended,
+	// its later moves would deviate too.
 	cmd := k.command(event)
 	if to == k.c.State && !k.c.Suspended() {
 		return k.recordStay(cmd)
@@ -293,10 +297,9 @@ func (k *checker) openAnyway() (opened bool, err error) {
 // destination returns the state of the case after event according to the log, or "" if that is
 // unknown. event is "" if the log names only a state.
 //
-// A state named by the mapping takes precedence. Otherwise the event is taken to start from
-// the current state if that has it, or else from any state that has it. If it can lead to only
-// one state, that is the result. If it can start from only one state, Decide chooses the
-// branch.
+// A state named by the mapping takes precedence. Otherwise the event is taken to start from the current state if that
+// has it, or else from any state that has it. If it can lead to only one state, that is the result. Failing that, if it
+// can start from only one state, Decide chooses the branch, and a refusal leaves the result unknown.
 func (k *checker) destination(event string) (string, error) {
 	if k.event.State != "" || event == "" {
 		return k.event.State, nil

@@ -111,13 +111,13 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		if !canLeadThere {
 			continue
 		}
-		// An automatic move is not attempted, because Decide refuses a command for it.
-		// A state does not say that documents have arrived, so it is no evidence for a move that waits for them.
+		// While children are open, acceptAutomatic would also accept a move that waits for documents. A state does not
+		// say that they have arrived, so it is no evidence for that move.
 		awaitsDocuments := move.Automatic() && move.After.Kind == procedure.TriggerSupplied
 		if !awaitsDocuments && k.acceptAutomatic(move.Event) {
 			return "", i18n.Text{}, k.force(move.Event)
 		}
-		if move.Automatic() {
+		if move.Automatic() { // it is not attempted, because Decide refuses a command for it
 			continue
 		}
 
@@ -141,6 +141,7 @@ func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		}
 	}
 
+	// No move was attempted: none has a branch to that state, except automatic ones that were not accepted.
 	if kind == "" {
 		kind = DeviationNoSuchMove
 		reason = i18n.Verbatim(to)
@@ -194,7 +195,8 @@ func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 
 	// Decide was told to waive the needs, because a log records only some. Those are checked here. A missing one is
 	// reported in preference to a guard or the loop policy, because the missing value may be what made the guard fail
-	// or chose the branch that returns the case.
+	// or chose the branch that returns the case. Deviations such as not_by and at_most stand, because Decide checks
+	// those rules before the needs.
 	if kind == "" || kind == DeviationGuard || kind == DeviationLoopPolicy {
 		if need := k.missingNeed(event, refused == nil); need != "" {
 			return DeviationNeeds, i18n.Verbatim(need), nil

@@ -304,7 +304,7 @@ func (t *tally) chargeTime(cal *calendar.Calendar, c *casefile.Case, now time.Ti
 	t.last = now
 }
 
-// countEntry counts the visit or the overdue that an entry records.
+// countEntry counts the visit or the overdue that an entry records. state is that of the case after the entry.
 func (t *tally) countEntry(entry *casefile.Entry, state string) {
 	if entry.Kind.ChangesState() {
 		t.countVisit(entry.To)

@@ -31,6 +31,7 @@ func CheckConformance(
 		if err != nil {
 			return Conformance{}, err
 		}
+		// The report cites cases by id, so a trace without one is named by its position.
 		id := cmp.Or(trace.ID(), "#"+strconv.Itoa(trace.Index+1))
 		if err := checker.CheckCase(id, translator.Translate(trace)); err != nil {
 			return Conformance{}, err
@@ -181,7 +182,7 @@ func (t *translator) setInput(observed *observedEvent, trace *Trace, event *Even
 			continue
 		}
 		if translated, ok := source.Values[attr.Text]; ok {
-			// The mapping's text is already in the procedure's terms, so the original kind does not apply.
+			// The mapping translates a value that the log spells unlike the procedure, such as OK for grant.
 			attr = Attribute{Kind: String, Text: translated}
 		}
 
@@ -217,8 +218,8 @@ func fakeCommitment(text string, wanted bool) casefile.Commitment {
 	return sha256.Sum256([]byte(text))
 }
 
-// value formats an attribute as a command would give a field of that type. A value that it cannot convert, such as a
-// date without a time of day, is left as it is, for Decide to judge.
+// value formats an attribute as a command would give a field of that type. A value of another type than those below, or
+// one that it cannot convert, such as a date without a time of day, is left as it is, for Decide to judge.
 func (t *translator) value(f *procedure.Field, a Attribute) string {
 	switch f.Type {
 	case procedure.Integer, procedure.Money:
@@ -231,8 +232,8 @@ func (t *translator) value(f *procedure.Field, a Attribute) string {
 		}
 	case procedure.Date:
 		if at, ok := a.Time(t.m.zone); ok {
-			// The date is that of the office's zone, which near midnight differs from the date in UTC. CheckConformance
-			// sets the zone, so the test for nil is a precaution.
+			// The date is that of the office's zone, which may differ from the date in UTC. CheckConformance sets the
+			// zone, so the test for nil is a precaution.
 			if t.m.zone != nil {
 				at = t.m.zone.Local(at)
 			}

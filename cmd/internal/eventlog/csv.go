@@ -97,7 +97,7 @@ func (s *csvReader) read() error {
 	for {
 		record, err := s.readRecord()
 		if isEndOfRecords(err) {
-			s.normaliseDates()
+			s.normaliseDates() // detecting the order of day and month takes the whole column
 			return nil
 		}
 		if err != nil {
@@ -148,7 +148,7 @@ func (s *csvReader) start() error {
 
 // readRecord reads one record and checks that it is UTF-8. It returns io.EOF after the last.
 func (s *csvReader) readRecord() ([]string, error) {
-	s.limiter.left = s.limiter.limit
+	s.limiter.left = s.limiter.limit // the limit is for each record
 	record, err := s.csv.Read()
 	if err == io.EOF {
 		return nil, err
@@ -163,7 +163,7 @@ func (s *csvReader) readRecord() ([]string, error) {
 		if utf8.ValidString(cell) {
 			continue
 		}
-		// The invalid bytes may be only those that crEscaper put in.
+		// crEscaper has replaced each \r inside quotes with an invalid byte. The cell may be valid with those restored.
 		record[i] = strings.ReplaceAll(cell, escapedCR, "\r")
 		if !utf8.ValidString(record[i]) {
 			line, col := s.csv.FieldPos(i)
@@ -325,6 +325,7 @@ func (s *csvReader) readHeader() error {
 			s.keyColumns = append(s.keyColumns, i)
 		} else if i != s.caseColumn {
 			// The column is not kept, but is watched in case it holds times that the user should name; see unusedTimes.
+			// The case column is exempt, because it is in use as the id.
 			s.unused = append(s.unused, unusedColumn{index: i})
 		}
 	}

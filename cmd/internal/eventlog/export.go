@@ -171,6 +171,7 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 		return nil, readError(err)
 	}
 
+	// A declared move may have the name of a built-in event. The procedure's title then wins, because it is set later.
 	titles := map[string]i18n.Text{}
 	for _, event := range casefile.BuiltinEvents() {
 		titles[event] = casefile.BuiltinTitle(event)
@@ -178,7 +179,7 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 	for _, event := range machine.Events {
 		titles[event.Name] = event.Title
 	}
-	titles[procedure.OpenEvent] = machine.Open.Title
+	titles[procedure.OpenEvent] = machine.Open.Title // the opening is not among machine.Events
 
 	j.titles[c.RulesHash] = titles
 	return titles, nil
@@ -275,7 +276,7 @@ func (j *Export) eventAttributes(
 	if suppliedAt := entry.StatedSupply(); !suppliedAt.IsZero() {
 		attrs = appendDate(attrs, "motcua:stated", suppliedAt)
 	}
-	if after.Visit.Active { // a visit that is over has no limit left to meet
+	if after.Visit.Active { // an ended case has no visit, and so no limit of a step left to meet
 		attrs = appendDate(attrs, "motcua:due", after.Visit.Due)
 	}
 	return attrs
@@ -291,7 +292,7 @@ func appendActorAttributes(attrs []Attribute, entry *casefile.Entry, district st
 	case casefile.Applicant, casefile.Parent, casefile.Program:
 		by = entry.Actor
 	default:
-		// An officer who acts from the desk of another district is recorded as "district:id".
+		// An officer of another district, such as one at a receiving desk, is recorded as "district:id".
 		resource := qualify(district, entry.Actor)
 		if otherDistrict, officer, isElsewhere := strings.Cut(entry.Actor, ":"); isElsewhere {
 			resource = qualify(otherDistrict, officer)

@@ -54,7 +54,7 @@ func parseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
 	if i := strings.IndexAny(s[secondsEnd:], "Z+-"); i >= 0 {
 		offsetStart = secondsEnd + i
 	}
-	if offsetStart > secondsEnd+len(".123456789") {
+	if offsetStart > secondsEnd+len(".123456789") { // calendar.ParseMicros would accept a fraction of any length
 		return 0, false
 	}
 
@@ -163,7 +163,7 @@ func (o DateOrder) reformatDate(date string) (string, bool) {
 		year = parts[0]
 		day = parts[1]
 		month = parts[2]
-	default:
+	default: // the standard order and yy/mm/dd
 		year = parts[0]
 		month = parts[1]
 		day = parts[2]
@@ -192,11 +192,11 @@ func reformatClock(clock string) (string, bool) {
 	clock = to24Hour(strings.Replace(clock, "h", ":", 1))
 	offset := ""
 	if i := strings.IndexAny(clock, "Zz+-"); i >= 0 {
-		offset = strings.ToUpper(clock[i:])
+		offset = strings.ToUpper(clock[i:]) // parseInstant refuses a z in lower case
 		clock = strings.TrimSpace(clock[:i])
 	}
 
-	// A part that is absent stays empty, and is padded to 00.
+	// A part that is absent stays empty, and is padded to 00. The fraction may follow a decimal comma.
 	hour, rest, _ := strings.Cut(clock, ":")
 	minute, rest, _ := strings.Cut(rest, ":")
 	seconds, fraction, hasFraction := strings.Cut(strings.Replace(rest, ",", ".", 1), ".")

@@ -102,7 +102,8 @@ func (m *Mapping) Check(machine *procedure.Machine) error {
 	}
 
 	// Besides what the procedure declares, a mapping may use the built-in roles, needs and events that are named below
-	// and in isKnownNeed.
+	// and in isKnownNeed. procedure.ByHolder is not one of them: the checker takes an actor for the holder if they have
+	// the role that holds the case.
 	for _, value := range sortedKeys(m.Roles) {
 		for _, role := range m.Roles[value] {
 			isBuiltin := role == procedure.ByApplicant || role == procedure.ByParent || role == procedure.ByProgram
@@ -122,7 +123,7 @@ func (m *Mapping) Check(machine *procedure.Machine) error {
 		meaning := m.Activities[activity]
 		for _, event := range meaning.Events {
 			// The checker tries events as moves of the procedure, and has special handling for these two: a case must
-			// be opened first, and a suspended one makes no move until it is resumed. It has none for a claim or a note.
+			// be opened first, and Decide refuses its moves while it is suspended. It has none for a claim or a note.
 			isBuiltin := event == procedure.OpenEvent || event == casefile.EventResume
 			if !isBuiltin && machine.Event(event) == nil {
 				found.add(m, "activities."+activity, "the procedure has no event %q", event)

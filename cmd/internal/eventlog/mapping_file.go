@@ -77,7 +77,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 		r.fault("yaml", "cannot be read: %s", syntax.GetMessage())
 	case err != nil: // such as a panic that parseYAML has caught, which has no position
 		r.fault("yaml", "cannot be read: %s", err.Error())
-	case len(f.Docs) != 1 || f.Docs[0].Body == nil:
+	case len(f.Docs) != 1 || f.Docs[0].Body == nil: // a document of an empty file has no body
 		r.fault("", "expected exactly one YAML document")
 	default:
 		return f.Docs[0].Body
@@ -303,7 +303,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 		}
 		r.m.positions[keyPath] = [2]int{keyToken.Position.Line, keyToken.Position.Column}
 
-		if seen[key] {
+		if seen[key] { // a safeguard: as a rule, the parser has already refused a repeated key
 			r.fault(keyPath, "the key appears twice")
 			continue
 		}

@@ -178,7 +178,8 @@ func (s *ocelReader) groupByCase() (string, error) {
 	return typeOfCases, nil
 }
 
-// readEvent buffers the next event, and adds an estimate of its memory to s.buffered.
+// readEvent buffers the next event, and adds an estimate of its memory to s.buffered. The fixed amounts are the bytes
+// allowed for an event, an attribute and a relationship besides their text.
 func (s *ocelReader) readEvent() error {
 	var event ocelEvent
 	if err := s.decode(&event); err != nil {
@@ -322,11 +323,11 @@ func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 	for _, given := range event.Attributes {
 		attr := Attribute{Key: given.Name}
 		switch value := given.Value.(type) {
-		case nil:
+		case nil: // null, or no value at all
 			attr.NoValue = true
 		case string:
 			attr.Text = value
-		default:
+		default: // such as a number or a boolean, since JSON values need not be strings
 			attr.Text = fmt.Sprint(value)
 		}
 		add(attr)

@@ -41,7 +41,7 @@ type (
 
 // ValidateOCEL returns the first violation of OCEL 2.0 that it finds in a JSON file, or nil. It checks that the four
 // parts exist, that types and attributes are declared and values match them, that no two events and no two objects
-// share an id, and that every referenced object exists.
+// share an id, and that every referenced object exists. It also refuses JSON fields that it does not know.
 func ValidateOCEL(b []byte) error {
 	var log ocelLog
 	decoder := json.NewDecoder(bytes.NewReader(b))

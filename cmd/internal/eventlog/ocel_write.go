@@ -68,6 +68,7 @@ const unixEpoch = "1970-01-01T00:00:00Z"
 // Write adds a case. Case ids must be unique, and relatives must be written to this log
 // too. OCEL cannot hold lists or nested attributes.
 func (o *ocelWriter) Write(trace *Trace, relatives ...relation) error {
+	// The case needs a name for the id of its object, and each event a name and a time for its type and its time.
 	if err := checkComplete(trace); err != nil {
 		return err
 	}
@@ -188,6 +189,7 @@ func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]o
 			continue
 		}
 		kind := ocelKinds[attr.Kind]
+		// A list or a container has no OCEL kind. An attribute of another kind may still have nested attributes.
 		if kind == "" || len(attr.Children) > 0 {
 			return nil, newError("OCEL cannot hold %q, which is a list", attr.Key)
 		}

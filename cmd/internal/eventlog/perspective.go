@@ -67,7 +67,7 @@ func (r *unitCounter) index(name string) finding.UnitIndex {
 // add counts one case, given its events in order. It appends the visits to detail, unless that is nil.
 func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *CaseDetail) CaseRow {
 	r.walk.Begin()
-	r.finder.begin(id, r.rule.Name)
+	r.finder.begin(id, r.rule.Name) // like observe below, this does nothing if the finder is nil
 	row := CaseRow{Case: id, Events: len(events)}
 
 	var began *timedEvent // the first event of the current visit
@@ -82,8 +82,8 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 			row.WithUnit++
 		}
 
-		// The finder also gets the events that are left with noUnit. They begin no visit, and keep the holder unless
-		// BreakAtMissing has cleared it.
+		// The finder also gets the events that are left with noUnit, because they show that the case did not lie idle.
+		// They begin no visit, and keep the holder unless BreakAtMissing has cleared it.
 		r.finder.observe(i, event, r.holder(unit))
 		if unit == noUnit {
 			continue

@@ -183,7 +183,8 @@ func (r *xesReader) readEvent() error {
 }
 
 // readEventAttribute appends the attribute whose start tag was just read to r.eventAttrs. Unless SkipTimes is set, a
-// time:timestamp sets event.At if the event has no time yet. A malformed one is then an error if it is a <date>.
+// time:timestamp sets event.At if the event has no time yet. An unreadable one is then an error if it is a <date> that
+// is not empty.
 func (r *xesReader) readEventAttribute(event *Event) (err error) {
 	index := len(r.eventAttrs)
 	line, col := r.s.tagLine, r.s.tagCol // reading moves them on to the end tag
@@ -203,8 +204,9 @@ func (r *xesReader) readEventAttribute(event *Event) (err error) {
 	}
 	at, err := parseTime(attr.Text, r.o.Zone)
 	if err != nil {
-		// A bad value of <date> makes the file invalid XES. Another kind, such as <string>, may hold any text, and an
-		// empty value is a missing time, so those only leave the event without a time.
+		// A <date> promises a time, so it is an error if it is malformed, or has no offset while Options.Zone is nil.
+		// Another kind, such as <string>, may hold any text, and an empty value is a missing time, so those only leave
+		// the event without a time.
 		if attr.Kind != Date || attr.Text == "" {
 			return nil
 		}

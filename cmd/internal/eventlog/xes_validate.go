@@ -111,6 +111,7 @@ func (j *xesChecker) traceOrEvent(parent *element) error {
 	keys := map[string]bool{}
 	for i := range parent.Children {
 		child := &parent.Children[i]
+		// Only a trace has events. An <event> inside an event is taken for an attribute, and is refused as one.
 		if scope == "trace" && child.XMLName.Local == "event" {
 			if err := j.traceOrEvent(child); err != nil {
 				return err

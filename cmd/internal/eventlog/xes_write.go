@@ -97,7 +97,7 @@ func (x *xesWriter) attribute(indent string, attr *Attribute) {
 
 	x.raw(indent, "<", kind, " key=\"")
 	x.text(attr.Key)
-	if !isList && attr.Kind != Container {
+	if !isList && attr.Kind != Container { // these two have children instead of a value
 		x.raw("\" value=\"")
 		x.text(attr.Text)
 	}

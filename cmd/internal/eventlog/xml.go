@@ -130,6 +130,7 @@ func (s *scanner) skipText() (atEnd bool, err error) {
 		// ReadSlice returns what it has read even with an error, so the chunk counts even at the end of the file.
 		chunk, err := s.r.ReadSlice('<')
 		// Only the first chunk of a file can have a byte order mark, or the signature of another format.
+		// The chunk is empty if the file is, or if the first read failed.
 		if !s.begun && len(chunk) > 0 {
 			s.begun = true
 			chunk, err = s.checkStart(chunk, err)
@@ -346,7 +347,7 @@ func (s *scanner) parseAttributes(rest []byte) error {
 
 		quote, content := quoted[0], quoted[1:]
 		end := bytes.IndexByte(content, quote)
-		if end < 0 {
+		if end < 0 { // this can happen only in <?xml …?>, where readTag does not pair the quotes
 			return newError("the value of %q has no closing quote", clip(name))
 		}
 		value, err := s.decodeValue(content[:end])
@@ -447,7 +448,8 @@ func decodeReference(raw []byte) (char rune, length int, err error) {
 		return '\'', length, nil
 	}
 
-	// XML predefines only the five names above. Any other would need a declaration, which the scanner refuses.
+	// What is left must be a numeric reference. XML predefines only the five names above, and any other would need a
+	// declaration, which the scanner refuses.
 	char, ok := parseCharacterNumber(string(name))
 	if !ok {
 		return 0, 0, newError("the entity &%s; is not allowed", string(name))

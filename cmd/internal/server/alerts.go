@@ -145,8 +145,8 @@ func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 		a.passed = found
 		return found
 	}
-	// One part that stays unreadable makes every reading fail, while the other alerts are still read. Without a limit,
-	// an old alert would then be shown for as long, even if somebody had removed its cause.
+	// One part that stays unreadable can make every reading fail, while the other alerts are still read. Without a
+	// limit, an old alert would then be shown for as long, even if somebody had removed its cause.
 	if time.Since(a.passedAt) > staleAlertLife {
 		return found
 	}
@@ -182,8 +182,8 @@ func (a *alertSource) failing() (_ view.Alert, isFailing bool) {
 	return failure, failure.Err != nil
 }
 
-// Alerts returns everything that can expire or has stalled, the most urgent first. It waits until ctx ends or for a few
-// seconds, and uses the previous reading of whatever takes longer.
+// Alerts returns the alerts of the server's sources, due or not, the most urgent first. It waits until ctx ends or for
+// a few seconds, and uses the previous reading of whatever takes longer.
 func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
 	// Start every reading before waiting for any, so that they run at the same time. Once the server runs, a source
 	// that was read very recently is not read again, so that frequent callers share a costly reading.
@@ -205,7 +205,8 @@ func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
 	})
 
 	// Commits that wait for a standby keep their locks, so the alerts "write" and "write_lock" would mislead. So they
-	// would if the file is gone or damaged.
+	// would if the file is gone or damaged. The cause must be due, because a commit waits briefly for a healthy standby
+	// too.
 	isRootCause := func(a view.Alert) bool { return (a.What == "write_standby" || a.What == "write_file") && a.IsDue() }
 	isSymptom := func(a view.Alert) bool { return a.What == "write" || a.What == "write_lock" }
 	if slices.ContainsFunc(all, isRootCause) {
@@ -270,6 +271,7 @@ func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 	for _, use := range slices.Sorted(maps.Keys(s.backend.Folders)) {
 		folder := s.backend.Folders[use]
 		free, size, err := diskSpace(folder)
+		// filepath.Dir returns the root, or ".", unchanged, and that ends the search.
 		for errors.Is(err, fs.ErrNotExist) && filepath.Dir(folder) != folder {
 			folder = filepath.Dir(folder)
 			free, size, err = diskSpace(folder)
@@ -339,7 +341,7 @@ func (s *Server) logDueAlerts(ctx context.Context, previous alertLogTimes) alert
 		}
 
 		key := alertKey{alert.What, alert.District}
-		loggedAt := previous[key][alert.Cause.EN]
+		loggedAt := previous[key][alert.Cause.EN]       // zero for a new alert or a changed cause, which need not wait
 		hasRoom := logged[alert.What] < maxLoggedAlerts // later rounds log the rest
 		if hasRoom && time.Since(loggedAt) >= alertLogInterval {
 			loggedAt = time.Now()

@@ -121,7 +121,7 @@ func newAuthority(host string, now time.Time) ([]byte, error) {
 // limitedTo describes an authority for a host and the names below it. A kind of name without a constraint would be
 // free, so DNS names, IP addresses, e-mail addresses and URIs each have one.
 func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certificate {
-	nothing := []string{"invalid"} // RFC 2606
+	nothing := []string{"invalid"} // RFC 2606 reserves this domain, so it permits no real name
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: name[:min(len(name), 64)]}, // the limit of RFC 5280
 		NotBefore: now.Add(-clockSlack),
@@ -130,7 +130,7 @@ func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certifica
 		IsCA:                  true,
 		BasicConstraintsValid: true,
 		MaxPathLen:            pathLength,
-		MaxPathLenZero:        pathLength == 0,
+		MaxPathLenZero:        pathLength == 0, // package x509 would otherwise take 0 for no limit
 		KeyUsage:              x509.KeyUsageCertSign,
 		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 
@@ -188,7 +188,8 @@ func (a *authority) decode(stored []byte) error {
 	return err
 }
 
-// certificate returns the server's certificate, which is kept only in memory.
+// certificate returns the server's certificate, which is kept only in memory. It issues one at the first handshake,
+// and again when half of its life is over.
 func (a *authority) certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

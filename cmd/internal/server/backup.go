@@ -69,7 +69,7 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 		if err != nil { // a file that cannot be read may have data
 			return true
 		}
-		return backup.HasData
+		return backup.HasData // the backup of an empty database is no sign of a loss
 	})
 
 	switch {
@@ -220,8 +220,8 @@ func (b *Backups) beforeConfirm(ctx context.Context) error {
 	return err
 }
 
-// run makes backups until ctx ends, if there is a folder for them. A backup that is named after a jump of the clock
-// would pass for the newest, so it goes by the trusted instant while the clock is untrusted.
+// run makes backups until ctx ends, if there is a folder for them. While the clock is untrusted, it goes by the last
+// trusted instant, because a backup that is named for a day in the future would pass for the newest.
 func (b *Backups) run(ctx context.Context) {
 	if b.Folder == "" {
 		return
@@ -253,6 +253,7 @@ func (b *Backups) run(ctx context.Context) {
 // backups beyond 14. An empty database gets no backup. One that awaits approval, or has a damaged case, removes none.
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	stem := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupStem))
+	// b.newest may name a file that somebody has removed since, and the backup must then be made again.
 	isOfToday := func(file string) bool { return strings.HasPrefix(file, stem) && exists(file) }
 	// Most calls end here, and are spared opening each backup in the folder.
 	if newest := b.newest.Load(); newest != nil && isOfToday(*newest) {
@@ -278,7 +279,8 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 		return nil
 	}
 
-	// A database that awaits approval may be a copy for testing, which shares the folder with its original.
+	// A restored database awaits approval until somebody confirms that it is the one in use. Until then it may be a
+	// copy for testing, which shares the folder with its original.
 	mayBeCopy, err := cli.AwaitsApproval(ctx, b.Engine)
 	if err != nil {
 		return err

@@ -71,19 +71,20 @@ func StartDemo(
 		_, err := town.Run(ctx)
 		switch {
 		case ctx.Err() != nil: // being stopped is no failure
-		case err != nil:
+		case err != nil: // after the warm-up, no caller gets this error
 			log.Error("the simulation of the sample city failed", "error", err)
 		}
 		ended <- err
 	}()
 
 	select {
-	case err := <-ended:
+	case err := <-ended: // the simulation has failed during the warm-up, or ctx has ended
 		cancel()
 		if err != nil {
 			return nil, nil, err
 		}
-		return town.Engine, func() {}, nil // the simulation has run to its end, so nothing is left to stop
+		// This is a precaution, because the simulation is far longer than the warm-up. Nothing would be left to stop.
+		return town.Engine, func() {}, nil
 	case <-warm:
 		stop := func() {
 			cancel()
@@ -99,7 +100,8 @@ func demoStory(ctx context.Context, client *engine.Client) (*render.Story, error
 	return city.ChooseStory(ctx, client.Within(procedures.Wards()[0]))
 }
 
-// demoPace runs the warm-up days at full speed, writes their summaries and closes warm. From then on it follows clock.
+// demoPace returns the function that the city calls before each event. It lets the warm-up days run at full speed,
+// writes their summaries and closes warm. From then on it follows clock.
 func demoPace(
 	eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, progress func(day int), warm chan<- struct{},
 ) func(context.Context, time.Time) error {

@@ -38,9 +38,10 @@ func (c *DemoClock) pause() <-chan struct{} {
 	return c.resumed
 }
 
-// wait lets the working time from one event to the next pass, and then waits for as long as the clock is paused. It
-// first has advance move the city's clock into working time, so that visitors see no other. If there is no working
-// time between the events, it returns at once, even during a pause.
+// wait lets the working time from one event to the next pass, and then waits for as long as the clock is paused. So
+// that visitors find the offices open meanwhile, it first has advance move the city's clock on to the next opening, if
+// last is outside working hours. If there is no working time between the events, it returns at once, even during a
+// pause.
 func (c *DemoClock) wait(
 	ctx context.Context, cal *calendar.Calendar, last, next time.Time, advance func(context.Context, time.Time) error,
 ) error {

@@ -30,6 +30,7 @@ const (
 
 // checkHTTPS returns the faults of HTTPS and ACME, and those of the settings that must suit them.
 func (s *Settings) checkHTTPS() (faults []i18n.Text) {
+	// Neither is asked for. `motcua serve` may still add HTTPS by default, but only if the other settings suit it.
 	if s.ACME == "" && (s.HTTPS == "" || s.HTTPS == Off) {
 		return nil
 	}
@@ -102,8 +103,8 @@ type HTTPSListener struct {
 	closed   context.Context
 }
 
-// ListenHTTPS listens on s.HTTPS, for the server that is made of s afterwards. It sets an empty PublicURL to this
-// machine's address. The settings must have no faults.
+// ListenHTTPS listens on s.HTTPS, for the server that is made of s afterwards. It sets an empty PublicURL to the URL at
+// which other machines probably reach the listener. The settings must have no faults.
 func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSListener, error) {
 	tcp, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.HTTPS)
 	if err != nil {
@@ -151,7 +152,8 @@ func siteOf(at netip.AddrPort) (string, error) {
 	return "https://" + strings.TrimSuffix(netip.AddrPortFrom(address, at.Port()).String(), ":443"), nil
 }
 
-// configure chooses where the certificate comes from.
+// configure chooses where the certificate comes from: an ACME authority if the settings name one, or else an authority
+// of the server's own, whose root the desks must install.
 func (l *HTTPSListener) configure(settings *Settings, log *slog.Logger) error {
 	site, err := url.Parse(l.site)
 	if err != nil {
@@ -208,6 +210,8 @@ func (l *HTTPSListener) sortConnection(raw net.Conn) {
 	_ = raw.SetReadDeadline(time.Now().Add(headerTimeout)) // if it fails, so does the read
 	first, peekErr := peeked.reader.Peek(1)
 	resetErr := raw.SetReadDeadline(time.Time{})
+	// Peek fails if the client hangs up or stays silent. The deadline is for this first byte alone, and the HTTP
+	// server sets its own.
 	if peekErr != nil || resetErr != nil {
 		_ = raw.Close() // the connection is of no use, and nothing was written to it
 		return
@@ -220,7 +224,7 @@ func (l *HTTPSListener) sortConnection(raw net.Conn) {
 
 	select {
 	case l.accepted <- conn:
-	case <-l.closed.Done():
+	case <-l.closed.Done(): // the listener was closed in the meantime, so Accept may never be called again
 		_ = peeked.Close()
 	}
 }
@@ -261,9 +265,9 @@ func (l *HTTPSListener) guard(s *http.Server) {
 		}
 
 		// A browser needs the server's own root before it can use HTTPS, so it may get the page that offers the root,
-		// the root itself and the assets in plain HTTP, and the home page leads there. With a public authority, every
-		// plain request is redirected to HTTPS. The pages serve those paths for GET, and another method such as POST
-		// would reach their fallback route, which is for signed-in users, so it is redirected to HTTPS too.
+		// the root itself and the assets in plain HTTP, and the home page leads there. With ACME, every plain request
+		// is redirected to HTTPS. The exception is for GET alone, because a POST to those paths would reach the pages'
+		// fallback route, which is for signed-in users.
 		hasOwnRoot := l.root != nil
 		path := r.URL.Path
 		isForTrustPage := path == "/trust" || path == "/trust/motcua.crt" || strings.HasPrefix(path, "/assets/")

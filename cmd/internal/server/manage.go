@@ -80,7 +80,8 @@ type Readiness struct {
 // errStoreDown stands in for the store's own error, which may reveal its address.
 var errStoreDown = errors.New("the store is unavailable; see the log")
 
-// readiness queries the store, as a request would, and also returns what the engine said.
+// readiness reports whether the server can take requests. It queries the store, as a request would, and also returns
+// the engine's health, for the metrics.
 func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (ready Readiness, health engine.Health) {
 	ctx, cancel := context.WithTimeout(ctx, readinessTimeout)
 	defer cancel()
@@ -92,7 +93,7 @@ func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (ready Read
 			ready.Behind = max(ready.Behind, lag.Behind)
 		}
 	}
-	if last := s.backups.lastTime(); !last.IsZero() {
+	if last := s.backups.lastTime(); !last.IsZero() { // zero if no backup is known
 		ready.Backup = &last
 	}
 

@@ -49,6 +49,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 		out.counter("motcua_pool_wait_seconds_total", "The time spent waiting for a connection.", pool.WaitDuration.Seconds())
 	}
 
+	// The totals are nil if their last reading has failed, or if the first has not finished yet.
 	if totals := awaitTotals(brief); totals != nil {
 		out.gauge("motcua_districts", "The districts that responded.", float64(totals.Districts))
 		out.gauge("motcua_cases_open", "The open cases of those districts.", float64(totals.Open))

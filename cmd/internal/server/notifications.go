@@ -46,6 +46,8 @@ func (s *Settings) Notifications(site string) (config notification.Config, fault
 	config.URL = site
 	config.IsInternal = s.isInternal()
 
+	// Mail and the gateway each need two settings. If only one is given, it is checked all the same, so that the
+	// operator gets a fault and not a server that silently sends nothing.
 	if s.SMTP != "" || s.From != "" {
 		sender, err := mail.NewSender(s.SMTP, s.From)
 		switch {
@@ -61,7 +63,7 @@ func (s *Settings) Notifications(site string) (config notification.Config, fault
 	if s.Gateway != "" || s.Secret != "" {
 		gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret)
 		switch {
-		case gateway == nil: // only a malformed secret gives no gateway
+		case gateway == nil: // only a missing or malformed secret gives no gateway
 			fault("--notification-gateway needs --notification-secret: whsec_ and a key in base64")
 		case err != nil:
 			fault("--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")

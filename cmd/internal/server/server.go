@@ -81,7 +81,7 @@ func New(ctx context.Context, settings Settings, backend Backend, log *slog.Logg
 	srv.backups.since.Store(new(time.Now()))
 	srv.totals.maxRest = time.Minute
 
-	if !settings.Demo { // a sample city has no operator
+	if !settings.Demo { // a sample city has no operator who would act on alerts
 		srv.addSources()
 		srv.watch(databaseFailure, access.Alerts)
 	}

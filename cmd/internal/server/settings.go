@@ -64,12 +64,12 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	}
 
 	faults = append(faults, s.checkAddresses()...)
-	_, notificationFaults := s.Notifications("")
+	_, notificationFaults := s.Notifications("") // the site is needed only for links, and not for the faults
 	faults = append(faults, notificationFaults...)
 	return append(faults, s.checkListen()...)
 }
 
-// checkAddresses returns the faults in the form of URLs, host names and IP ranges.
+// checkAddresses returns the faults of malformed URLs, host names and IP ranges. These settings are all optional here.
 func (s *Settings) checkAddresses() (faults []i18n.Text) {
 	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
 
@@ -83,6 +83,8 @@ func (s *Settings) checkAddresses() (faults []i18n.Text) {
 		fault("--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
 
+	// These names are compared with a request's host name, without its port. A URL, a wildcard or a name with a port
+	// would therefore not do what the operator expects.
 	isBadHost := func(name string) bool {
 		return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil // an IPv6 address has colons, but no port
 	}

@@ -26,8 +26,8 @@ type survey[T any] struct {
 }
 
 // start begins a reading, unless one runs or, with mayRest, the last is recent. It returns a function that waits for
-// the reading until its context ends, and returns the latest result. That function does not wait for a reading that
-// had already run for longer than surveyWait when start was called.
+// the reading until its context ends, and returns the latest result, which is zero until a reading has finished. That
+// function does not wait for a reading that had already run for longer than surveyWait when start was called.
 func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest func(context.Context) T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -41,11 +41,11 @@ func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest fu
 	}
 
 	running := s.running
-	if time.Since(s.began) > surveyWait { // it hangs, and callers need not all wait for it
+	if time.Since(s.began) > surveyWait { // a reading that is slow or hangs must not hold up each later caller too
 		running = nil
 	}
 	return func(ctx context.Context) T {
-		if running != nil {
+		if running != nil { // nil while the survey rests, or if its reading is that slow
 			select {
 			case <-running:
 			case <-ctx.Done():

@@ -45,7 +45,8 @@ func Of(d calendar.Date) Date {
 		monthStart = newMoonDay(k)
 	}
 
-	// Months are counted from the 11th month before this one. year is the one in which the next 11th month begins.
+	// Months are counted from an 11th month. monthStart lies between the starts of two successive ones, and may equal
+	// either. year is the Gregorian year in which the later one begins.
 	year := d.Year()
 	if month11(year) < monthStart {
 		year++
@@ -54,7 +55,8 @@ func Of(d calendar.Date) Date {
 	// A month has 29 or 30 days. The extra days of a year add up to far less than 29, so the division drops them.
 	monthsSince := (monthStart - previous11) / 29
 
-	// If thirteen months lie between the two, the leap month repeats the number of the month before it.
+	// Twelve months have about 354 days, and thirteen about 384. If there are thirteen, the leap month repeats the
+	// number of the month before it, and so the later numbers are one lower too.
 	month := monthsSince + 11
 	isLeap := false
 	if next11-previous11 > 365 {
@@ -67,8 +69,8 @@ func Of(d calendar.Date) Date {
 		month -= 12
 	}
 
-	// The months 11 and 12 that follow previous11 are the end of the lunar year before. The test of monthsSince tells
-	// them from the month that begins at next11, which is also numbered 11 but belongs to year.
+	// The months 11 and 12 that begin with previous11 are the end of the lunar year before. The test of monthsSince
+	// tells them from the month that begins at next11, which is also numbered 11 but belongs to year.
 	if month >= 11 && monthsSince < 4 {
 		year--
 	}

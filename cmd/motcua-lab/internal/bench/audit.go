@@ -54,7 +54,8 @@ const (
 // an audit reads all of it.
 func measureAudit(ctx context.Context, opts Options, db database, steps *progress) (result AuditResult, err error) {
 	result.Store = db.name()
-	// The two lengths show whether the cost of an entry, or the memory, grows with the log.
+	// The ward grows to a quarter of its length and then by the rest. The two lengths show whether the cost of an
+	// entry, or the memory, grows with the log.
 	quarterOfEntries := opts.Audit / 4
 	for _, entries := range []int{quarterOfEntries, opts.Audit - quarterOfEntries} {
 		if err := growWard(ctx, db, entries); err != nil {
@@ -129,7 +130,8 @@ type oneSeal seal.Kept
 func (s oneSeal) Districts() ([]string, error)      { return []string{s.District}, nil }
 func (s oneSeal) Seals(string) ([]seal.Kept, error) { return []seal.Kept{seal.Kept(s)}, nil }
 
-// measureOneAudit audits a whole database, against seals unless they are nil.
+// measureOneAudit audits a whole database once in each round, against seals unless they are nil, and returns the
+// medians. Each round first times the floor, which is merely reading and hashing the logs.
 func measureOneAudit(ctx context.Context, db database, rounds int, seals seal.Archive) (row AuditRow, err error) {
 	st, err := db.open(ctx)
 	if err != nil {
@@ -211,9 +213,9 @@ func timeAudit(ctx context.Context, st store.Store, seals seal.Archive) (rate, c
 
 // measureSeal lengthens the ward's log to at least opts.Sealed entries, and measures the seal of its last hour.
 func measureSeal(ctx context.Context, opts Options, db database, result *AuditResult) error {
-	// A seal and its proof read the entries of two blocks of 4,096 at most, here at the end of the log. Filler entries
+	// A seal and its proof read little more than the last two blocks of the log, of 4,096 entries each. Filler entries
 	// are a few bytes long and would make that look too cheap, so real ones come between the filler and the last hour.
-	// A smaller opts.Audit shortens this tail too, which keeps a small run short.
+	// An opts.Audit below 10,000 shortens this tail too, which keeps a small run short.
 	realTail := min(opts.Audit, 10_000)
 	if err := writeFiller(ctx, db, int64(opts.Sealed-realTail-hourOfEntries)); err != nil {
 		return err
@@ -269,6 +271,8 @@ func writeFiller(ctx context.Context, db database, size int64) error {
 		if err != nil {
 			return err
 		}
+		// The store reports a refused change in its outcome, not as an error. A conflict is not expected, because
+		// nothing else writes to the ward.
 		if outcomes[0].Kind != store.Won {
 			return fmt.Errorf("filler: %+v", outcomes)
 		}

@@ -338,7 +338,8 @@ func (k *contender) summarise(ceiling []sample) Row {
 		updates += round.updates
 		hotUpdates += round.hotUpdates
 	}
-	// Only PostgreSQL reports updates, so HOT stays null for SQLite.
+	// Only PostgreSQL reports updates, and only those of the real cases. So HOT stays null for SQLite, and for the
+	// ceiling, which moves copies.
 	if updates > 0 {
 		row.HOT = new(float64(hotUpdates) / float64(updates))
 	}

@@ -60,7 +60,7 @@ func loadCeiling(ctx context.Context, db *sql.DB, table string, counter *writeCo
 	}
 
 	c.locks = make([]sync.Mutex, len(c.cases))
-	c.position.Store(1 << 40) // beyond every position that was copied
+	c.position.Store(1 << 40) // positions are unique in a district, so new ones start beyond those that were copied
 	return c, rows.Err()
 }
 
@@ -152,9 +152,10 @@ func execAll(ctx context.Context, on connection, statements []string) error {
 	return nil
 }
 
-// copySummaries fills a city by copying the summaries of one district, and their sums, to others. The schema is "" or
-// ends in a dot, and no name contains a quote. The query indexes returns the names and definitions of the summary table's
-// secondary indexes, which are dropped and rebuilt because that is much faster than maintaining them.
+// copySummaries fills a city by copying the summaries of one district to others, with the three tables that the store
+// maintains along with them. The schema is "" or ends in a dot, and no name may contain a quote. The query indexes
+// returns the names and definitions of the summary table's secondary indexes, which are dropped and rebuilt because
+// that is much faster than maintaining them.
 func copySummaries(ctx context.Context, on connection, indexes, schema, from string, to []string) error {
 	rows, err := on.QueryContext(ctx, indexes)
 	if err != nil {

@@ -48,7 +48,7 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 
 	// Keep copies, because a store must not retain the byte slices that are passed to it.
 	for i, change := range latest {
-		if change == nil {
+		if change == nil { // this commit has no move of that parity, so the earlier sample stays
 			continue
 		}
 		t.moved[i] = change.Row

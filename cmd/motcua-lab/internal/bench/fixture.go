@@ -139,7 +139,7 @@ func newFixture(ctx context.Context, opts Options, db database, districts int) (
 	}
 
 	// The ceiling runs first, and takes its rows and their sizes from earlier moves of the engine; see typicalMove.
-	// About one move per case gives it a fair sample, and the many callers merely get that done sooner.
+	// As many moves as there are cases give it a fair sample, and the many callers merely get that done sooner.
 	for moved := 0; moved < len(fix.cases); {
 		load, err := runLoad(ctx, 256, 0, opts.Time, moveRandomCase(ctx, fix.cases, direct(eng)))
 		if err != nil {
@@ -175,7 +175,8 @@ func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
 	})
 }
 
-// inParallel calls do for 0 to n-1, 256 at a time, until a call fails.
+// inParallel calls do for 0 to n-1, up to 256 at a time. After a failure it hands out no more indexes, waits for the
+// calls that are under way, and returns the errors joined.
 func inParallel(n int, do func(i int) error) error {
 	var taken atomic.Int64
 	nextIndex := func() int { return int(taken.Add(1)) - 1 }

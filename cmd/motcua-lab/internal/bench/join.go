@@ -26,7 +26,8 @@ func canJoin(ctx context.Context, p database) bool {
 	return counting(s).CheckJoin() == nil
 }
 
-// runInTx is like run, but each move also inserts a row of the program with Command.InTx.
+// runInTx measures the engine for one round, as it is used by a program with tables of its own: each move also inserts
+// a row of that program, in the move's transaction.
 func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
 	st, pool, err := c.db.openWithProgram(ctx)
 	if err != nil {
@@ -46,6 +47,7 @@ func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.
 		return direct(c.engine)(ctx, k, cmd)
 	}
 
+	// The fixture's engine serves every round, and gets the connections of this one.
 	reconnect(c.store, st)
 	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, moveInTx))
 }

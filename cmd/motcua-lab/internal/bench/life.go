@@ -104,7 +104,7 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	// passQuarters starts a week before the end, and sets l.before on its first quarter.
 	l.next = l.town.End().Add(-7 * day)
 
-	// The store is closed before the counters are read, because PostgreSQL counts a session's work at its end.
+	// The store is closed before the counters are read, because PostgreSQL may not count an open session's latest work.
 	_, runErr := l.town.Run(ctx)
 	if err := errors.Join(runErr, l.store.Close()); err != nil {
 		return nil, err
@@ -145,7 +145,8 @@ func (l *life) passQuarters(ctx context.Context, event time.Time) error {
 	return nil
 }
 
-// begin begins the measurement. It replaces the connections, because PostgreSQL counts a session's work at its end.
+// begin begins the measurement. It closes the store's connections before it reads the counters, because PostgreSQL may
+// not count an open session's latest work, and then opens new ones.
 func (l *life) begin(ctx context.Context) error {
 	if err := errors.Join(l.store.Close(), l.db.vacuum(ctx)); err != nil {
 		return err

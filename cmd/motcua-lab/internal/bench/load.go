@@ -48,6 +48,7 @@ func (l *sample) quantile(p int) float64 {
 
 // runLoad has callers act in a closed loop: for warm, and then for measured. The warm-up is extended until every caller
 // has acted, and the measurement until an action has completed in it. An action's error or the end of ctx stops both.
+// An action's error is returned, but the end of ctx is an error of its own only if nothing has been measured by then.
 func runLoad(
 	ctx context.Context, callers int, warm, measured time.Duration, act func(caller int) error,
 ) (sample, error) {
@@ -76,7 +77,7 @@ func runLoad(
 		})
 	}
 
-	// A caller's first action can be much slower than the rest, for example if it must connect, and is not measured.
+	// A caller's first action can be much slower than the rest, as when it must connect, so the warm-up waits for it.
 	sleep(ctx, warm)
 	awaitCount(ctx, &load.warmedCallers, int64(callers))
 

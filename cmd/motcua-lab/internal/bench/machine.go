@@ -72,7 +72,7 @@ func serverCPU(session int) time.Duration {
 	}
 
 	var ticks int64
-	statFiles, _ := filepath.Glob("/proc/[0-9]*/stat")
+	statFiles, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is well formed
 	for _, path := range statFiles {
 		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(path)))
 		if err != nil {

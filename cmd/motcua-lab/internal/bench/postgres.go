@@ -29,7 +29,7 @@ type postgresDB struct {
 // start starts a server unless there is a URL, and checks that the database is empty.
 func (p *postgresDB) start(ctx context.Context) (err error) {
 	if p.url == "" {
-		// These settings make checkpoints rare, because one would slow whichever contender happened to be running.
+		// The last two settings make checkpoints rare, because one would slow whichever contender was running.
 		p.cluster, err = pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h")
 		if err != nil {
 			return err
@@ -152,7 +152,8 @@ func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (s
 }
 
 // readCounters returns the costs so far, of the server and of this process. It first waits about two seconds at most
-// for other sessions to end, because a session reports its counts at its end. Each transaction counts as one statement.
+// for other sessions to end, because an open session may not have reported its latest counts. Each transaction counts
+// as one statement.
 func (p *postgresDB) readCounters(ctx context.Context) (c costs, err error) {
 	// The wait is limited because a session of somebody else may never end. The counters are then read as they are.
 	for range 100 {

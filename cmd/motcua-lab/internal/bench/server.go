@@ -140,7 +140,8 @@ func (c *fixture) newCityClient(ctx context.Context) (*client, error) {
 	return web, nil
 }
 
-// measureQuery measures a query through the library and over HTTP, each for the given time, and records both.
+// measureQuery measures and records a query over HTTP and, unless it is a page, through the library. Each way runs for
+// length, after a warm-up of a quarter of that.
 func (s *ServerResult) measureQuery(ctx context.Context, q query, callers int, length time.Duration) error {
 	ways := []struct {
 		over string
@@ -190,8 +191,8 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 		return 0, fmt.Errorf("no summaries in %s", first)
 	}
 
-	// Only the last district is filled through the store, and the database copies its rows to the others. That district
-	// has no real cases, whose summaries would be copied too.
+	// Only the last district is filled through the store, and the database copies its rows to the others. The last is
+	// chosen because it has no real cases, whose summaries would be copied too.
 	perDistrict := rows / cityDistricts
 	last, others := names[len(names)-1], names[:len(names)-1]
 	for done := 0; done < perDistrict; done += fullPage {

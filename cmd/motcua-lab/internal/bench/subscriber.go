@@ -70,8 +70,8 @@ func measureSubscriber(ctx context.Context, opts Options, db database, steps *pr
 	return results, nil
 }
 
-// runSubscribed runs a load on a new engine, perhaps with a subscription of a new name. It returns the moves per
-// second, and the delays of the events.
+// runSubscribed runs a load on a new engine, with a subscription of that name if subscribes is set. It returns the
+// moves per second, and the delays of the events, of which there are none without a subscription.
 func runSubscribed(
 	ctx context.Context, opts Options, db database, callers int, name string, subscribes bool,
 ) (rate float64, delays sample, err error) {
@@ -86,7 +86,8 @@ func runSubscribed(
 			return 0, sample{}, err
 		}
 	}
-	if err := eng.RunOnce(ctx); err != nil { // the summaries of the last round
+	// Write the summaries that an earlier run has left undone, so that this one does not pay for them.
+	if err := eng.RunOnce(ctx); err != nil {
 		return 0, sample{}, err
 	}
 

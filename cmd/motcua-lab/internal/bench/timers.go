@@ -65,7 +65,9 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		return result, err
 	}
 
-	// The cases of each storm fall due an hour after they are opened.
+	// The cases of "bench" stay pending throughout. Those of "timed" fall due an hour after they are opened, and each
+	// of their groups is a storm. The second is opened at the very instant when the first is due, which does not set
+	// the first off, because a timer fires only once that instant has passed.
 	const firstStormOpened, secondStormOpened = 2 * time.Minute, 62 * time.Minute
 	groups := []struct {
 		procedure string

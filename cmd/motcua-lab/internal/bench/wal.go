@@ -70,7 +70,7 @@ func (w *walCounter) frame() (page int64, frame uint32) {
 	}
 	page = int64(binary.NativeEndian.Uint16(head[:]))
 	if page == 1 {
-		page = 1 << 16 // which does not fit into two bytes
+		page = 1 << 16 // SQLite writes 1 for this size, which does not fit into two bytes
 	}
 	return page, binary.NativeEndian.Uint32(head[2:])
 }

@@ -188,6 +188,7 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		return err
 	}
 
+	// binh sends the measured requests, and is made an auditor so as to read the reports of the whole ward.
 	addAuditor := strings.NewReplacer("[checker]}", "[checker, auditor]}", "roles: {", "roles: {auditor: [office], ")
 	if err := loadDistrict(ctx, eng, "ward", addAuditor.Replace(districtFile)); err != nil {
 		return err
@@ -244,7 +245,8 @@ type plannedMove struct {
 }
 
 // receive opens the nth case and plans its moves. One case in five needs a supplement. One in twenty is granted only
-// after twelve days, which is late unless holidays intervene.
+// after twelve days, which is late unless holidays intervene. A move that is planned for after lastDay is never made,
+// so the newest cases stay open.
 func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agenda map[int][]plannedMove) error {
 	application := opening("bench")
 	application.Values["name"] = applicantName(n)
