@@ -16,6 +16,8 @@ func TestRedactRemovesPasswords(t *testing.T) {
 		"postgresql://h/d?password=secret":       "postgresql://h/d?password=xxxxx",
 		"postgresql://h/d?sslpassword=secret":    "postgresql://h/d?sslpassword=xxxxx",
 		"postgres://an:secret@h:port/d":          "postgres://…",
+		"postgres://h/d?password=sec%ret":        "postgres://…",
+		"postgres://h/d?password=sec;ret":        "postgres://…",
 		"postgres://an:sec%ret@h/d":              "postgres://…",
 		"postgres://an:secret@h/d?sslmode=x":     "postgres://an:xxxxx@h/d?sslmode=x",
 		"postgres:an:secret@h/d":                 "…",

@@ -25,8 +25,12 @@ func Redact(db string) string {
 		return "postgres://…" // the password cannot be located here either
 	}
 
+	query, err := url.ParseQuery(address.RawQuery)
+	if err != nil {
+		return "postgres://…" // query lacks the malformed parameter, which may be a password
+	}
+
 	// URL.Redacted hides only the password before the host, and not parameters such as password and sslpassword.
-	query := address.Query()
 	for name := range query {
 		if strings.Contains(strings.ToLower(name), "password") {
 			query.Set(name, redacted)
