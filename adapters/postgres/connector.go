@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/url"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -86,7 +87,7 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 var errNotPostgresURL = fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
 
 // completeURL adds the parameters that every connection needs. sslmode defaults to verify-full if isRemote holds for a
-// host of the URL, and otherwise to disable. Of several hosts, one that accepts writes is taken by default.
+// host or a hostaddr, and otherwise to disable. Of several hosts, one that accepts writes is taken by default.
 func completeURL(rawURL string) (string, error) {
 	rawURL, listedHosts, listedPorts := cutHostList(rawURL)
 	parsed, err := url.Parse(rawURL)
@@ -108,12 +109,14 @@ func completeURL(rawURL string) (string, error) {
 		setDefault("port", strings.Join(listedPorts, ","))
 	}
 
-	hosts := strings.Split(cmp.Or(params.Get("host"), parsed.Hostname()), ",")
+	// What the URL leaves out, the driver takes from the environment. It dials hostaddr, if there is one.
+	hosts := strings.Split(cmp.Or(params.Get("host"), parsed.Hostname(), os.Getenv("PGHOST")), ",")
+	addresses := strings.Split(cmp.Or(params.Get("hostaddr"), os.Getenv("PGHOSTADDR")), ",")
 	if len(hosts) > 1 { // a server and its standbys, of which only the primary can serve the store
 		setDefault("target_session_attrs", "read-write")
 	}
 	// What crosses a network needs encryption. A server on this machine should work without a certificate.
-	if slices.ContainsFunc(hosts, isRemote) {
+	if slices.ContainsFunc(hosts, isRemote) || slices.ContainsFunc(addresses, isRemote) {
 		setDefault("sslmode", "verify-full")
 	} else {
 		setDefault("sslmode", "disable")

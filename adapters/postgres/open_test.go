@@ -374,6 +374,23 @@ func TestAddressesAreCompleted(t *testing.T) {
 	}
 }
 
+// The driver also takes the server from hostaddr and from the environment.
+func TestAServerOutsideTheHostOfTheURLNeedsTLS(t *testing.T) {
+	for _, tt := range []struct{ url, host, hostaddr, want string }{
+		{url: "postgres:///d?hostaddr=10.0.0.5", want: "verify-full"},
+		{url: "postgres://localhost/d", hostaddr: "10.0.0.5", want: "verify-full"},
+		{url: "postgres:///d", host: "db.example", want: "verify-full"},
+		{url: "postgres:///d?hostaddr=127.0.0.1", want: "disable"},
+		{url: "postgres://localhost/d", host: "db.example", want: "disable"},
+	} {
+		t.Setenv("PGHOST", tt.host)
+		t.Setenv("PGHOSTADDR", tt.hostaddr)
+		if got, err := completeURL(tt.url); err != nil || !strings.Contains(got, "sslmode="+tt.want) {
+			t.Errorf("%+v becomes %s (%v)", tt, got, err)
+		}
+	}
+}
+
 // Open returns when its context ends, even if the network drops everything.
 func TestOpenEndsWithItsContext(t *testing.T) {
 	p, err := pgtest.NewProxy(pgtest.Start(t))
