@@ -135,6 +135,9 @@ func (c *call) safePlace(place string) string {
 	return part
 }
 
+// indexesPattern matches the indexes that end a step of a path, as in "lists[2]".
+var indexesPattern = regexp.MustCompile(`(\[\d+\])+$`)
+
 // safeBodyPlace is safePlace for a path within the body, such as "lists[2].day". It follows the path for as long as
 // the schema of the body has each name.
 func (c *call) safeBodyPlace(path string) string {
@@ -150,7 +153,7 @@ func (c *call) safeBodyPlace(path string) string {
 		if schema != nil && schema.Ref != "" {
 			schema = c.api.OpenAPI().Components.Schemas.SchemaFromRef(schema.Ref)
 		}
-		name, _, hasIndex := strings.Cut(step, "[")
+		name := indexesPattern.ReplaceAllString(step, "")
 		// A name that the schema lacks, such as a key of a map or a misspelt field, is the caller's input. Below an
 		// index into something that is no array, there is no schema at all.
 		if schema == nil || schema.Properties[name] == nil {
@@ -159,7 +162,7 @@ func (c *call) safeBodyPlace(path string) string {
 
 		safe += "." + step
 		schema = schema.Properties[name]
-		if hasIndex {
+		if hasIndex := name != step; hasIndex {
 			schema = schema.Items
 		}
 	}

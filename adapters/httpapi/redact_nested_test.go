@@ -25,3 +25,20 @@ func TestTheFieldOfAFilterIsRedacted(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestANameThatLooksLikeAnIndexIsNoPlace(t *testing.T) {
+	list := &huma.Schema{Items: &huma.Schema{}}
+	body := &huma.MediaType{Schema: &huma.Schema{Properties: map[string]*huma.Schema{"districts": list}}}
+	content := map[string]*huma.MediaType{"application/json": body}
+	c := &call{operation: &huma.Operation{RequestBody: &huma.RequestBody{Content: content}}}
+
+	for place, want := range map[string]string{
+		"body.districts[12]":      "body.districts[12]",
+		"body.districts[SECRET":   "body",
+		"body.districts[1]SECRET": "body",
+	} {
+		if got := c.safePlace(place); got != want {
+			t.Errorf("%s became %s, want %s", place, got, want)
+		}
+	}
+}
