@@ -49,7 +49,7 @@ type tail struct {
 	lost        chan struct{} // closed when the tail's end is no longer part of the log
 
 	mu     sync.Mutex
-	events []event       // the latest events, without gaps
+	events []event       // the latest events; the entries of a damaged journal leave gaps
 	end    int64         // the position of the last event read
 	grown  chan struct{} // closed and replaced when events are added
 }
@@ -173,15 +173,19 @@ func (t *tail) extend(events []event) {
 }
 
 // after returns the buffered events after a position, and a channel that is closed when
-// there are more. buffered is false if the position is too old for the buffer.
+// there are more. buffered is false if the position may be too old for the buffer.
 func (t *tail) after(position int64) (more []event, grown <-chan struct{}, buffered bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	// With gaps the buffer reaches further back than this, and the caller then reads the log needlessly.
 	first := t.end - int64(len(t.events))
 	if position < first {
 		return nil, nil, false
 	}
-	return t.events[min(position-first, int64(len(t.events))):], t.grown, true
+
+	byPosition := func(e event, wanted int64) int { return cmp.Compare(e.position, wanted) }
+	next, _ := slices.BinarySearchFunc(t.events, position+1, byPosition)
+	return t.events[next:], t.grown, true
 }
 
 // lastPosition returns the position of the last event read.
