@@ -116,9 +116,12 @@ func (req *request) cancelAdoption() error {
 	}
 	form := req.r.PostForm
 	// A row that withdraws every version of a procedure sends version 0, for which a cancellation covers every version.
-	version, _ := strconv.Atoi(form.Get("version"))
+	version, err := strconv.Atoi(form.Get("version"))
+	if err != nil {
+		return errNoPage
+	}
 
-	_, err := admin.For(req.client.Within("")).Adopt(req.ctx(), admin.Adoption{
+	_, err = admin.For(req.client.Within("")).Adopt(req.ctx(), admin.Adoption{
 		Procedure: form.Get("procedure"),
 		Version:   version,
 		Districts: strings.Fields(form.Get("districts")),

@@ -62,6 +62,8 @@ func TestCoverageSaysWhichWardsLackWhat(t *testing.T) {
 		t.Errorf("a clerk of another ward sees: %s", page.text)
 	}
 	p.expect(p.post("an", "/coverage/cancel", cancel), http.StatusForbidden)
+	p.expect(p.post("tinh:van", "/coverage/cancel", url.Values{"procedure": {"permit"}}), http.StatusNotFound)
+	p.expect(p.get("tinh:van", "/coverage"), http.StatusOK, "01/01/2027")
 	p.post("tinh:van", "/coverage/cancel", cancel)
 	if page := p.get("tinh:van", "/coverage"); strings.Contains(page.text, "01/01/2027") {
 		t.Errorf("still scheduled: %s", page.text)
