@@ -63,6 +63,7 @@ func TestListsAreReadByMeaning(t *testing.T) {
 		"quotes nobody doubled":        {head + "H1.2-261201-0001;Tổ \"Một cửa\" 1;Lan;Đang xử lý;17/12/2026\n", strings.ReplaceAll(want, "Một cửa", `Tổ "Một cửa" 1`)},
 		"texts as formulas":            {head + "=\"H1.2-261201-0001\";Một cửa;Lan;Đang xử lý;17/12/2026\n", want},
 		"old line ends":                {strings.ReplaceAll(head+row, "\n", "\r"), want},
+		"sep= and old line ends":       {strings.ReplaceAll("sep=;\n"+head+row, "\n", "\r"), want},
 		"byte order mark":              {"\ufeff" + head + row, want},
 		"UTF-16":                       {utf16le("\ufeff" + head + row), want},
 		"UTF-16 without a mark":        {utf16le(head + row), want},

@@ -44,6 +44,11 @@ func readBook(b []byte) (*officefile.Book, error) {
 // readCSV reads delimited text. It uses the separator that "sep=" declares, or else the
 // first of semicolon, comma, tab and bar that yields a header row.
 func readCSV(text string) (*officefile.Book, error) {
+	// Some files end their lines with a carriage return alone, which encoding/csv does not recognise.
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
+
 	separators := ";,\t|"
 	// By a convention of Excel, a first line such as "sep=;" declares the separator, and is not a row.
 	if first, rest, _ := strings.Cut(text, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
@@ -51,10 +56,6 @@ func readCSV(text string) (*officefile.Book, error) {
 		text = rest
 	}
 
-	// Some files end their lines with a carriage return alone, which encoding/csv does not recognise.
-	if !strings.Contains(text, "\n") {
-		text = strings.ReplaceAll(text, "\r", "\n")
-	}
 	// encoding/csv splits a whole line into cells before the limits of a Book apply to them.
 	for line := range strings.Lines(text) {
 		if len(line) > maxLine {
