@@ -119,12 +119,17 @@ type xmlReader struct {
 	mergeDown    int // how many further rows the current cell covers
 	value        strings.Builder
 	inside       bool // within an element whose text goes to value
+	inNote       bool // within the Comment element of a cell
 	whole        bool // the workbook has ended
 }
 
 // visit reads one token of the workbook. A row or a cell without an index follows the one before.
 func (x *xmlReader) visit(token *markup) error {
 	switch {
+	case x.inNote: // a note has a Data element too, which is not the cell's value
+		x.inNote = !token.closes("comment")
+	case token.opens("comment"):
+		x.inNote = !token.empty
 	case token.isText():
 		if x.inside {
 			x.value.Write(token.Text())
