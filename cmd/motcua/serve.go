@@ -86,11 +86,13 @@ users open.`),
 
 	flags.Add(&s.Systems, "--systems NAME=URL,...", "Link external cases to the systems that manage them, named as in external load --system")
 	flags.Add(&s.config, "--config FILE", "Read settings from this YAML file")
-	flags.Add(&s.Demo, "--demo", "Serve a live sample city in which you can sign in as anyone (this machine only)")
+	flags.Add(&s.Demo, "--demo", "Serve a live sample city in which you can sign in as anyone (this machine only); it runs in memory unless --db is on the command line")
 	return cmd
 }
 
 func (s *serve) run(cmd *cobra.Command, _ []string) error {
+	// LoadSettings also marks --db as changed for MOTCUA_DB or the settings file, which may name the real database.
+	hasDBFlag := cmd.Flags().Changed("db")
 	settings, err := s.LoadSettings(cmd, s.config, s.Check)
 	if err != nil {
 		return err
@@ -144,7 +146,7 @@ func (s *serve) run(cmd *cobra.Command, _ []string) error {
 	go server.PaceCollector(ctx) // before the backend, because building a demo allocates much
 
 	site := cmp.Or(s.PublicURL, addresses["url"])
-	backend, closeBackend, err := s.openBackend(ctx, cmd.Flags().Changed("db"), site, log)
+	backend, closeBackend, err := s.openBackend(ctx, hasDBFlag, site, log)
 	if err != nil {
 		return err
 	}

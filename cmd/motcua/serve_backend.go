@@ -23,11 +23,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// openBackend opens the engine to serve, and returns a function that closes it. hasDB says that a flag, the environment
-// or the settings file has named a database. Without one, the sample city of --demo is in memory. Notifications link to
-// site.
+// openBackend opens the engine to serve, and returns a function that closes it. hasDBFlag says that --db is on the
+// command line. Without it, the sample city of --demo is in memory. Notifications link to site.
 func (s *serve) openBackend(
-	ctx context.Context, hasDB bool, site string, log *slog.Logger,
+	ctx context.Context, hasDBFlag bool, site string, log *slog.Logger,
 ) (backend server.Backend, stop func(), err error) {
 	attachments, err := s.Attachments(s.DB)
 	if err != nil {
@@ -36,7 +35,7 @@ func (s *serve) openBackend(
 
 	var st store.Store
 	switch {
-	case s.Demo && !hasDB:
+	case s.Demo && !hasDBFlag:
 		st = memory.New(memory.Config{Virtual: true})
 		attachments = &memory.Attachments{}
 	case s.Demo: // the database must be empty, so that invented cases are never mixed with real ones

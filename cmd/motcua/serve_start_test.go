@@ -49,3 +49,32 @@ func TestADoubleClickOpensTheSetup(t *testing.T) {
 	stop()
 	must(t, <-ended)
 }
+
+// stopOnWrite stops a server as soon as it prints something.
+type stopOnWrite context.CancelFunc
+
+func (stop stopOnWrite) Write(p []byte) (int, error) {
+	stop()
+	return len(p), nil
+}
+
+func TestADemoLeavesTheDatabaseOfTheEnvironmentAlone(t *testing.T) {
+	db := filepath.Join(t.TempDir(), "motcua.db")
+	env := map[string]string{"MOTCUA_DB": db}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	a := &app{&cli.App{Out: stopOnWrite(stop), Err: stopOnWrite(stop), Getenv: func(name string) string { return env[name] }}}
+
+	cmd := serveCmd(a)
+	cmd.Flags().StringVar(&a.DB, "db", db, "") // the program's root command adds this flag
+	cmd.SetArgs([]string{"--demo", "--listen", "127.0.0.1:0"})
+	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	err := cmd.ExecuteContext(ctx)
+
+	if ctx.Err() == nil {
+		t.Fatalf("the demo did not begin: %v", err)
+	}
+	if _, err := os.Stat(db); err == nil {
+		t.Error("the sample city went to MOTCUA_DB")
+	}
+}
