@@ -85,6 +85,10 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) err
 
 // complete fills in the adoption from the flags and arguments, and moves a virtual clock to --at.
 func (o *catalogueAdopt) complete(ctx context.Context, s *session, args []string) (err error) {
+	if o.DryRun && o.at != "" {
+		return cli.BadInput("--dry-run does not move the clock; leave out --at")
+	}
+
 	for i, typed := range o.Districts {
 		if o.Districts[i], err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, typed); err != nil {
 			return err
