@@ -172,7 +172,7 @@ func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase st
 	}
 
 	// Read --at before any name, because it may bring a scheduled district file into force.
-	if f.At, err = sess.commandTime(ctx, f.at); err != nil {
+	if err := f.readTime(ctx, sess); err != nil {
 		return err
 	}
 
@@ -194,7 +194,7 @@ func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase st
 	sess.Client = sess.Within(f.district)
 
 	// Read --at again, now that the district and its zone are known.
-	if f.At, err = sess.commandTime(ctx, f.at); err != nil {
+	if err := f.readTime(ctx, sess); err != nil {
 		return err
 	}
 
@@ -202,6 +202,26 @@ func (f *commandFlags) complete(ctx context.Context, sess *session, typedCase st
 		return err
 	}
 	return f.checkEvent()
+}
+
+// readTime parses --at, if it was given, and keeps it in the command and in s.commandAt. Except for a draft, that may
+// move a virtual clock; see advanceIfPlanned.
+func (f *commandFlags) readTime(ctx context.Context, s *session) error {
+	if f.at == "" {
+		return nil
+	}
+
+	at, err := s.parseInstant(ctx, f.at)
+	if err != nil {
+		return err
+	}
+	s.commandAt = at
+	f.At = at.UTC()
+
+	if f.isDraft { // a dry run must record nothing
+		return nil
+	}
+	return s.advanceIfPlanned(ctx, at)
 }
 
 // uploadDocuments uploads the files of --doc, and puts the ids of their attachments into the command.

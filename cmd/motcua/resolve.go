@@ -113,23 +113,12 @@ func (s *session) locateOfficer(ctx context.Context, district, typed string) (ho
 	return home, typed, err
 }
 
-// commandTime parses the --at of a command and keeps it in s.commandAt. For "" it only returns the zero time. If a
-// district file is scheduled to take effect by then, it moves a virtual clock at once, so that the names of the file's
-// officers and units can be resolved.
-func (s *session) commandTime(ctx context.Context, typed string) (time.Time, error) {
-	if typed == "" {
-		return time.Time{}, nil
-	}
-
-	at, err := s.parseInstant(ctx, typed)
-	if err != nil {
-		return time.Time{}, err
-	}
-	s.commandAt = at
-
+// advanceIfPlanned moves a virtual clock to the local time of a command if a district file is scheduled to take effect
+// by then, so that the names of the file's officers and units can be resolved.
+func (s *session) advanceIfPlanned(ctx context.Context, at time.Time) error {
 	health, err := s.engine.Health(ctx)
 	if err != nil {
-		return time.Time{}, err
+		return err
 	}
 	day := calendar.DateOf(at.Date())
 	isDueByThen := func(planned calendar.Date) bool { return planned <= day }
@@ -139,5 +128,5 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	if health.IsVirtual && slices.ContainsFunc(health.Planned, isDueByThen) {
 		s.warnUnsettled(s.engine.Advance(ctx, at))
 	}
-	return at.UTC(), nil
+	return nil
 }
