@@ -40,15 +40,20 @@ func caseListCmd(app *app) *cobra.Command {
 			if flags.Text != "" && !cmd.Flags().Changed("limit") {
 				flags.Limit = searchLimit
 			}
-			// These filters select cases that need work, so the most urgent come first, unless --order is given.
-			isLate := flags.Overdue || flags.ResultOverdue
-			needsWork := flags.Open || flags.Pending || flags.Circulating || isLate
-			if flags.Order == "" && needsWork {
-				flags.Order = view.ByUrgency
-			}
 
 			flags.Sample, err = sample.parse(cmd)
-			return err
+			if err != nil {
+				return err
+			}
+
+			// These filters select cases that need work, so the most urgent come first, unless --order is given. A
+			// sample has its own order.
+			isLate := flags.Overdue || flags.ResultOverdue
+			needsWork := flags.Open || flags.Pending || flags.Circulating || isLate
+			if flags.Order == "" && flags.Sample == nil && needsWork {
+				flags.Order = view.ByUrgency
+			}
+			return nil
 		},
 		RunE: app.query(&flags.at, flags.list),
 	}
