@@ -165,7 +165,8 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		// is then unknown, or the name is ambiguous because it fits several titles. Any other error is a failed read,
 		// after which the shipped version must not stand in for one that may well be published.
 		isUnpublished := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid)
-		if !isUnpublished || !slices.Contains(procedures.Names(), name) {
+		_, errNotShipped := procedures.Load(name)
+		if !isUnpublished || errNotShipped != nil {
 			return view.Procedure{}, err
 		}
 	}

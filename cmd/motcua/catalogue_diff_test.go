@@ -22,3 +22,14 @@ func TestFindVersionReportsFailedRead(t *testing.T) {
 		t.Error("the shipped version was taken although the database could not be read")
 	}
 }
+
+func TestFindVersionFindsAShippedExample(t *testing.T) {
+	dir := t.TempDir()
+	a := &app{&cli.App{Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}
+	s, err := a.tryOpen(t.Context(), filepath.Join(dir, "motcua.db"), cli.Create)
+	must(t, err)
+	defer s.close()
+
+	_, err = s.findVersion(t.Context(), "environmental-permit-receipt")
+	must(t, err)
+}
