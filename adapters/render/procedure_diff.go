@@ -161,7 +161,7 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 func (p *Printer) differenceSentence(change *Difference) string {
 	// The general form begins with Of, which is the new title of the part, and would say that title twice. The title
 	// of the procedure itself has the path "title" and no Of, so the general form suits it.
-	if change.Of != "" && strings.HasSuffix(change.Path, ".title") {
+	if strings.HasSuffix(change.Path, ".title") {
 		return p.Say("«%s» is now called «%s»", change.Was, change.Is)
 	}
 

@@ -228,8 +228,6 @@ func (req *request) newCorrectionForm(
 		case isWrongCorrection(err): // the untried option is shown; after a POST, the banner has the refusal
 		case err != nil:
 			return correctionForm{}, err
-		default: // a precaution: asked for one event, the engine returns its option or an error
-			return form, nil
 		}
 	} else {
 		given = nil // the forms share names such as that of the reason, and a closed one must stay empty

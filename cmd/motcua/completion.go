@@ -59,8 +59,7 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 
 	// The usage line names the arguments after the command, as in "show [DISTRICT]".
 	placeholders := strings.Fields(cmd.Use)[1:]
-	// The second test is a safeguard, so that a command which brings its own completion would keep it.
-	if len(placeholders) == 0 || cmd.ValidArgsFunction != nil {
+	if len(placeholders) == 0 {
 		return
 	}
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
