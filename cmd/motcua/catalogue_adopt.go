@@ -54,14 +54,14 @@ of a decision are adopted together. A new provincial procedure is adopted only b
 	return cmd
 }
 
-func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) error {
-	if err := o.complete(ctx, s, args); err != nil {
+func (adopt *catalogueAdopt) run(ctx context.Context, s *session, args []string) error {
+	if err := adopt.complete(ctx, s, args); err != nil {
 		return err
 	}
 
 	bar := s.app.Progress(-1, s.app.Say("districts"))
-	o.Progress = bar.Update
-	doc, adoptErr := admin.For(s.Client).Adopt(ctx, o.Adoption)
+	adopt.Progress = bar.Update
+	doc, adoptErr := admin.For(s.Client).Adopt(ctx, adopt.Adoption)
 	bar.Done()
 	s.warn(doc.Warnings)
 
@@ -79,32 +79,32 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) err
 	if adoptErr != nil {
 		adoptErr = &cli.ExitError{Status: s.app.PrintError(adoptErr)}
 	}
-	o.advise(s, &doc)
+	adopt.advise(s, &doc)
 	return adoptErr
 }
 
 // complete fills in the adoption from the flags and arguments, and moves a virtual clock to --at.
-func (o *catalogueAdopt) complete(ctx context.Context, s *session, args []string) (err error) {
-	if o.DryRun && o.at != "" {
+func (adopt *catalogueAdopt) complete(ctx context.Context, s *session, args []string) (err error) {
+	if adopt.DryRun && adopt.at != "" {
 		return cli.BadInput("--dry-run does not move the clock; leave out --at")
 	}
 
-	for i, typed := range o.Districts {
-		if o.Districts[i], err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, typed); err != nil {
+	for i, typed := range adopt.Districts {
+		if adopt.Districts[i], err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, typed); err != nil {
 			return err
 		}
 	}
 
 	// --on is read in the date format of the first district named, or else of the database's first district.
 	home := s.home
-	if len(o.Districts) > 0 {
-		home = o.Districts[0]
+	if len(adopt.Districts) > 0 {
+		home = adopt.Districts[0]
 	}
 	local, _ := s.engine.Zone(ctx, home) // an unreadable database is left for Adopt to report
-	if o.On, err = parseOptionalDate(o.on, local); err != nil {
+	if adopt.On, err = parseOptionalDate(adopt.on, local); err != nil {
 		return err
 	}
-	if err := s.advanceTo(ctx, o.at); err != nil {
+	if err := s.advanceTo(ctx, adopt.at); err != nil {
 		return err
 	}
 
@@ -113,13 +113,13 @@ func (o *catalogueAdopt) complete(ctx context.Context, s *session, args []string
 	}
 	// isPath does not recognise a bare folder name such as "imported", so the folder's files are looked for too.
 	if isName := len(args) == 1 && !isPath(args[0]) && len(yamlFiles(args[0])) == 0; isName {
-		return o.readName(ctx, s, args[0])
+		return adopt.readName(ctx, s, args[0])
 	}
-	return o.readFiles(args)
+	return adopt.readFiles(args)
 }
 
 // readFiles reads a calendar, or the procedures in some files and folders.
-func (o *catalogueAdopt) readFiles(args []string) error {
+func (adopt *catalogueAdopt) readFiles(args []string) error {
 	paths, err := procedurePaths(args)
 	if err != nil {
 		return err
@@ -132,23 +132,23 @@ func (o *catalogueAdopt) readFiles(args []string) error {
 		}
 		// An adoption is of one calendar or of procedures, so among several files each is taken for a procedure.
 		if len(paths) == 1 && source.KindOf(text) == source.KindCalendar {
-			o.Calendar, err = source.Calendar(path, text)
+			adopt.Calendar, err = source.Calendar(path, text)
 			return err
 		}
-		o.Files = append(o.Files, procedureFile(path, text))
+		adopt.Files = append(adopt.Files, procedureFile(path, text))
 	}
 	return nil
 }
 
 // readName reads NAME@VERSION of a procedure, or NAME@EDITION of a shipped calendar.
-func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) error {
+func (adopt *catalogueAdopt) readName(ctx context.Context, s *session, arg string) error {
 	name, version, hasVersion := strings.Cut(arg, "@")
 	id, err := s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, name)
 
 	// A name that is not published may be that of a shipped calendar or procedure.
 	if errors.Is(err, engine.ErrNotFound) {
 		if cal, _ := procedures.Calendar(name); cal != nil { // otherwise no shipped calendar has this name
-			o.Calendar = cal
+			adopt.Calendar = cal
 			// The program has one edition under this name, so it need not be named, but must not pass for another.
 			if edition := cal.Data().Edition; version != "" && version != edition {
 				return cli.BadInput("this program has calendar %s in edition %s; for edition %s, give its file", name, edition, version)
@@ -162,22 +162,22 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) e
 	} else if err != nil {
 		return err
 	}
-	o.Procedure = id
+	adopt.Procedure = id
 
 	if hasVersion {
-		o.Version, err = parseVersion(version)
+		adopt.Version, err = parseVersion(version)
 		return err
 	}
 	// Without a version, --cancel and --withdraw apply to every version of the procedure. An adoption gets no default
 	// here, so that a bare name does not put in force a version that the user did not mean.
-	if !o.Cancel && !o.Withdraw {
+	if !adopt.Cancel && !adopt.Withdraw {
 		return cli.BadInput("name the version, as in %s@2; see motcua catalogue list", name)
 	}
 	return nil
 }
 
 // advise names the commands for what is left to do.
-func (o *catalogueAdopt) advise(s *session, doc *admin.Rollout) {
+func (adopt *catalogueAdopt) advise(s *session, doc *admin.Rollout) {
 	isRefused := func(d admin.RolloutDistrict) bool { return d.Status == admin.RolloutRefused }
 	if slices.ContainsFunc(doc.Districts, isRefused) {
 		s.advise("Fix the files of these districts and load them with motcua district load, or name the districts that are ready with --district.")
