@@ -84,27 +84,27 @@ func (adopt *catalogueAdopt) run(ctx context.Context, s *session, args []string)
 }
 
 // complete fills in the adoption from the flags and arguments, and moves a virtual clock to --at.
-func (adopt *catalogueAdopt) complete(ctx context.Context, s *session, args []string) (err error) {
+func (adopt *catalogueAdopt) complete(ctx context.Context, sess *session, args []string) (err error) {
 	if adopt.DryRun && adopt.at != "" {
 		return cli.BadInput("--dry-run does not move the clock; leave out --at")
 	}
 
 	for i, typed := range adopt.Districts {
-		if adopt.Districts[i], err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, typed); err != nil {
+		if adopt.Districts[i], err = sess.Resolve(ctx, errs.NounDistrict, engine.Scope{}, typed); err != nil {
 			return err
 		}
 	}
 
 	// --on is read in the date format of the first district named, or else of the database's first district.
-	home := s.home
+	home := sess.home
 	if len(adopt.Districts) > 0 {
 		home = adopt.Districts[0]
 	}
-	local, _ := s.engine.Zone(ctx, home) // an unreadable database is left for Adopt to report
+	local, _ := sess.engine.Zone(ctx, home) // an unreadable database is left for Adopt to report
 	if adopt.On, err = parseOptionalDate(adopt.on, local); err != nil {
 		return err
 	}
-	if err := s.advanceTo(ctx, adopt.at); err != nil {
+	if err := sess.advanceTo(ctx, adopt.at); err != nil {
 		return err
 	}
 
@@ -113,7 +113,7 @@ func (adopt *catalogueAdopt) complete(ctx context.Context, s *session, args []st
 	}
 	// isPath does not recognise a bare folder name such as "imported", so the folder's files are looked for too.
 	if isName := len(args) == 1 && !isPath(args[0]) && len(yamlFiles(args[0])) == 0; isName {
-		return adopt.readName(ctx, s, args[0])
+		return adopt.readName(ctx, sess, args[0])
 	}
 	return adopt.readFiles(args)
 }
