@@ -128,6 +128,12 @@ func (x executor) selectErased(ctx context.Context, req *request, described *pre
 	_, isExtraDocument := casefile.ExtraDocumentTitle(field)
 
 	req.erase = []casefile.Document{} // not nil, which would mean that the command is no erasure
+
+	// A name with "@" is the engine's own, such as that of the reason for an erasure. No command erases it by name.
+	if strings.HasPrefix(field, "@") {
+		return erasable, nil
+	}
+
 	for _, value := range private {
 		// The description of an extra document is a value of its own, and goes with the document. Applicant stands for
 		// several values: the applicant's id, name and telephone number.

@@ -1,12 +1,14 @@
 package engine_test
 
 import (
+	"errors"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -39,5 +41,17 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	verdict, err := audit.Store(t.Context(), c.Store, nil)
 	if err != nil || !verdict.OK || verdict.Erased != 2 || a.Entry.Seq == 0 {
 		t.Errorf("%+v, %v", verdict, err)
+	}
+}
+
+func TestTheEnginesOwnValuesCannotBeErasedByName(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	_, err := c.Do(t.Context(), id, Erasure("name"))
+	Must(t, err)
+	for _, name := range []string{"@erasure", store.HandleName} {
+		if _, err := c.Do(t.Context(), id, Erasure(name)); !errors.Is(err, engine.ErrRefused) {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
