@@ -41,8 +41,8 @@ func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock
 }
 
 // ConfirmClock makes the engine trust its clock again after real downtime. stated is the date and time that a person
-// has read from another clock. The register of every district records the gap and who confirmed it. Timers then fire
-// with the times at which they were due, so an untrusted clock hides no lateness.
+// has read from another clock. The register of every district that has not left this database records the gap and who
+// confirmed it. Timers then fire with the times at which they were due, so an untrusted clock hides no lateness.
 //
 // An entry that a wrong clock has dated in the future cannot be undone. For that reason ConfirmClock calls backUp,
 // unless it is nil, after all checks have passed. If backUp fails, its error is returned and nothing is written.
@@ -101,7 +101,8 @@ func (c *call) checkStated(ctx context.Context, untrusted *view.UntrustedClock, 
 	return errmap.Wrap(err)
 }
 
-// recordConfirmation writes the gap in time into every register, and then trusts the clock again.
+// recordConfirmation writes the gap in time into the register of every district that has not left, and then trusts the
+// clock again.
 func (c *call) recordConfirmation(ctx context.Context, untrusted *view.UntrustedClock) error {
 	districts, err := c.Store.Districts(ctx)
 	if err != nil {
@@ -110,6 +111,10 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 
 	gap := register.Gap{From: untrusted.Trusted, To: untrusted.Seen}
 	for _, d := range districts {
+		if c.Node.Registers.HasLeft(ctx, d.Name) { // it has moved to another database, and takes no record here
+			continue
+		}
+
 		by, err := c.Rights.AuthorIn(ctx, d.Name)
 		if err != nil {
 			return err

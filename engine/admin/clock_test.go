@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/procedures"
 )
@@ -204,6 +205,21 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 		}
 		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || audit.OK || !strings.Contains(audit.FirstDiscrepancy.English, "after now") {
 			t.Errorf("%+v, %v", audit, err)
+		}
+	})
+}
+
+func TestTheClockIsConfirmedAfterADistrictHasLeft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, _ := newMachine(t, Monday)
+		leave := backup.Options{District: "police", Leave: true}
+		_, err := backup.Write(t.Context(), m.start().Engine, memory.New(memory.Config{Now: m.now}), leave)
+		Must(t, err)
+
+		time.Sleep(30 * day)
+		_, err = admin.For(m.start().Client).ConfirmClock(t.Context(), m.now(), nil)
+		if err != nil || isUntrusted(m.start()) {
+			t.Errorf("the clock is not confirmed: %v", err)
 		}
 	})
 }
