@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"sync"
@@ -60,5 +61,32 @@ func TestEnginesFindOutThatTheirAttachmentsDiffer(t *testing.T) {
 		}
 		started.Wait()
 		want("two at once", errors.Join(errs[:]...), engine.ErrInvalid)
+	}
+}
+
+// unreadable is attachment storage that takes files, and fails to open them.
+type unreadable struct{ store.Attachments }
+
+func (unreadable) Open(context.Context, string) (*store.Attachment, error) {
+	return nil, errors.New("the folder does not answer")
+}
+
+func TestAFailedReplacementOfTheMarkLeavesAMark(t *testing.T) {
+	st := memory.New(memory.Config{})
+	mark := func(attachments store.Attachments, replace bool) error {
+		eng, err := engine.Open(t.Context(), engine.Config{Store: st, Attachments: attachments})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return admin.MarkAttachments(t.Context(), eng, replace)
+	}
+	if err := mark(&memory.Attachments{}, false); err != nil {
+		t.Fatal(err)
+	}
+	if err := mark(unreadable{&memory.Attachments{}}, true); err == nil {
+		t.Error("the failure is not reported")
+	}
+	if err := mark(&memory.Attachments{}, false); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("any other folder: %v", err)
 	}
 }

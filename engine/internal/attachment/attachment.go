@@ -64,6 +64,9 @@ func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 		return errmap.Wrap(err)
 	}
 	if err := m.find(ctx, marks); err != nil {
+		if replace && len(marks) == 1 { // the old marks are gone, and without any mark every folder would pass
+			return err
+		}
 		withdrawErr := kv.AttachmentMark.Delete(ctx, m.Items, kv.WholeStore, own)
 		return errors.Join(err, errmap.Wrap(withdrawErr))
 	}
