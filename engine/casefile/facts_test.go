@@ -85,3 +85,17 @@ func TestACorrectionLeavesADateThatPassed(t *testing.T) {
 	}
 	w.due(t, "meeting", "2026-03-20 09:30")
 }
+
+func TestTwoCorrectionsDoNotMoveADateThatPassed(t *testing.T) {
+	w := factsWorld(t, "")
+	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-03T09:30:00+07:00")
+	for _, day := range []string{"20", "16"} {
+		w.do(t, "2026-03-04 10:00", "duc "+EventCorrect+" reason=slip meets_at=2026-03-"+day+"T09:30:00+07:00")
+		confirm := w.cmd("dao " + EventConfirm)
+		confirm.Expect = w.c.Seq
+		if err := w.send(t, confirm, at("2026-03-04 10:00")); err != nil {
+			t.Fatal(err)
+		}
+		w.due(t, "meeting", "2026-03-03 09:30")
+	}
+}
