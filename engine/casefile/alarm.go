@@ -219,11 +219,9 @@ func (d *decider) advanceWarningAt(timer *Timer, warning *procedure.Warning) (ti
 			return time.Time{}, nil
 		}
 		// A limit may be due at 24:00, which BeforeDue would take for the next date, so a tick is taken off.
-		// A warning in minutes needs the exact time instead. An "until" limit is due at a stated instant or at the
-		// close of a day, which is seldom a midnight, so it gets no such correction. If it is one, the count begins
-		// from the date that follows, and the warning can come later than for another limit with that due time.
+		// A warning in minutes needs the exact time instead.
 		countsMinutes := warning.Limit.Unit == calendar.Minute || warning.Limit.Unit == calendar.WorkingMinute
-		if !isUntilDate && !countsMinutes {
+		if !countsMinutes {
 			due = due.Add(-calendar.Tick)
 		}
 		return ignoreRange(d.cal.BeforeDue(warning.Limit, due))

@@ -99,3 +99,19 @@ func TestTwoCorrectionsDoNotMoveADateThatPassed(t *testing.T) {
 		w.due(t, "meeting", "2026-03-03 09:30")
 	}
 }
+
+// A limit that ends at midnight is due on the day that ends then, here Thursday 5 March.
+func TestAnUntilClockThatEndsAtMidnightWarnsADayAhead(t *testing.T) {
+	w := factsWorld(t, "")
+	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-06T00:00:00+07:00")
+	w.sweep(t, "2026-03-04 18:00")
+	isWarned := false
+	for _, e := range w.journal {
+		if e.Kind == Warned && e.Deadline.Timer == "meeting" {
+			isWarned = e.At.Equal(at("2026-03-04 17:00"))
+		}
+	}
+	if !isWarned {
+		t.Error("there is no warning at the close of Wednesday")
+	}
+}
