@@ -216,10 +216,10 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 
 		// The automatic moves that an expiry has used up are tied to its due date. If the timer stays expired they must
 		// follow the new date, or they would fire again. A new run or a due date in the future ends the expiry, and a
-		// recount concerns only a limit that has ended. A promise and a stop are not excepted: the first carries the
-		// clock's due date from before the entry, and no move fires for a timer that has stopped.
+		// recount concerns only a limit that has ended. A promise moves no date: it carries the clock's due date from
+		// before the entry. A stop is not excepted, because no move fires for a timer that has stopped.
 		staysExpired := timer.Expired && change.Kind != TimerStart && change.Kind != TimerRecount && !change.DueAhead
-		if staysExpired {
+		if staysExpired && change.Kind != TimerPromise {
 			c.fold.moveUsedDue(timer, change.Due)
 		}
 		if c.keepsReplacedLimit(timer, change) {

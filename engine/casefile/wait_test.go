@@ -209,3 +209,18 @@ func TestAWaitEndsEarlyInImportedLogs(t *testing.T) {
 		}
 	}
 }
+
+func TestAnApologyDoesNotFireTheMoveOfAnExpiryAgain(t *testing.T) {
+	const total = "clocks: {legal: {title: Hạn | Limit, basis: [Thử | Test], within: 1 working day}}\nopen:"
+	const moves = `      flag: {title: Báo | Flag, after: expiry of legal}
+      sorry: {title: Xin lỗi | Sorry, needs: [reason, ends_on], at_most: 1, issues: apology, extends: {legal: 1 working day}}
+      post: `
+	w := newWorld(t, strings.NewReplacer("open:", total, "      post: ", moves).Replace(posting))
+	w.do(t, "2026-03-02 09:00", "duc open ends_on=2026-03-20")
+	w.do(t, "2026-03-06 09:00", "duc sorry reason=x ends_on=2026-03-23")
+	w.sweep(t, "2026-03-06 10:00")
+	w.due(t, "legal", "2026-03-04 17:00")
+	if n := countOf(w.c.EventCounts, "flag"); n != 1 {
+		t.Errorf("the move has fired %d times", n)
+	}
+}
