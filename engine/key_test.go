@@ -177,3 +177,26 @@ func TestKeysSurviveAMerger(t *testing.T) {
 	}
 	c.CheckAudit()
 }
+
+func TestAReplacementKeepsItsKeyThroughASecondMerger(t *testing.T) {
+	c := licenceCity(t)
+	merge := func(heading string) {
+		c.Load(strings.Replace(licenceWard("office", ", em: [boss]", nil), "district: ward", heading, 1))
+	}
+	o := openLicence(3, time.Time{})
+	o.Key, o.Documents["form"] = "HS-77", engine.OnPaper
+	Must(t, c.Advance(t.Context(), Monday))
+	mustOpen(c, o)
+	mustVoid(c, "HS-77", march(2, 10))
+
+	merge("district: town\ncontinues: ward")
+	o.Follows, o.At = "HS-77", march(3, 10)
+	replacement, err := c.Within("town").OpenCase(t.Context(), o)
+	Must(t, err)
+
+	merge("district: city\ncontinues: town")
+	found, err := c.Within("city").Case(t.Context(), "HS-77")
+	if Must(t, err); found.ID != replacement.Case {
+		t.Errorf("the key leads to %s, not to %s", found.Number, replacement.Number)
+	}
+}

@@ -44,12 +44,21 @@ func (f *Finder) KeyHolders(ctx context.Context, first store.Key, key string) ([
 	holders := []store.Key{first}
 	for {
 		// The id of a replacement follows from the key and the case that it replaces. It is looked for in the log of
-		// that case and, since it may have been opened after a merger, in that of the district which continues it.
+		// that case and, since it may have been opened after a merger, in those of the lineage which continues it.
+		// After a second merger, the district that opened it is no longer the one that continues the case's own.
 		last := holders[len(holders)-1]
 		id := record.ReplacementID(norm.NFC.String(key), last.Case.String())
 		candidates := []store.Key{{District: last.District, Case: id}}
 		if next := f.Districts.ContinuedBy(ctx, last.District); next != "" {
-			candidates = append(candidates, store.Key{District: next, Case: id})
+			logs, err := f.Districts.Logs(ctx, next)
+			if err != nil {
+				return nil, err
+			}
+			for _, log := range logs {
+				if log != last.District {
+					candidates = append(candidates, store.Key{District: log, Case: id})
+				}
+			}
 		}
 
 		rows, err := f.Node.Cases.Rows(ctx, candidates)
@@ -57,7 +66,7 @@ func (f *Finder) KeyHolders(ctx context.Context, first store.Key, key string) ([
 			return nil, errmap.Wrap(err)
 		}
 		existing := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 })
-		if existing < 0 { // neither log has a replacement, so the last holder keeps the key
+		if existing < 0 { // no log has a replacement, so the last holder keeps the key
 			return holders, nil
 		}
 		holders = append(holders, candidates[existing])
