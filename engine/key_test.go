@@ -200,3 +200,13 @@ func TestAReplacementKeepsItsKeyThroughASecondMerger(t *testing.T) {
 		t.Errorf("the key leads to %s, not to %s", found.Number, replacement.Number)
 	}
 }
+
+func TestPunctuationIsNoPartOfAnID(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	for ref, want := range map[string]error{id[:8]: nil, "----": engine.ErrNotFound, id[:1] + "---": engine.ErrNotFound} {
+		if _, err := c.Operator().Resolve(t.Context(), errs.NounCase, engine.Scope{}, ref); !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", ref, err, want)
+		}
+	}
+}

@@ -318,7 +318,8 @@ func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logListe
 	_, parseErr := uuid.Parse(ref)
 	isWholeID := parseErr == nil
 	// casesByID has already tried a whole id, and a very short text would fit ids by accident.
-	if isWholeID || len(ref) < MinIDLength {
+	part := i18n.Fold(ref) // without punctuation
+	if isWholeID || len(part) < MinIDLength {
 		return nil, nil
 	}
 	names, err := logs()
@@ -327,7 +328,6 @@ func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logListe
 	}
 
 	var found []Found
-	part := i18n.Fold(ref)
 	for _, log := range names {
 		for row, err := range store.All(ctx, f.Store, store.Query{District: log}) {
 			if err != nil {
