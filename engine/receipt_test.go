@@ -315,3 +315,13 @@ func TestABlankTimeOfReceiptOpensNoCase(t *testing.T) {
 		t.Errorf("%d cases were opened: %v", opened, err)
 	}
 }
+
+func TestABlankValueNamesNoClockAndNoDocument(t *testing.T) {
+	c := VirtualCity(t)
+	for _, name := range []string{"visit", "form"} {
+		pass := engine.Command{Event: "pass", Actor: "an", Values: map[string]string{name: " "}}
+		if _, err := c.Do(t.Context(), c.Open("").Case, pass); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

@@ -244,9 +244,11 @@ func (r *request) open(district string, opening *Opening) {
 // separateAmounts moves the values that name a clock to Amounts, where an amount that is given already wins. A form
 // lists the clocks to extend among its fields, so a caller may send them as values, as --set does on the command line.
 // It refuses a value that names a document. A value that names a field always stays, even if a clock has that name too.
+// So does a blank value, which counts as absent.
 func (c *Command) separateAmounts(machine *procedure.Machine) error {
 	for _, name := range slices.Sorted(maps.Keys(c.Values)) {
-		if machine.Field(name) != nil {
+		isBlank := strings.TrimSpace(c.Values[name]) == ""
+		if isBlank || machine.Field(name) != nil {
 			continue
 		}
 		if machine.Document(name) != nil {
