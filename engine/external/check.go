@@ -111,14 +111,18 @@ func compareList(list *districts.List, stored []externallist.List) (effect ListE
 		effect = ListEarlier
 	}
 
-	// A list is unchanged if any stored file of its day has the same rows, applicants aside, whatever that file's name.
+	// A list is unchanged if a stored file of its day has the same rows, applicants aside. That file may have another
+	// name, unless one has the list's own name and would be replaced.
+	isNamesake := func(old externallist.List) bool { return old.Day == list.Day && old.File == list.File }
+	hasNamesake := slices.ContainsFunc(stored, isNamesake)
 	for _, old := range stored {
 		if old.Day != list.Day {
 			continue
 		}
 		same, changed := overlap(list, &old)
 		lost := len(old.Cases) - same - changed
-		if same == len(list.Cases) && lost == 0 {
+		hasSameRows := same == len(list.Cases) && lost == 0
+		if hasSameRows && (isNamesake(old) || !hasNamesake) {
 			return ListUnchanged, nil
 		}
 

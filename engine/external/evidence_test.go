@@ -226,3 +226,18 @@ func TestAProgramsReminderOfAnExternalCase(t *testing.T) {
 		t.Errorf("although it is switched off, it is offered or accepted: %+v, %v", seen.Next, err)
 	}
 }
+
+func TestAListWithTheRowsOfAnotherFileStillReplacesItsNamesake(t *testing.T) {
+	c := keptCity(t)
+	for _, step := range []struct {
+		file string
+		want external.ListEffect
+	}{{"b.csv", external.ListAdded}, {"a.csv", external.ListReplaces}, {"a.csv", external.ListUnchanged}} {
+		lists := listDue(time.March, 20)
+		lists[0].File = step.file
+		loaded, err := external.For(c.AsOfficer("ward", "binh")).Load(t.Context(), "", lists)
+		if Must(t, err); loaded.Lists[0].Effect != step.want {
+			t.Errorf("%s: %s, want %s", step.file, loaded.Lists[0].Effect, step.want)
+		}
+	}
+}
