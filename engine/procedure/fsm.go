@@ -62,9 +62,14 @@ func FromEvents(initial string, events fsm.Events) *Definition {
 	}
 
 	declare(initial)
+	isTitled := map[string]bool{} // by event
 	for _, event := range events {
 		for _, from := range event.Src {
-			move := MoveDef{Event: event.Name, Title: i18n.Verbatim(event.Name)}
+			move := MoveDef{Event: event.Name}
+			if !isTitled[event.Name] { // only one move of an event may have the title (C05)
+				move.Title = i18n.Verbatim(event.Name)
+				isTitled[event.Name] = true
+			}
 			if event.Dst != from { // a stay has no destination
 				move.To = event.Dst
 			}

@@ -158,15 +158,19 @@ func TestLookUpDoesNotAllocate(t *testing.T) {
 
 func TestADefinitionBeginsFromEvents(t *testing.T) {
 	d := FromEvents("check", fsm.Events{
-		{Name: "approve", Src: []string{"check"}, Dst: "granted"},
+		{Name: "approve", Src: []string{"check", "review"}, Dst: "granted"},
+		{Name: "refer", Src: []string{"check"}, Dst: "review"},
 		{Name: "visit", Src: []string{"check"}, Dst: "check"},
 	})
 	if m, faults := Compile(d, nil); m != nil || len(faults) == 0 {
 		t.Fatal("it compiles without holders and limits")
 	}
 	d.Name, d.Title, d.Legal.Basis, d.Roles = "permit", t2("Permit"), []string{"An act"}, []Named{{"clerk", t2("Clerk")}}
-	s := d.State("check")
-	d.Open.By, s.Owner, s.Duty, s.Within = []string{"clerk"}, "clerk", t2("Check"), Within(5, calendar.WorkingDay)
+	d.Open.By = []string{"clerk"}
+	for _, name := range []string{"check", "review"} {
+		s := d.State(name)
+		s.Owner, s.Duty, s.Within = "clerk", t2(name), Within(5, calendar.WorkingDay)
+	}
 	m, faults := Compile(d, nil)
 	if m == nil {
 		t.Fatal(faults)
