@@ -462,7 +462,8 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 		return err
 	}
 	// Saving the same password would report a change, although whoever knows the password could still use it.
-	if password == in.Password {
+	// They are compared in NFC, as deriveKey hashes them.
+	if norm.NFC.String(password) == norm.NFC.String(in.Password) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
 			Message: i18n.T("the new password must differ from the current one"),

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -173,6 +175,10 @@ func TestAPasswordIsChanged(t *testing.T) {
 		if err := o.ChangePassword(t.Context(), an, in, another); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s: %v", why, err)
 		}
+	}
+	err = o.ChangePassword(t.Context(), an, signin.Credentials{Password: password}, norm.NFD.String(password))
+	if err == nil || !strings.Contains(err.Error(), "must differ") {
+		t.Errorf("the same password from another keyboard: %v", err)
 	}
 	must(t, o.ChangePassword(t.Context(), an, signin.Credentials{Password: password, Code: signin.Code(factor, o.now())}, another))
 	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, engine.ErrUnauthenticated) {
