@@ -35,8 +35,8 @@ type workItem struct {
 }
 
 // notification returns the topics, the subject and the text. To keep the text short, only the first item of a case is
-// listed, in the order of [view.OfficerTopics]. An item with a finding is listed in any case, because a finding is told
-// only once and would otherwise be lost.
+// listed, in the order of [view.OfficerTopics]. A finding or a reminder is listed even if its case is listed already,
+// because it is told only once and would otherwise be lost.
 func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 	doc := view.Notification{Language: lang}
 	printer := &view.Printer{Lang: lang}
@@ -57,7 +57,7 @@ func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 		followsOthers := len(listed) > 0
 		var rows []workItem
 		for _, item := range items {
-			if !listed[item.Case.ID] || item.Finding != nil {
+			if !listed[item.Case.ID] || item.Finding != nil || topic == view.TopicReminder {
 				rows = append(rows, item)
 			}
 			listed[item.Case.ID] = true
