@@ -582,10 +582,8 @@ func (x *act) writeLineage(ctx context.Context, lin *lineage) (err error) {
 		}
 	}
 
-	if len(rewritten) > 0 {
-		if err := x.Districts.ReplacePlans(ctx, nil, rewritten, lin.by); err != nil {
-			return err
-		}
+	if err := x.Districts.ReplacePlans(ctx, nil, rewritten, lin.by); err != nil {
+		return err
 	}
 	if len(immediate) > 0 { // unlike ReplacePlans, RecordAdoptions cannot take an empty list
 		if lin.adjusted, err = x.Districts.RecordAdoptions(ctx, lin.district, immediate, lin.by); err != nil {

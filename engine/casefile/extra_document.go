@@ -122,8 +122,8 @@ func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 // must require no other input. It prefers a move whose first branch keeps the state, so that the submission does not
 // itself move the case on. Failing that, it takes the first that leads on to an open state.
 func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
-	// A suspended case can make no move. The test of Ended is a safeguard, because an ending clears Lacks.
-	if len(c.Lacks) == 0 || c.Ended() || c.Suspended() {
+	// A suspended case can make no move. An ended case lacks nothing, because an ending clears Lacks.
+	if len(c.Lacks) == 0 || c.Suspended() {
 		return nil
 	}
 

@@ -179,10 +179,6 @@ func (svc *Service) peopleAtBase(
 	people := map[string]organisation.Person{}
 	inFile := edited.People()
 	for id, commitment := range then.Names() {
-		if wasErased := commitment == ""; wasErased { // only a precaution, because Names leaves out erased names
-			continue
-		}
-
 		// The register has commitments and no names, so the name at the time of the export cannot be read from it. An
 		// unchanged commitment shows that it is the stored one, which is also all there is for an unlisted officer.
 		hasChanged := commitment != latest.Names()[id]
