@@ -79,7 +79,11 @@ func (req *request) showCity() error {
 // gets the page of the lists, unless they ask for a district other than their own.
 func (req *request) renderCity(status int, district string, lists listsPart) error {
 	params := req.r.URL.Query()
-	doc, err := req.pageOverview(district, params)
+	doc, err := req.openingOverview(district, report.OverviewQuery{
+		Period:   view.Period(params.Get("period")),
+		Urgent:   params.Has("message"), // only the message for the group needs the urgent cases
+		Findings: true,                  // the full tables show none, but must know whether the period is empty
+	})
 	mayLoad := req.can(auth.OpCaseExternal, req.user.District)
 	if err != nil {
 		isOwnDistrict := district == "" || district == req.user.District
@@ -116,26 +120,6 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 		return err
 	}
 	return req.render(status, "meeting.html", page)
-}
-
-// pageOverview returns the overview with the extras that the page of these parameters shows.
-func (req *request) pageOverview(district string, params url.Values) (report.City, error) {
-	query := report.OverviewQuery{
-		Period:   view.Period(params.Get("period")),
-		Urgent:   params.Has("message"),  // only the message for the group needs the urgent cases
-		Findings: !params.Has("details"), // they cost a read of journals, and the full tables do not show them
-	}
-	doc, err := req.openingOverview(district, query)
-	if err != nil {
-		return report.City{}, err
-	}
-	if query.Findings || len(doc.Districts) != 1 {
-		return doc, nil
-	}
-
-	// One district has no full tables. It gets its meeting instead, which does show the findings.
-	query.Findings = true
-	return req.openingOverview(district, query)
 }
 
 // openingOverview is overview with the page's default period: this week for one district, and this month for several.
