@@ -320,3 +320,16 @@ func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
 	p.expect(p.get("chi", "/city?message"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n", number, "23/11")
 	p.expectNone(p.get("chi", "/cases?result_overdue"), number)
 }
+
+// The signature was due on Tuesday the 17th, and the result is due on Monday the 23rd.
+func TestTheMessageCountsAResultThatIsDueBehindALateStep(t *testing.T) {
+	p := newFixture(t)
+	p.move(p.fileCase("Mai Thị Hoa"), "an", "submit")
+
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 with a late step, 1 due Monday.")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 with a late step, 1 to finish today.")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
+	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 case overdue.")
+}

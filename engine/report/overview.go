@@ -345,8 +345,8 @@ func (o *overview) addExternal(ctx context.Context, figures *DistrictCount) erro
 	return nil
 }
 
-// addDueSoon adds the cases that are neither overdue nor waiting, and that must be finished today or on the next
-// working day. It does nothing unless the query asks for the urgent cases of a single district.
+// addDueSoon adds the cases that are not overdue, and that must be finished today or on the next working
+// day. It does nothing unless the query asks for the urgent cases of a single district.
 func (o *overview) addDueSoon(ctx context.Context) error {
 	if !o.query.Urgent || len(o.districts) != 1 {
 		return nil
@@ -358,9 +358,8 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 	nextDay := workingDayAfter(cal, today)
 	o.doc.NextWorkingDay = nextDay
 
-	// Look one working day further: a case that is due before the office opens then must be finished on nextDay.
-	until := cal.Midnight(workingDayAfter(cal, nextDay) + 1)
-	query := engine.Query{Open: true, Order: view.ByDue, Due: view.TimeRange{From: o.At, Until: until}}
+	// Query.Due would select by a case's earliest date, and so miss the result that is due behind a late step.
+	query := engine.Query{Open: true, Order: view.ByDue}
 	return o.List.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
 		var summary view.Case
 		if own != nil {
@@ -368,21 +367,29 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 		} else {
 			summary = external.Summary()
 		}
-		// addLate covers the overdue cases, and in a waiting case the office has nothing to finish. The other cases
-		// have a Due, because the query selects by it.
-		if summary.Overdue || summary.WaitsFor != nil {
-			return true
-		}
 
-		// The query looks further ahead than nextDay, so a case may belong to neither list.
+		due := nextDueOfOffice(&summary)
 		switch {
-		case mustFinishBy(cal, today, *summary.Due):
+		case due == nil || due.Before(o.At): // addLate covers the dates that have passed
+		case mustFinishBy(cal, today, *due):
 			o.doc.DueToday = append(o.doc.DueToday, summary)
-		case mustFinishBy(cal, nextDay, *summary.Due):
+		case mustFinishBy(cal, nextDay, *due):
 			o.doc.DueNext = append(o.doc.DueNext, summary)
 		}
 		return true
 	})
+}
+
+// nextDueOfOffice returns the date that an office must keep next in an open case, or nil if there is none.
+func nextDueOfOffice(c *view.Case) *time.Time {
+	switch {
+	case c.ResultOverdue:
+		return nil
+	// The date of a late step has passed, and that of a wait is somebody else's. The applicant's still binds the office.
+	case c.Overdue || c.WaitsFor != nil:
+		return c.ResultDue
+	}
+	return c.Due
 }
 
 // workingDayAfter returns the first later day that has working hours, or that the calendar does not cover.
