@@ -225,3 +225,16 @@ func TestTheMeetingPrintsOnOneSheet(t *testing.T) {
 	b.Open(server.URL + "/?tab=unit")
 	b.Inspect("my-unit")
 }
+
+func TestAPastPeriodSaysWhichFiguresAreOfToday(t *testing.T) {
+	p, _ := newWardAtMeeting(t)
+	const mark = `<span class="tag">hôm nay, không theo kỳ</span>`
+	p.expect(p.get("chi", "/city?period=2026-W47"), http.StatusOK,
+		"Quá hạn lâu nhất "+mark, "Hồ sơ đang dồn ở đâu "+mark, "Hôm nay đang giữ")
+	p.expect(p.get("chi", "/officers/chi?period=2026-W47"), http.StatusOK, "Hôm nay đang giữ:")
+	p.expect(p.get("chi", "/procedures/permit?period=2026-W47"), http.StatusOK, "là của hôm nay, không theo kỳ")
+
+	for _, address := range []string{"/city", "/procedures/permit"} {
+		p.expectNone(p.get("chi", address), "không theo kỳ")
+	}
+}

@@ -36,6 +36,7 @@ type mapHeadline struct {
 	InGoneSteps            int
 	Period                 string
 	Periods                []mapPeriod
+	IsOfAnotherPeriod      bool // the period does not include today
 }
 
 // mapPeriod is an item of the menu of periods.
@@ -107,6 +108,10 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 			headline.Period = period.Title
 		}
 	}
+
+	first, last, _ := figures.Period.Dates() // the report has checked it
+	today := req.cal.DateOf(req.now)
+	headline.IsOfAnotherPeriod = today < first || today > last
 
 	if figures.Bottleneck != nil { // it is the step with the most excess, and nil if no step has any
 		step := figures.Step(*figures.Bottleneck)
