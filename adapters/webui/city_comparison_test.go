@@ -83,3 +83,15 @@ func TestTheOverviewOfSeveralWardsGivesVerdicts(t *testing.T) {
 	p.expectNone(ward, `class="plot"`)
 	p.followFigures("dung", "/city?period=2026-11&district=xa-d", 3)
 }
+
+// The 24 late cases of the ward missed their due date in November, and were settled in December.
+func TestTheCitySaysWhyItsTotalsDifferFromThoseOfAWard(t *testing.T) {
+	p := newComparedTown(t)
+	p.expectLines(p.getInEnglish("dung", "/city?period=2026-11&district=xa-d"), "Missed their due date 24 of 30 in the whole period")
+	p.expectLines(p.getInEnglish("dung", "/city?period=2026-11&details"), "Ward xa-d 6 0 0 0")
+
+	for _, address := range []string{"/city?period=2026-11", "/city?period=2026-11&details"} {
+		p.expect(p.getInEnglish("dung", address), http.StatusOK,
+			"the late results here count it when it is settled", "also counts the cases of its official lists")
+	}
+}
