@@ -34,6 +34,7 @@ type mapHeadline struct {
 	PendingURL, OverdueURL string
 	Bottleneck             string // a sentence, or "" if no step has excess
 	InGoneSteps            int
+	WithResult             int // the open cases that are no longer pending, which the cards count too
 	Period                 string
 	Periods                []mapPeriod
 	IsOfAnotherPeriod      bool // the period does not include today
@@ -108,6 +109,12 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 			headline.Period = period.Title
 		}
 	}
+
+	open := figures.InGoneSteps
+	for _, step := range figures.Steps {
+		open += step.Here
+	}
+	headline.WithResult = open - figures.Pending
 
 	first, last, _ := figures.Period.Dates() // the report has checked it
 	today := req.cal.DateOf(req.now)

@@ -117,3 +117,14 @@ func TestTheMapInABrowser(t *testing.T) {
 	b.Open(s.URL + "/editor?from=permit")
 	b.Inspect("map-editor")
 }
+
+func TestTheHeadingOfTheMapAccountsForEveryCaseOnItsCards(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(strings.Replace(permit, "to: done", "to: collect", 1), "stops: [done]", "stops: [collect]", 1)+
+		"  collect: {owner: desk, duty: Trả kết quả | Hand over, waits_for: applicant, within: 30 days, moves: {hand_over: {title: Trả | Hand over, to: done}}}\n")
+	p.fileCase("Lê Văn Tám")
+	p.expectNone(p.getInEnglish("chi", "/procedures/permit"), "The map also has")
+
+	p.workIn("xa-a", "submit", "sign")
+	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
+		"1 case is pending", "The map also has 1 open case that has its result.")
+}
