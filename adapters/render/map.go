@@ -291,6 +291,16 @@ func (s *mapSubject) usualAllowance(step procedure.Step) string {
 	return procedure.Allowance{Limits: limits[len(limits)-1:]}.Text().In(s.Lang)
 }
 
+// measuredAllowance says how much working time the measured cases most often had in a step, or returns "" if they had
+// no allowance. It can exceed the limit, because a limit in days ends with a working day.
+func (s *mapSubject) measuredAllowance(step procedure.Step) string {
+	seconds := deref(s.Figures.Step(step.Name).AllowedSeconds)
+	if seconds == 0 {
+		return ""
+	}
+	return s.say("map::allowed %s", s.duration(seconds))
+}
+
 // ending names a final state and, if moves are counted, says how many cases have ended in it.
 func (s *mapSubject) ending(state *procedure.State) string {
 	title := state.Title.In(s.Lang)

@@ -156,11 +156,11 @@ func (l *pathLayout) allowanceText(card mapCard) string {
 	usual := l.usualAllowance(card.Step)
 	switch {
 	case card.hasBullet():
-		return l.say("map::allowed %s", l.duration(*card.figures.AllowedSeconds))
+		return l.measuredAllowance(card.Step)
 	case usual == "":
 		return l.say("map::no time limit")
 	case l.isPhone || l.hasMoves():
-		return l.say("map::allowed: %s", usual)
+		return l.say("map::time limit %s", usual)
 	}
 	return usual // the heading of the column says what it is
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -30,13 +29,14 @@ type MoveRow struct {
 }
 
 // MoveTable lists all moves of a procedure with their conditions, including those that its [Map] omits because they
-// stay in a step. The steps are in the order of the map.
-func MoveTable(proc *view.Procedure, lang i18n.Lang) []MoveGroup {
-	table := moveTable{procedurePrinter{NewPrinter(lang), newProcedurePhrases(lang, *proc)}, proc}
+// stay in a step. The steps are in the order of the map, and have its allowances if the options are the same.
+func MoveTable(proc *view.Procedure, options MapOptions) []MoveGroup {
+	printer := procedurePrinter{NewPrinter(options.Lang), newProcedurePhrases(options.Lang, *proc)}
+	table := moveTable{printer, proc, newMapSubject(proc, options)}
 	table.phrases.useTitles = true
 
 	groups := []MoveGroup{{Title: table.Say("map::Opening"), Moves: []MoveRow{table.row(proc.Open)}}}
-	steps := procedure.NewPaths(proc.Machine, proc.Definition).Steps()
+	steps := table.drawn.paths.Steps()
 	for _, step := range steps {
 		groups = append(groups, table.stepGroup(step))
 	}
@@ -57,7 +57,8 @@ func MoveTable(proc *view.Procedure, lang i18n.Lang) []MoveGroup {
 // moveTable describes moves in the words of the printed text of a procedure.
 type moveTable struct {
 	procedurePrinter
-	proc *view.Procedure
+	proc  *view.Procedure
+	drawn *mapSubject
 }
 
 func (t moveTable) state(name string) view.State {
@@ -72,9 +73,14 @@ func (t moveTable) move(state, event string) view.Move {
 
 // stepGroup describes a step with its own moves.
 func (t moveTable) stepGroup(step procedure.Step) MoveGroup {
+	limit := step.Within.Text().In(t.Lang)
+	if len(step.Within.Limits) > 0 { // otherwise the text is the reason why there is none
+		limit = t.Say("map::time limit %s", limit)
+	}
+
 	group := MoveGroup{
 		Title: step.Number + ". " + step.Duty.In(t.Lang),
-		Notes: []string{t.phrases.role(step.Owner) + " · " + step.Within.Text().In(t.Lang)},
+		Notes: []string{joinPhrases(" · ", t.phrases.role(step.Owner), t.drawn.measuredAllowance(step), limit)},
 	}
 	for _, child := range t.state(step.Name).Opens {
 		line := procedurePrinter{NewPrinter(t.Lang), t.phrases}

@@ -123,7 +123,7 @@ func checkMap(t rapid.TB, proc *view.Procedure, options MapOptions) {
 		}
 	}
 
-	if groups := MoveTable(proc, options.Lang); len(groups) <= len(subject.paths.Steps()) {
+	if groups := MoveTable(proc, options); len(groups) <= len(subject.paths.Steps()) {
 		t.Errorf("%s: %d groups of moves are too few for the opening and each step", proc.Procedure, len(groups))
 	}
 
@@ -257,7 +257,7 @@ states:
 
 func TestAStepsOwnMoveIsNotTakenForThatOfEverywhere(t *testing.T) {
 	proc := mustCompile(t, ownWithdrawal)
-	groups := MoveTable(proc, i18n.EN)
+	groups := MoveTable(proc, MapOptions{Lang: i18n.EN})
 	shared := groups[len(groups)-1].Moves[0]
 	if strings.Contains(shared.Conditions, "reason") || !strings.HasSuffix(shared.Conditions, "except at step 1") {
 		t.Errorf("the move of every step is %+v", shared)

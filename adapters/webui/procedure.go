@@ -137,7 +137,7 @@ func (req *request) newProcedurePage(doc *view.Procedure, figures *report.Proced
 		Map:        req.drawMap(doc, figures),
 		Documents:  req.openingDocuments(doc),
 		Fee:        deref(doc.Fee).In(req.lang),
-		Moves:      render.MoveTable(doc, req.lang),
+		Moves:      render.MoveTable(doc, render.MapOptions{Lang: req.lang, Figures: figures}),
 		Basis:      doc.Legal.Basis,
 		Unverified: doc.Legal.Unverified,
 	}

@@ -128,3 +128,11 @@ func TestTheHeadingOfTheMapAccountsForEveryCaseOnItsCards(t *testing.T) {
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
 		"1 case is pending", "The map also has 1 open case that has its result.")
 }
+
+// A case that reaches the signer at 9:00 has until 17:00 on the next day. That is 15 working hours, or 1.9 days.
+func TestAnAllowanceReadsTheSameOnEveryPage(t *testing.T) {
+	p, _ := newWardAtMeeting(t)
+	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
+		">allowed 1.9 days<", "Signatory · allowed 1.9 days · time limit 1 working day", "«Allowed» is")
+	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">allowed 1.9 days<", "«Allowed» is")
+}
