@@ -26,6 +26,8 @@ type MapOptions struct {
 	Figures *report.ProcedureMap
 	// QueueURL returns the address of the cases that are in a step. If it is nil, no card is a link.
 	QueueURL func(step string) string
+	// Units names the units that have a role in the district of the figures. A lane shows them below its title.
+	Units map[string][]string
 }
 
 // ProcessMap is the picture of a procedure.
@@ -151,6 +153,16 @@ func (s *mapSubject) duration(seconds int64) string {
 
 func (s *mapSubject) roleTitle(name string) string {
 	return s.proc.Machine.Role(name).Title.In(s.Lang)
+}
+
+// unitTitles names the units that have some roles, each once.
+func (s *mapSubject) unitTitles(roles []string) string {
+	var titles []string
+	for _, role := range roles {
+		titles = append(titles, s.Units[role]...)
+	}
+	slices.Sort(titles)
+	return strings.Join(slices.Compact(titles), "; ")
 }
 
 // hasMoves reports whether the figures count any move. If not, the lines are drawn without counts.

@@ -116,7 +116,11 @@ func (l *pathLayout) titleLanes() {
 	}
 
 	for lane, roles := range l.lanes {
-		title := wrapEvenly("m-head", joinMapped(roles, " / ", l.roleTitle), l.laneSpan(lane).length()-padding, maxLines)
+		room := l.laneSpan(lane).length() - padding
+		title := slices.Concat(
+			wrapEvenly("m-head", joinMapped(roles, " / ", l.roleTitle), room, maxLines),
+			wrapEvenly("m-note", l.unitTitles(roles), room, 2),
+		)
 		l.laneTitles = append(l.laneTitles, title)
 		l.titleHeight = max(l.titleHeight, title.height()+2*padding)
 	}

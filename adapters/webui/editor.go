@@ -60,7 +60,7 @@ func (req *request) newDraftPreview(draft *view.Procedure) *draftPreview {
 	preview := &draftPreview{
 		Name:  draft.Title.In(req.lang),
 		Steps: len(procedure.NewPaths(draft.Machine, draft.Definition)[0].Steps),
-		Map:   req.drawMap(draft, nil),
+		Map:   drawMap(draft, render.MapOptions{Lang: req.lang}),
 	}
 	preview.Within, preview.Dated = req.describeOverallLimit(draft)
 	preview.Map.IsNarrow = true

@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -118,7 +117,12 @@ func (req *request) showProcedure() error {
 		figures = nil
 	}
 
-	page := req.newProcedurePage(&doc, figures)
+	options, err := req.mapOptions(figures)
+	if err != nil {
+		return err
+	}
+
+	page := req.newProcedurePage(&doc, options)
 	page.Runs, err = req.districtUses(&doc)
 	if err != nil {
 		return err
@@ -126,23 +130,23 @@ func (req *request) showProcedure() error {
 	return req.render(http.StatusOK, "procedure.html", page)
 }
 
-// newProcedurePage describes a procedure, without the districts that run it. figures may be nil.
-func (req *request) newProcedurePage(doc *view.Procedure, figures *report.ProcedureMap) procedurePage {
+// newProcedurePage describes a procedure, without the districts that run it.
+func (req *request) newProcedurePage(doc *view.Procedure, options render.MapOptions) procedurePage {
 	page := procedurePage{
 		layout:     req.newLayout(doc.Title.In(req.lang), "/procedures"),
 		ID:         doc.Procedure,
 		Code:       cmp.Or(doc.Code, doc.Procedure),
 		Version:    doc.Version,
 		CanAdopt:   req.can(auth.OpProcedureAdopt, req.user.District),
-		Map:        req.drawMap(doc, figures),
+		Map:        drawMap(doc, options),
 		Documents:  req.openingDocuments(doc),
 		Fee:        deref(doc.Fee).In(req.lang),
-		Moves:      render.MoveTable(doc, render.MapOptions{Lang: req.lang, Figures: figures}),
+		Moves:      render.MoveTable(doc, options),
 		Basis:      doc.Legal.Basis,
 		Unverified: doc.Legal.Unverified,
 	}
-	if figures != nil {
-		page.Figures = req.newMapHeadline(figures)
+	if options.Figures != nil {
+		page.Figures = req.newMapHeadline(options.Figures)
 	}
 
 	// The heading states the limit as a length of time. For a limit that is a date field, the text is just that field's

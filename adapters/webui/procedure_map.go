@@ -65,15 +65,36 @@ func (req *request) mapFigures(name string) (*report.ProcedureMap, error) {
 	return &figures, nil
 }
 
-// drawMap draws a procedure. figures may be nil.
-func (req *request) drawMap(doc *view.Procedure, figures *report.ProcedureMap) drawnMap {
+// mapOptions returns the options for the map of a procedure. figures may be nil.
+func (req *request) mapOptions(figures *report.ProcedureMap) (render.MapOptions, error) {
 	options := render.MapOptions{Lang: req.lang, Figures: figures}
-	if figures != nil {
-		// A card counts all open cases. Those that wait to be collected have their result, and are not pending.
-		options.QueueURL = func(step string) string {
-			return mapCasesURL(figures, url.Values{"state": {step}, "open": {"true"}})
+	if figures == nil {
+		return options, nil
+	}
+
+	// A card counts all open cases. Those that wait to be collected have their result, and are not pending.
+	options.QueueURL = func(step string) string {
+		return mapCasesURL(figures, url.Values{"state": {step}, "open": {"true"}})
+	}
+
+	// The title of a role comes from the procedure, and need not be that of the unit which the overview names.
+	district, err := req.client.Within(figures.District).District(req.ctx())
+	if err != nil {
+		return render.MapOptions{}, err
+	}
+	options.Units = map[string][]string{}
+	for role, ids := range district.Runs(figures.Procedure).Roles {
+		for _, id := range ids {
+			if unit := district.Unit(id); unit != nil { // it is nil for a unit of another district
+				options.Units[role] = append(options.Units[role], unit.Title)
+			}
 		}
 	}
+	return options, nil
+}
+
+// drawMap draws a procedure.
+func drawMap(doc *view.Procedure, options render.MapOptions) drawnMap {
 	picture := render.Map(doc, options)
 
 	asHTML := func(path render.MapPath) drawnPath {

@@ -136,3 +136,10 @@ func TestAnAllowanceReadsTheSameOnEveryPage(t *testing.T) {
 		">allowed 1.9 days<", "Signatory · allowed 1.9 days · time limit 1 working day", "«Allowed» is")
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">allowed 1.9 days<", "«Allowed» is")
 }
+
+func TestALaneNamesItsUnitAsTheMeetingDoes(t *testing.T) {
+	page := newQueuedWard(t).getInEnglish("chi", "/procedures/permit")
+	if !regexp.MustCompile(`>Signatory</text>\s*<text[^>]*>Leaders</text>`).MatchString(page.text) {
+		t.Error("the lane of the signatory does not name the unit Leaders")
+	}
+}
