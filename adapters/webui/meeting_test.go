@@ -238,3 +238,10 @@ func TestAPastPeriodSaysWhichFiguresAreOfToday(t *testing.T) {
 		p.expectNone(p.get("chi", address), "không theo kỳ")
 	}
 }
+
+// The desk and the signer of this ward each did 30 steps without excess.
+func TestPraiseSaysWhatItIsFor(t *testing.T) {
+	p := newComparedTown(t)
+	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK,
+		"Well done in the period’s finished work")
+}

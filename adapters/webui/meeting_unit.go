@@ -125,7 +125,8 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 
 	switch {
 	case slices.Contains(b.doc.Praised, unit.Unit):
-		group.Tags = []rowTag{{b.say("Well done"), "success"}}
+		// The unit may hold an overdue case whose time was another's, or that counts in another period.
+		group.Tags = []rowTag{{b.say("Well done in the period’s finished work"), "success"}}
 	case slices.Contains(b.doc.FollowUp, unit.Unit):
 		group.Tags = []rowTag{{b.say("To follow up"), "danger"}}
 	}
