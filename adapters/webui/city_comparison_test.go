@@ -55,6 +55,8 @@ func TestTheOverviewOfSeveralWardsGivesVerdicts(t *testing.T) {
 		"Lãnh đạo (Xã xa-d)", "792 giờ", "198 giờ", "990 giờ", // 24, 6 and 30 cases, each 33 hours over
 	)
 
+	p.expectNone(page, "chậm bước") // the word is for open cases, and those over the limit here are all settled
+
 	var marks []string
 	heights := map[string]float64{}
 	for _, mark := range plotMark.FindAllStringSubmatch(page.Body.String(), -1) {
