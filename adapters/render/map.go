@@ -26,7 +26,7 @@ type MapOptions struct {
 	Figures *report.ProcedureMap
 	// QueueURL returns the address of the cases that are in a step. If it is nil, no card is a link.
 	QueueURL func(step string) string
-	// Units names the units that have a role in the district of the figures. A lane shows them below its title.
+	// Units has, by role, the titles of the district's units that have it. A lane shows them below its own title.
 	Units map[string][]string
 }
 
@@ -155,11 +155,15 @@ func (s *mapSubject) roleTitle(name string) string {
 	return s.proc.Machine.Role(name).Title.In(s.Lang)
 }
 
-// unitTitles names the units that have some roles, each once.
+// unitTitles names the units that have some roles, each once. It omits a unit whose title is that of its role.
 func (s *mapSubject) unitTitles(roles []string) string {
 	var titles []string
 	for _, role := range roles {
-		titles = append(titles, s.Units[role]...)
+		for _, title := range s.Units[role] {
+			if title != s.roleTitle(role) {
+				titles = append(titles, title)
+			}
+		}
 	}
 	slices.Sort(titles)
 	return strings.Join(slices.Compact(titles), "; ")
