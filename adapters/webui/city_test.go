@@ -333,3 +333,18 @@ func TestTheMessageCountsAResultThatIsDueBehindALateStep(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
 	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 case overdue.")
 }
+
+// A case that is voided after half its time is in no figure, but has a finding.
+func TestAPeriodWithOnlyAFindingIsNotEmpty(t *testing.T) {
+	p := newTown(t, nil)
+	number := p.workIn("xa-b", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 11)))
+	void := engine.Command{Event: engine.Void, Actor: "an", Values: map[string]string{engine.Reason: "Nhầm thủ tục"}}
+	_, err := p.in("xa-b").Do(t.Context(), number, void)
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+
+	for _, address := range []string{"/city", "/city?details"} {
+		p.expect(p.getInEnglish("dung", address), http.StatusOK, "no case was settled")
+	}
+}
