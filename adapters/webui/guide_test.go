@@ -89,16 +89,28 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 	advance(time.Hour)
 	c.fileMaritalStatus("em", "Ngô Thu Trang", "em accept")
 
+	c.checkPictures(
+		guidePicture{"work", "nga", "/", 540},
+		guidePicture{"counter", "em", "/reception", 740},
+		guidePicture{"case", "nga", "/cases/" + returned, 614},
+	)
+
+	// A leader's pages need some weeks of work.
+	newCrowdedWard(t).checkPictures(guidePicture{"week", "chi", "/city", 808})
+	newQueuedWard(t).checkPictures(guidePicture{"map", "chi", "/procedures/permit", 700})
+}
+
+// guidePicture is the top of a page, as a user sees it.
+type guidePicture struct {
+	name, user, address string
+	height              int
+}
+
+// checkPictures fails if the words of a page have changed since its picture was taken. With -update it takes it again.
+func (act *fixture) checkPictures(pictures ...guidePicture) {
 	var user string
-	b, site := c.browse(&user)
-	for _, picture := range []struct {
-		name, user, address string
-		height              int
-	}{
-		{"work", "nga", "/", 540},
-		{"counter", "em", "/reception", 740},
-		{"case", "nga", "/cases/" + returned, 614},
-	} {
+	b, site := act.browse(&user)
+	for _, picture := range pictures {
 		for _, lang := range []string{"en", "vi"} {
 			user = picture.user
 			b.Resize(1200, picture.height)
@@ -109,13 +121,13 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 			wordsFile := filepath.Join("testdata", "guide", name+".txt")
 			if *update {
 				b.SavePicture(filepath.Join("guide", "pictures", name+".png"))
-				c.check(os.WriteFile(wordsFile, []byte(words), 0o600))
+				act.check(os.WriteFile(wordsFile, []byte(words), 0o600))
 			}
 
 			pictured, err := os.ReadFile(wordsFile)
-			c.check(err)
+			act.check(err)
 			if !slices.Equal(strings.Fields(words), strings.Fields(string(pictured))) {
-				t.Errorf("the picture %s is out of date; run this test with -update. The page now says:\n%s", name, words)
+				act.t.Errorf("the picture %s is out of date; run this test with -update. The page now says:\n%s", name, words)
 			}
 		}
 	}
@@ -124,8 +136,8 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 func TestTheGuideShowsItsPictures(t *testing.T) {
 	act := newFixture(t)
 	pictures := regexp.MustCompile(`<img src="([^"]+)"`).FindAllStringSubmatch(act.get("", "/guide").text, -1)
-	if len(pictures) != 3 {
-		t.Errorf("the guide has the pictures %q, want three", pictures)
+	if len(pictures) != 5 {
+		t.Errorf("the guide has the pictures %q, want five", pictures)
 	}
 	for _, picture := range pictures {
 		if got := act.get("", picture[1]); got.Code != http.StatusOK || got.Header().Get("Content-Type") != "image/png" {
