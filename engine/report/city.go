@@ -84,8 +84,8 @@ type City struct {
 	// Families has the findings of each family, in the usual order, if the query asks for findings.
 	Families []FamilyCount `json:"-"`
 	// DueToday and DueNext are the cases of a single district that are not overdue, and that an office must finish today
-	// or on NextWorkingDay. One with a late step or in a wait counts by the applicant's due date. They are set if the query
-	// asks for urgent cases.
+	// or on NextWorkingDay. One with a late step or in a wait counts by the applicant's due date. They are set if the
+	// query asks for urgent cases.
 	DueToday, DueNext []view.Case   `json:"-"`
 	NextWorkingDay    calendar.Date `json:"-"`
 	// Rows are the cases of a single district that were open at some time in the period, or are overdue now, in the order
