@@ -478,6 +478,22 @@ func TestAWrongResultIsSentBackFromThePageOfCorrections(t *testing.T) {
 	page = act.correct("an", page, number, "reissue", url.Values{"value.reason": {"Sai tên người nộp"}})
 	act.expect(page, http.StatusOK, "Lê Thị Bình", "Sai tên người nộp")
 	act.expectNone(page, "<h2>Kết quả</h2>")
+
+	// The withdrawn file is no part of a later refusal either.
+	reason := map[string]string{"reason": "Gần trường học"}
+	for _, cmd := range []engine.Command{
+		{Actor: "binh", Event: "propose_refusal", Values: reason},
+		{Actor: "chi", Event: "sign_refusal"},
+		{Actor: "lan", Event: "seal_refusal", Values: reason},
+	} {
+		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
+		act.check(err)
+	}
+	_, result, found := strings.Cut(act.get("an", "/cases/"+number).text, "<h2>Kết quả</h2>")
+	result, _, _ = strings.Cut(result, "<h2")
+	if !found || strings.Contains(result, "signed") {
+		t.Errorf("the section of the result is:\n%s", result)
+	}
 }
 
 func TestANumberThatIsTakenNeedsAReason(t *testing.T) {

@@ -394,7 +394,7 @@ func (d *decider) addMoveFields(option *Option, draft *Entry) error {
 	}
 	// buildForm has added the needs of the move itself. A field that only a parent case may give is refused from
 	// anybody else, so the form does not ask for it.
-	for _, need := range d.plan.branch.Needs {
+	for _, need := range currentNeeds(d.m, d.c, mv, d.plan.branch.Needs) {
 		if !hasNeed(mv.Needs, need.Name) && !d.isForParent(need.Name) {
 			option.Fields = append(option.Fields, d.needField(mv, need, draft.At))
 		}

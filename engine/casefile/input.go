@@ -98,7 +98,7 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 		return err
 	}
 
-	if err := d.checkRequired(mv.Needs); err != nil {
+	if err := d.checkRequired(currentNeeds(d.m, d.c, mv, mv.Needs)); err != nil {
 		return err
 	}
 	for _, name := range d.inputNames(e) {
@@ -290,7 +290,7 @@ func (d *decider) checkBranchNeeds() error {
 	if d.waive&WaiveNeeds != 0 {
 		return nil
 	}
-	if err := d.checkRequired(d.plan.branch.Needs); err != nil {
+	if err := d.checkRequired(currentNeeds(d.m, d.c, d.plan.move, d.plan.branch.Needs)); err != nil {
 		return err
 	}
 

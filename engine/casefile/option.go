@@ -58,7 +58,7 @@ const (
 func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
 	switch {
 	case !c.Started():
-		return []Option{optionOf(m.Open)}
+		return []Option{optionOf(m, c, m.Open)}
 	case c.Ended():
 		return nil
 	case c.Suspended():
@@ -67,7 +67,7 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 
 	for _, mv := range m.State(c.State).Moves {
 		if isManual(mv) && !isUsedUp(c, mv) {
-			list = append(list, optionOf(mv))
+			list = append(list, optionOf(m, c, mv))
 		}
 	}
 	return appendBuiltins(list, m, org, c, now)
@@ -122,8 +122,8 @@ func (cmd *Command) disables(o Option) bool {
 	return o.Move == nil && slices.Contains(cmd.Disabled, o.Event)
 }
 
-func optionOf(mv *procedure.Move) Option {
-	return Option{Event: mv.Event, Title: mv.Title, By: mv.By, Needs: mv.Needs, Move: mv}
+func optionOf(m *procedure.Machine, c *Case, mv *procedure.Move) Option {
+	return Option{Event: mv.Event, Title: mv.Title, By: mv.By, Needs: currentNeeds(m, c, mv, mv.Needs), Move: mv}
 }
 
 // isManual reports whether a person makes the move, rather than the engine or the parent
@@ -158,7 +158,7 @@ func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time
 
 	for _, mv := range m.State(c.State).Moves {
 		if isManual(mv) && isUsedUp(c, mv) {
-			option := optionOf(mv)
+			option := optionOf(m, c, mv)
 			option.IsSpent = true
 			list = append(list, option)
 		}
