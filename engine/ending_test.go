@@ -83,7 +83,9 @@ func (c *beesCase) do(actor, event string, cmd engine.Command) view.CaseDetail {
 
 func (c *beesCase) read() view.CaseDetail {
 	testcity.Must(c.T, c.Advance(c.T.Context(), c.now))
-	return c.CaseOf("ward", c.id)
+	v, err := c.Case(c.T.Context(), c.id)
+	testcity.Must(c.T, err)
+	return v
 }
 
 func (c *beesCase) found(indicator string) (messages []string) {

@@ -111,6 +111,88 @@ func TestTheApplicantIsNoLongerOfferedAReissuedResult(t *testing.T) {
 	wantOffered("after the second result", 1)
 }
 
+func TestAReissuedResultNeedsItsFileAndNumberAfresh(t *testing.T) {
+	c := openBees(t, beesFile)
+	complete := numbered("7/GP")
+	complete.Documents = map[string]string{"signed": engine.OnPaper}
+	c.sign()
+	c.do("em", "seal", complete)
+	c.do("dao", "reissue", wrongName)
+	c.sign()
+
+	for want, cmd := range map[string]engine.Command{
+		"result_number signed": {},
+		"result_number":        {Documents: complete.Documents},
+		"signed":               numbered("7/GP"),
+	} {
+		refused, ok := errors.AsType[*engine.RefusedError](c.seal(cmd))
+		if !ok || strings.Join(refused.Refusal.Names, " ") != want {
+			t.Fatalf("without %s, the move gave %v", want, refused)
+		}
+	}
+
+	draft := engine.Opening{Command: engine.Command{Event: "seal"}}
+	doc, err := c.AsOfficer("ward", "em").Options(t.Context(), c.id, draft)
+	testcity.Must(t, err)
+	for _, field := range doc.Options[0].Fields {
+		if field.Need != casefile.Required {
+			t.Errorf("the form has %+v", field)
+		}
+	}
+
+	testcity.Must(t, c.seal(complete))
+	c.CheckAudit()
+}
+
+func TestAWithdrawnFileIsNotIssuedAgain(t *testing.T) {
+	// Here the signer files the licence, and a later move issues it.
+	c := openBeesWith(t, `language: 1
+procedure: bees
+version: 1
+title: Bees
+legal: {basis: [Bylaw 1]}
+roles: {one_stop: Desk, signer: Signer, clerk: Clerk}
+documents: {licence: Licence}
+open: {title: Receive, by: one_stop, to: sign}
+states:
+  sign: {owner: signer, duty: Sign, within: 1 ngày, moves: {sign: {title: Sign, needs: ["licence?"], to: seal}}}
+  seal:
+    owner: clerk
+    duty: Seal
+    within: 1 ngày
+    moves:
+      seal: {title: Seal, issues: [result, licence], to: collect}
+      back: {title: Send back, needs: [reason], sends_back: true, to: sign}
+  collect:
+    owner: one_stop
+    duty: Hand over
+    waits_for: applicant
+    within: At any time
+    moves:
+      give: {title: Hand over, to: done}
+      reissue: {title: Reissue, needs: [reason], sends_back: true, to: sign}
+  done: {title: Done, outcome: done}
+`, new(memory.Attachments))
+	signFile := func(text string) {
+		file, err := c.Upload(t.Context(), strings.NewReader(text))
+		testcity.Must(t, err)
+		c.do("an", "sign", engine.Command{Documents: map[string]string{"licence": file.ID}})
+	}
+
+	signFile("A licence for Hao")
+	c.do("em", "seal", engine.Command{})
+	c.do("dao", "reissue", wrongName)
+	c.do("an", "sign", engine.Command{})
+	if code := testcity.RefusalCode(c.seal(engine.Command{})); code != "needs" {
+		t.Fatalf("issuing the old file gave %q", code)
+	}
+
+	c.do("em", "back", wrongName)
+	signFile("A licence for Hoa")
+	testcity.Must(t, c.seal(engine.Command{}))
+	c.CheckAudit()
+}
+
 func TestAReissueAfterAHandOverIsReportedOnce(t *testing.T) {
 	c := openBees(t, beesFile)
 	c.sign()
@@ -264,4 +346,47 @@ func TestANumberIsNotTakenByACaseThatTheCallerMayNotSee(t *testing.T) {
 	}
 	_, err = first.AsOfficer("ward", "lan").Do(t.Context(), second.id, seal)
 	testcity.Must(t, err)
+}
+
+func TestANumberStaysTakenAfterAMerger(t *testing.T) {
+	first := openBees(t, beesFile)
+	first.sign()
+	testcity.Must(t, first.seal(numbered("7/GP")))
+	inherited := first.signAnother(first.now)
+
+	first.Load(testcity.Replaced(beesWard, "district: ward", "district: town\ncontinues: [ward]"))
+	first.Client = first.Within("town")
+	opened := first.signAnother(first.now.Add(time.Hour))
+	inherited.now = opened.now
+	if code := testcity.RefusalCode(opened.seal(numbered("7/GP"))); code != "number_taken" {
+		t.Fatalf("a number from before the merger gave %q", code)
+	}
+
+	testcity.Must(t, opened.seal(numbered("8/GP")))
+	if code := testcity.RefusalCode(inherited.seal(numbered("8/GP"))); code != "number_taken" {
+		t.Errorf("in a case from before the merger, a later number gave %q", code)
+	}
+}
+
+func TestACorrectionIsWarnedOfANumberThatIsTaken(t *testing.T) {
+	first := openBees(t, beesFile)
+	first.sign()
+	testcity.Must(t, first.seal(numbered("7/GP")))
+	second := first.signAnother(first.now)
+	testcity.Must(t, second.seal(numbered("8/GP")))
+
+	wantWarning := func(officer string, cmd engine.Command, want bool) {
+		t.Helper()
+		doc, err := first.AsOfficer("ward", officer).Options(t.Context(), second.id, engine.Opening{Command: cmd})
+		testcity.Must(t, err)
+		if text := doc.Options[0].Preview.String(); strings.Contains(text, first.id) != want {
+			t.Errorf("the preview of %s %v is %q", cmd.Event, cmd.Values, text)
+		}
+	}
+
+	wantWarning("dao", because(engine.Correct, "", time.Time{}, "result_number", "9/GP"), false)
+	correction := because(engine.Correct, "", time.Time{}, "result_number", "7/GP")
+	wantWarning("dao", correction, true)
+	second.do("dao", engine.Correct, correction)
+	wantWarning("an", engine.Command{Event: engine.Confirm}, true)
 }

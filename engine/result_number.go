@@ -16,7 +16,7 @@ import (
 )
 
 // findNumberHolder sets req.numberTakenBy, if the request gives a case the number of a result that another case of the
-// district and the procedure got this year. It ignores the cases that the caller may not see.
+// lineage and the procedure got this year. It ignores the cases that the caller may not see.
 //
 // Nothing locks the number, so two commands at the same moment can both get it. The check is meant for a person's slip
 // of the hand.
@@ -26,6 +26,12 @@ func (x executor) findNumberHolder(
 	req.numberTakenBy = "" // an earlier attempt to commit may have set it
 
 	number := record.NormalResultNumber(req.cmd.Values[procedure.ResultNumber])
+	// The head who confirms a correction is warned as its requester was. A request for forms may name no event.
+	mayConfirm := file.Pending != nil && (req.cmd.Event == Confirm || req.cmd.Event == "")
+	if number == "" && mayConfirm {
+		number = resultNumberIn(file.Pending.Data)
+	}
+
 	keepsNumber := number == resultNumberIn(file.Data) // a reissued result may do so, even if its number is shared
 	// A program could not answer the refusal, and an applicant may see no other case.
 	isExempt := req.cmd.Actor == Program || req.cmd.Actor == Applicant
@@ -33,33 +39,57 @@ func (x executor) findNumberHolder(
 		return nil
 	}
 
-	// The index has no years, but an office's book gives a number about once a year, so this finds few cases.
-	text := record.ResultNumberSearchText(machine.Name, number)
-	ids, err := x.Store.Search(ctx, req.key.District, text, math.MaxInt32)
+	lineage, _, err := x.Districts.LineageOf(ctx, req.key.District)
 	if err != nil {
-		return errmap.Wrap(err)
+		return err
+	}
+	logs, err := x.Districts.Logs(ctx, lineage)
+	if err != nil {
+		return err
+	}
+
+	for _, log := range logs {
+		req.numberTakenBy, err = x.numberHolderIn(ctx, log, machine.Name, number, req.now)
+		if err != nil {
+			return err
+		}
+		if req.numberTakenBy != "" {
+			break
+		}
+	}
+	return nil
+}
+
+// numberHolderIn returns the number of a case in one log whose result got a normalised number this year, or "".
+func (x executor) numberHolderIn(
+	ctx context.Context, log, procedureName, number string, now time.Time,
+) (string, error) {
+	// The index has no years, but an office's book gives a number about once a year, so this finds few cases.
+	text := record.ResultNumberSearchText(procedureName, number)
+	ids, err := x.Store.Search(ctx, log, text, math.MaxInt32)
+	if err != nil {
+		return "", errmap.Wrap(err)
 	}
 
 	for _, id := range ids {
-		other, err := x.Read.Case(ctx, store.Key{District: req.key.District, Case: id})
+		other, err := x.Read.Case(ctx, store.Key{District: log, Case: id})
 		// A case that was opened after the client's time is not found. A damaged one must not hold up the others.
 		if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 			continue
 		}
 		if err != nil {
-			return err
+			return "", err
 		}
 
 		isHidden, err := x.Rights.IsHidden(ctx, other.Machine, other.File)
 		if err != nil {
-			return err
+			return "", err
 		}
-		if !isHidden && gotNumberInYearOf(other.History, number, req.now) {
-			req.numberTakenBy = other.Number
-			return nil
+		if !isHidden && gotNumberInYearOf(other.History, number, now) {
+			return other.Number, nil
 		}
 	}
-	return nil
+	return "", nil
 }
 
 // gotNumberInYearOf reports whether a case has a normalised number, and was given it in the calendar year of now. A

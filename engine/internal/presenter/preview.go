@@ -40,6 +40,10 @@ func (c *Case) preview(option *casefile.Option) *view.Preview {
 
 	if preview.Event == casefile.EventCorrect { // this is the correction that gives the case new values
 		c.previewReach(doc, after)
+		if preview.NumberTakenBy != "" {
+			outcome := c.say("Case %s got the same number this year", preview.NumberTakenBy)
+			addEffect(doc, c.say("Number of the result"), outcome, c.say("right only if one decision covers both cases"))
+		}
 	}
 
 	// Confirming or declining closes the pending request, so there is no further confirmation to describe.
