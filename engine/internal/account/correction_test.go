@@ -90,6 +90,23 @@ func TestAReissueStartsEveryStepAfreshAndKeepsAMissedDueDate(t *testing.T) {
 	}
 }
 
+func TestARefusalThatWasReissuedAsAResultIsNoRefusal(t *testing.T) {
+	const give = "      give: {to: refused}\n"
+	w := newWard(t, edited(licence, give, give+"      reissue: {needs: [reason], sends_back: true, to: examine}\n"), wardFile)
+	w.play(reachesBinh + `
+		10 binh submit
+		11 chair refuse reason
+		12 em reissue reason
+		13 binh submit
+		14 chair sign
+		15 kim issue`)
+	for _, figure := range account.Of(w.history()).Figures() {
+		if figure.Refused != 0 {
+			t.Errorf("it counts as refused in %+v", figure)
+		}
+	}
+}
+
 func TestAReissueGivesNewRowsEvenIfItStartsNoClock(t *testing.T) {
 	w := newWard(t, edited(licence, "starts: [check, examine]", "starts: [check]"), wardFile)
 	w.play(reachesBinh + `

@@ -193,10 +193,11 @@ func (h *History) After(e *Entry) (*procedure.Machine, *casefile.Case) {
 	return next.Machine, next.Before
 }
 
-// Refusal returns the last entry that issued a refusal, or nil.
+// Refusal returns the last entry that issued a refusal, or nil. A reissue withdraws those before it.
 func (h *History) Refusal() *Entry {
-	for i := range slices.Backward(h.Entries) {
-		if e := &h.Entries[i]; slices.Contains(e.Issued, procedure.Refusal) {
+	entries := sinceLastReissue(h.Entries)
+	for i := range slices.Backward(entries) {
+		if e := &entries[i]; slices.Contains(e.Issued, procedure.Refusal) {
 			return e
 		}
 	}
