@@ -216,8 +216,12 @@ func (d *easyFirst) fresh() officeDetector {
 func (d *easyFirst) observe(s *officeScan) {
 	e := s.entry
 	from, to := e.Before.Holder.Unit, e.Holder.Unit
-	if e.Settles {
-		to = "" // the case may keep a holder while it awaits collection, but it leaves the queue
+	// A case may keep a holder while it awaits collection, but is then in no queue.
+	if e.Reissues {
+		from = ""
+	}
+	if !s.history.Settled.IsZero() {
+		to = ""
 	}
 
 	queue := d.queues[from]

@@ -3,6 +3,7 @@ package finding_test
 import (
 	"fmt"
 	"math"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // offices compares the office findings until an instant, written as "indicator unit
@@ -106,6 +108,40 @@ func TestTheEasyOnesFirst(t *testing.T) {
 		}
 		w.offices("16/03/2026 17:00", "easy-first expert  3/3 02/03 09:00-10/03 15:00")
 	}
+}
+
+// The same permits have been to the counter of the expert's own unit, and lie after their reissue.
+func TestAReissuedCaseQueuesAgainInItsUnit(t *testing.T) {
+	text, err := os.ReadFile("testdata/town/permit.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := strings.NewReplacer(
+		"      submit:", "      grant: {title: Grant, to: collect}\n      submit:",
+		"collect:\n    owner: desk", "collect:\n    owner: expert",
+		"      hand_over:", "      reissue: {title: Reissue, needs: reason, sends_back: true, to: examine}\n      hand_over:",
+	).Replace(string(text))
+	machine, _, faults := source.Procedure("permit.yaml", []byte(file), nil)
+	if machine == nil {
+		t.Fatal(faults.Err())
+	}
+
+	w := newTown(t)
+	w.machines["permit"] = machine
+	for i := range 3 {
+		id, now := fmt.Sprintf("hard%d", i), at("02/03/2026 09:00")
+		w.open(id, "permit", now)
+		w.do(id, now, "expert", "grant")
+		w.do(id, now, "expert", "reissue", "reason=x")
+	}
+	for day := range 10 {
+		now := w.after(at("02/03/2026 10:00"), 8*day)
+		issue := w.letters(fmt.Sprintf("day%d-", day), 4, now)
+		for i := range 4 {
+			issue(i, w.after(now, 1+i))
+		}
+	}
+	w.offices("16/03/2026 17:00", "easy-first expert  3/3 02/03 09:00-10/03 15:00")
 }
 
 // Letters that came in the morning lie, and later ones of the same afternoon are
