@@ -176,8 +176,8 @@ func (f *pathFinder) linksFrom(state *State) []Link {
 // If the move only chooses an ending, that branch is instead taken for what remains when the full result was not
 // reached, such as a grant in part, and the order of the file is kept.
 func linksOf(m *Machine, move *Move) []Link {
-	// NextOpenState is nil for a reissue too, so its branches also keep their order.
-	choosesEnding := m.NextOpenState(move) == nil
+	// NextOpenState is nil for a reissue too, although that leads back to work.
+	choosesEnding := m.NextOpenState(move) == nil && move.Event != ReissueEvent
 
 	var links []Link
 	for i := range move.Branches {

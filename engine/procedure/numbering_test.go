@@ -84,3 +84,18 @@ func TestPathsFollowTheOrderOfTheFile(t *testing.T) {
 		}
 	}
 }
+
+func TestTheUsualBranchOfAReissueComesFirst(t *testing.T) {
+	const reissue = "      reissue: {title: Reissue, choose: [{when: data.is_large, to: visit}, {to: sign}]}\n"
+	file := strings.Replace(winding, "      grant:", reissue+"      grant:", 1)
+	machine, def, faults := source.Procedure("winding.yaml", []byte(file), nil)
+	if machine == nil {
+		t.Fatal(faults)
+	}
+
+	links := procedure.NewPaths(machine, def)[0].Steps[0].Links
+	first := slices.IndexFunc(links, func(l procedure.Link) bool { return l.Move.Event == procedure.ReissueEvent })
+	if to := links[first].To.Name; to != "sign" {
+		t.Errorf("its first link leads to %s", to)
+	}
+}
