@@ -314,13 +314,18 @@ func (c *Case) briefAction(entry *casefile.Entry, doc *view.Entry) (what, to str
 	// for a warning of a limit whose end falls beyond the calendar.
 	if deadline := &entry.Deadline; deadline.Class != casefile.WaitOver && !deadline.Due.IsZero() {
 		limit := view.Uncapitalise(c.limitTitle(deadline.Timer))
-		switch entry.Kind {
-		case casefile.Expired:
-			if c.File.IsStepTimer(deadline.Timer) { // a step is only "late"; "overdue" is kept for the other limits
-				return c.say("step late"), ""
-			}
+		isStep := c.File.IsStepTimer(deadline.Timer) // a step is only "late"; "overdue" is kept for the other limits
+		isReminder := entry.Kind == casefile.Warned && deadline.Class == casefile.Reminder
+		switch {
+		case entry.Kind == casefile.Expired && isStep:
+			return c.say("step late"), ""
+		case entry.Kind == casefile.Expired:
 			return c.say("overdue: ") + limit, ""
-		case casefile.Warned:
+		case isReminder && isStep:
+			return c.say("step still late"), ""
+		case isReminder:
+			return c.say("still overdue: ") + limit, ""
+		case entry.Kind == casefile.Warned:
 			return c.say("due soon: ") + limit + ", " + c.FormatDue(deadline.Due), ""
 		}
 	}

@@ -26,7 +26,14 @@ func (c *Case) Overdue() view.OverdueCase {
 			missedStep = e.Deadline
 		case isMissed:
 			missedClocks = append(missedClocks, e.Deadline)
+		case e.Kind == casefile.Lifted && e.Deadline.Class == casefile.Overdue:
+			missedClocks = slices.DeleteFunc(missedClocks, func(missed casefile.DeadlineEvent) bool {
+				return missed.Timer == e.Deadline.Timer && missed.Due.Equal(e.Deadline.Due)
+			})
 		}
+	}
+	if !c.File.Visit.Expired { // any expiry of the step has been lifted, or its limit extended
+		missedStep = casefile.DeadlineEvent{}
 	}
 
 	// If no step was missed, first has a zero Due, which CompareTimes orders after that of any clock.

@@ -50,8 +50,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 
 	// A slip shows the values as they are now, so it says when they were last corrected after its issue. A migration
 	// for an earlier receipt counts as a correction. If either changed a clock, a receipt also takes the new limit and
-	// due date, although backdatedDue may replace that date below. A step's timer promises the applicant nothing.
-	changesClock := func(change casefile.TimerChange) bool { return change.Timer != procedure.VisitClock }
+	// due date, although backdatedDue may replace that date below.
 	for i := at + 1; i < len(hist.Entries); i++ {
 		later := &hist.Entries[i]
 		migratesForReceipt := later.Migration != nil && later.Migration.ForReceipt
@@ -60,7 +59,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		}
 
 		slip.Corrected = hist.Calendar.Zone().FormatDate(hist.Calendar.DateOf(later.At))
-		if kind == view.SlipReceipt && slices.ContainsFunc(later.TimerChanges, changesClock) {
+		if kind == view.SlipReceipt && changesClock(later) {
 			due, limit = PromisedDue(c.caseAfter(i).Clocks)
 			slip.Limit = limit.In(c.Lang)
 		}
@@ -77,7 +76,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		// case that replaces a voided one, the receipt of that one stands in for the entry's time, so that the
 		// applicant keeps the original date. This does not distinguish the first receipt from a later one.
 		if isReception := entry.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
-			due = cmp.Or(c.backdatedDue(), due)
+			due = cmp.Or(c.backdatedDue(at), due)
 		} else if entry.Kind != casefile.Opened {
 			slip.Received = c.slipTime(hist.Calendar, cmp.Or(entry.StatedSupply(), c.File.Predecessor.Receipt, entry.At))
 		}
@@ -215,9 +214,27 @@ func (c *Case) countsFromStatedReceipt() bool {
 	return file.Arrived.Before(file.Opened) && slices.ContainsFunc(file.Clocks, startsAtArrival)
 }
 
-// backdatedDue returns the due that a receipt promises when it counts from the confirmed, earlier time.
-func (c *Case) backdatedDue() time.Time {
-	// Take the clocks that count from that time, as they were when they first started.
+// backdatedDue returns the due that a receipt promises when it counts from the confirmed, earlier time. at is the
+// index in History of the entry that issued it.
+func (c *Case) backdatedDue(at int) time.Time {
+	// A correction of a limit does not change the first due date. The receipt then takes the date that was in force
+	// once it was issued, the limit was corrected and the earlier time was confirmed.
+	last := at
+	isLimitCorrected := false
+	for i := range c.History.Entries {
+		e := &c.History.Entries[i]
+		correctsLimit := e.Kind == casefile.Corrected && changesClock(e)
+		isLimitCorrected = isLimitCorrected || correctsLimit
+		if correctsLimit || e.Kind == casefile.ReceivedEarlier {
+			last = max(last, i)
+		}
+	}
+	if isLimitCorrected {
+		due, _ := PromisedDue(c.caseAfter(last).Clocks)
+		return due
+	}
+
+	// Otherwise take the clocks that count from that time, as they were when they first started.
 	var clocks []casefile.Timer
 	for _, timer := range c.File.Clocks {
 		if timer.FirstStarted.Equal(c.File.Arrived) {
@@ -230,6 +247,12 @@ func (c *Case) backdatedDue() time.Time {
 
 	due, _ := PromisedDue(clocks)
 	return due
+}
+
+// changesClock reports whether an entry changes a clock of the case. A step's timer promises the applicant nothing.
+func changesClock(e *history.Entry) bool {
+	isOfClock := func(change casefile.TimerChange) bool { return change.Timer != procedure.VisitClock }
+	return slices.ContainsFunc(e.TimerChanges, isOfClock)
 }
 
 // slipDue is slipTime for a due. It tells the applicant if the date may still move, and why.
