@@ -9,7 +9,7 @@
 #   ./test.sh cities   ten simulated cities of each kind instead of one, and the audit of ten honest ones (MOTCUA_SIMULATE_SEEDS)
 #   ./test.sh province a decision of 50 procedures in 120 wards, in a browser, instead of 4 in 3
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails, instead of one round of faults (MOTCUA_NODES_TIME), and planted bugs
-#   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of seven
+#   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of eight
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh failover the guide for a province on five containers, with a failover, a switchover and a restore; needs root or sudo
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba

@@ -27,7 +27,7 @@ func TestScripts(t *testing.T) { runScripts(t, "") }
 
 // coreScripts are the scripts that have lines of their own for PostgreSQL, a whole case, and an erasure. With -short
 // no others run.
-var coreScripts = strings.Fields("audit audit-export backup case catalogue erase postgres")
+var coreScripts = strings.Fields("assignment audit audit-export backup case catalogue erase postgres")
 
 // The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB. All of
 // them run only with MOTCUA_SCRIPTS=all.
