@@ -255,9 +255,9 @@ func (v City) Definitions() []i18n.Text {
 			v.Caveat(),
 		)
 	}
-	// The last text accompanies the official systems, which only the overview of a single district lists, and only if
-	// that has external cases.
-	if len(v.Systems) == 0 {
+	// Only the overview of a single district lists the official systems.
+	hasExternalCases := len(v.Systems) > 0 || v.Total().External != (SourceCount{})
+	if !hasExternalCases {
 		return all
 	}
 	return append(all, i18n.T("External cases: the due date and the end come from the official lists. A case with doubtful data is not counted as late, and a case that has only left the lists is not counted as settled. They are in no comparison, and count for no unit."))

@@ -95,6 +95,7 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 		districts:       districts,
 		recounted:       map[string][]store.Count{},
 		recountedTotals: map[string]store.Totals{},
+		leftOut:         map[string]bool{},
 		described:       map[string]*presenter.District{},
 		settled:         map[string]Punctuality{},
 		external:        map[string][]MonthCount{},
@@ -130,6 +131,7 @@ type overview struct {
 	external  map[string][]MonthCount        // the results of external cases, by district
 
 	recountedTotals map[string]store.Totals // the figures of the logs in recounted
+	leftOut         map[string]bool         // the districts with a log that is not counted
 	lateExternal    map[string][]lateResult // by district
 	blamed          map[string]bool         // the units of a single district that must not be praised
 
@@ -191,6 +193,9 @@ func (o *overview) catchUp(ctx context.Context) error {
 		if isObsolete {
 			o.recounted[log.District] = nil
 			log.Summarised = 0
+
+			owner := slices.IndexFunc(logs, func(own []string) bool { return slices.Contains(own, log.District) })
+			o.leftOut[o.districts[owner]] = true
 		}
 		o.doc.Behind += int(max(0, log.End-log.Summarised)) // max is a safeguard: no cursor is past the end
 	}

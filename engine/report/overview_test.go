@@ -357,3 +357,71 @@ func TestOverviewOfALongLog(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+// upgradedStore passes every log off as too long to recount and as having obsolete summaries, until it is renewed.
+type upgradedStore struct {
+	store.Store
+	isRenewed bool
+}
+
+func (s *upgradedStore) Districts(ctx context.Context, names ...string) ([]store.District, error) {
+	heads, err := s.Store.Districts(ctx, names...)
+	if s.isRenewed {
+		return heads, err
+	}
+	for i := range heads {
+		heads[i].Log += 1_000_000
+		heads[i].Renewed = 0
+	}
+	return heads, err
+}
+
+func (s *upgradedStore) Outdated(
+	ctx context.Context, district string, edition int64, now time.Time, limit int,
+) ([]uuid.UUID, error) {
+	if s.isRenewed {
+		return s.Store.Outdated(ctx, district, edition, now, limit)
+	}
+	return []uuid.UUID{{}}, nil
+}
+
+func TestResultsThatWereLeftOutKeepTheirMonth(t *testing.T) {
+	c := VirtualCity(t)
+	names := strings.Fields("a b c d e")
+	for _, name := range names {
+		c.Load(Replaced(Ward, "district: ward", "district: "+name))
+	}
+	opening := PermitOpening("")
+	opening.At = Monday.Add(time.Hour)
+	for _, name := range names {
+		ward := CityOf(t, c.Engine, c.Store)
+		ward.Client = c.Within(name)
+		opened, err := ward.OpenCase(t.Context(), opening)
+		Must(t, err)
+		ward.MustDo(opened.Case, "pass", "an", opening.At)
+		ward.MustDo(opened.Case, "sign", "chi", opening.At)
+		ward.MustDo(opened.Case, "give", "an", opening.At)
+	}
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 1, 0)))
+	Must(t, c.RunOnce(t.Context()))
+
+	upgraded := &upgradedStore{Store: c.Store}
+	client := report.For(AnotherNode(t, upgraded, nil).Operator())
+	for _, want := range []int{0, 5} {
+		doc, err := client.Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
+		Must(t, err)
+		if got := doc.Total().Settled; got != want {
+			t.Errorf("March has %d results, want %d; the trend is %v", got, want, doc.Trend)
+		}
+		upgraded.isRenewed = true
+	}
+}
+
+func TestExternalCasesAreDefinedForSeveralDistricts(t *testing.T) {
+	city := report.City{Districts: make([]report.DistrictCount, 2)}
+	without := len(city.Definitions())
+	city.Districts[1].External.Overdue = 1
+	if with := len(city.Definitions()); with != without+1 {
+		t.Errorf("there are %d definitions with external cases, and %d without", with, without)
+	}
+}

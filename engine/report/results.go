@@ -122,7 +122,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]MonthCount, 
 }
 
 // countResults counts the own results of districts, and puts them in all. It also caches them, unless the overview is
-// of the past.
+// of the past or leaves out a log of the district, whose results would later pass for new ones.
 func (o *overview) countResults(ctx context.Context, districts []string, all map[string][]MonthCount) error {
 	var mu sync.Mutex // guards all
 	group, ctx := errgroup.WithContext(ctx)
@@ -142,7 +142,7 @@ func (o *overview) countResults(ctx context.Context, districts []string, all map
 				results, sum := resultsIn(counts[district])
 				all[district] = results
 				// An overview of few districts does not use the cached results, but refreshes them for one of many.
-				if !o.isOfPast() {
+				if !o.isOfPast() && !o.leftOut[district] {
 					o.cache().Put(district, &districtResults{results: results, sum: sum, readAt: o.At})
 				}
 			}
