@@ -411,7 +411,7 @@ func TestResultsThatWereLeftOutKeepTheirMonth(t *testing.T) {
 		doc, err := client.Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
 		Must(t, err)
 		if got := doc.Total().Settled; got != want {
-			t.Errorf("March has %d results, want %d; the trend is %v", got, want, doc.Trend)
+			t.Errorf("March has %d results, want %d; %d entries are behind", got, want, doc.Behind)
 		}
 		upgraded.isRenewed = true
 	}
