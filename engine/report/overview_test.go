@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -372,6 +373,7 @@ func (s *upgradedStore) Districts(ctx context.Context, names ...string) ([]store
 	for i := range heads {
 		heads[i].Log += 1_000_000
 		heads[i].Renewed = 0
+		heads[i].Edition = 1
 	}
 	return heads, err
 }
@@ -379,10 +381,10 @@ func (s *upgradedStore) Districts(ctx context.Context, names ...string) ([]store
 func (s *upgradedStore) Outdated(
 	ctx context.Context, district string, edition int64, now time.Time, limit int,
 ) ([]uuid.UUID, error) {
-	if s.isRenewed {
-		return s.Store.Outdated(ctx, district, edition, now, limit)
+	if !s.isRenewed {
+		edition = math.MaxInt64
 	}
-	return []uuid.UUID{{}}, nil
+	return s.Store.Outdated(ctx, district, edition, now, limit)
 }
 
 func TestResultsThatWereLeftOutKeepTheirMonth(t *testing.T) {
