@@ -95,6 +95,7 @@ func (c *call) queryCases(in *wire.ListParams, query engine.Query) (doc view.Cas
 	query.ExcessIn = view.Period(in.ExcessIn)
 	query.Charged = in.Charged
 	query.Step = in.Step
+	addFigureFilters(&query, in)
 
 	query.Order = view.Order(in.Order)
 	query.Limit = in.Limit
@@ -158,4 +159,31 @@ func (c *call) listWork(
 	},
 ) (doc view.Cases, err error) {
 	return c.queryCases(&in.ListParams, engine.Query{Mine: cmp.Or(in.As, c.caller.Officer)})
+}
+
+// addFigureFilters copies the filters that only the lists behind some figures of the reports need.
+func addFigureFilters(query *engine.Query, in *wire.ListParams) {
+	query.Procedures = in.Procedures
+	query.States = in.States
+	query.Unassigned = in.Unassigned
+	query.OtherWaits = in.OtherWaits
+	query.Agency = in.Agency
+	query.System = in.System
+	query.StepLate = in.StepLate
+
+	query.ReceivedIn = view.Period(in.ReceivedIn)
+	query.PendingAfter = view.Period(in.PendingAfter)
+	query.WasOverdue = in.WasOverdue
+	query.ComparedIn = view.Period(in.ComparedIn)
+
+	query.MeasuredIn = view.Period(in.MeasuredIn)
+	query.From = in.From
+	query.To = in.To
+	query.WorkedIn = view.Period(in.WorkedIn)
+	query.Worker = in.Worker
+	query.SentBack = in.SentBack
+
+	query.FoundIn = view.Period(in.FoundIn)
+	query.Family = in.Family
+	query.Unanswered = in.Unanswered
 }

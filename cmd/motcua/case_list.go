@@ -48,7 +48,7 @@ func caseListCmd(app *app) *cobra.Command {
 
 			// These filters select cases that need work, so the most urgent come first, unless --order is given. A
 			// sample has its own order.
-			isLate := flags.Overdue || flags.ResultOverdue
+			isLate := flags.Overdue || flags.ResultOverdue || flags.StepLate
 			needsWork := flags.Open || flags.Pending || flags.Circulating || isLate
 			if flags.Order == "" && flags.Sample == nil && needsWork {
 				flags.Order = view.ByUrgency
@@ -185,6 +185,7 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 	flags.Add((*string)(&f.ExcessIn), "--excess-in PERIOD", "Show only the cases behind the excess time of this period in the overview")
 	flags.Add(&f.Charged, "--charged NAME", "With --excess-in, show only cases with excess that is charged to this officer, or to this unit or its officers")
 	flags.Add(&f.Step, "--step STEP", "With --excess-in, show only cases with excess in this step")
+	f.addFigureFlags(app, cmd)
 
 	flags.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")
 	flags.Add(&f.dates.DueUntil, "--due-to TIME", "Show only cases due at or before this date or time")
@@ -202,6 +203,34 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 	cmd.MarkFlagsMutuallyExclusive("open", "ended")
 	cmd.MarkFlagsMutuallyExclusive("mine", "search")
 	addAsOfFlag(flags, &f.at)
+}
+
+// addFigureFlags adds the filters that only the lists behind some figures of the reports need.
+func (f *listFlags) addFigureFlags(app *app, cmd *cobra.Command) {
+	flags := app.Flags(cmd)
+	flags.Add(&f.Procedures, "--procedures PROCEDURE,...", "Show only cases of one of these procedures")
+	flags.Add(&f.States, "--states STATE,...", "Show only cases in one of these states")
+	flags.Add(&f.Unassigned, "--unassigned", "Show only cases that no officer holds; with --charged, only excess of the unit itself")
+	flags.Add(&f.OtherWaits, "--other-waits", "Show only cases that wait for anything but an outside body")
+	flags.Add(&f.Agency, "--agency NAME", "Show only cases that wait for this outside body; with --excess-in, only its excess")
+	flags.Add(&f.System, "--system NAME", "Show only external cases of this official system")
+	flags.Add(&f.StepLate, "--step-late", "Show only cases that are late in a step, but not past the applicant's due date")
+
+	flags.Add((*string)(&f.ReceivedIn), "--received-in PERIOD", "Show only applications received in this period")
+	flags.Add((*string)(&f.PendingAfter), "--pending-after PERIOD", "Show only cases that were pending at the end of this period")
+	flags.Add(&f.WasOverdue, "--was-overdue", "With --pending-after, show only cases that were overdue then")
+	flags.Add((*string)(&f.ComparedIn), "--compared-in PERIOD", "Show only cases by which districts are compared in this period; with --step, those of that step")
+
+	flags.Add((*string)(&f.MeasuredIn), "--measured-in PERIOD", "Show only cases that the process map measures for this period")
+	flags.Add(&f.From, "--moved-from STATE", "With --measured-in, show only cases that made a move from this state")
+	flags.Add(&f.To, "--moved-to STATE", "With --measured-in, show only cases that made a move to this state")
+	flags.Add((*string)(&f.WorkedIn), "--worked-in PERIOD", "Show only cases with a step in a work log for this period; --step narrows the step")
+	flags.Add(&f.Worker, "--worker OFFICER", "With --worked-in, show only cases in the work log of this officer")
+	flags.Add(&f.SentBack, "--sent-back", "Show only cases in which the move of --measured-in, or the step of --worked-in, sent the case back")
+
+	flags.Add((*string)(&f.FoundIn), "--found-in PERIOD", "Show only cases behind the findings of this period in the overview")
+	flags.Add(&f.Family, "--family NAME", "With --found-in, show only cases of this family: buck-passing, delay, applicants or figures")
+	flags.Add(&f.Unanswered, "--unanswered", "With --found-in, show only cases with a finding that nobody has answered")
 }
 
 // sampleFlags are the flags with which case list draws a sample.

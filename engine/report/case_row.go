@@ -85,7 +85,7 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 	cal := external.Calendar()
 	listed := external.Last()
 	result, hasEnded := externallist.ResultOf(external.Seen)
-	received, endedOn := externalDays(external, &summary)
+	stay := external.Stay(&summary)
 
 	// The due date of a result is the one at the end of the case, since a later change alters no result. There is none
 	// if the case has not ended, or had no plausible due date by then. The row then shows that of its last list.
@@ -96,7 +96,7 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 		Field:     listed.Field,
 		System:    external.System,
 		Unit:      unitTitleOn(external.District, deref(summary.Holder).Unit, last),
-		Received:  received,
+		Received:  stay.Received,
 		Due:       cmp.Or(result.Due, listed.Due).Date,
 		Decided:   result.At.Date,
 		IsOverdue: summary.Overdue,
@@ -114,8 +114,8 @@ func externalRow(external *presenter.ExternalCase, first, last calendar.Date) Ca
 	}
 
 	var endedAt time.Time
-	if endedOn != 0 {
-		endedAt = cal.Midnight(endedOn)
+	if stay.Settled != 0 {
+		endedAt = cal.Midnight(stay.Settled)
 	}
 
 	from, to := boundsOf(external.District, first, last)

@@ -20,8 +20,9 @@ type FamilyCount struct {
 	Cases []CaseKey
 	// Findings are those of Cases, by the id of the case. They have no ids and no answers.
 	Findings map[string][]view.Finding
-	// Unanswered is how many of Findings nobody has answered.
-	Unanswered int
+	// Unanswered is how many of Findings nobody has answered, and UnansweredCases are the cases that have those.
+	Unanswered      int
+	UnansweredCases []CaseKey
 	// Units take the place of Cases for office habits.
 	Units []UnitHabits
 	// Indicators are the titles of the indicators that found something.

@@ -53,7 +53,7 @@ type workedVisit struct {
 	opened time.Time
 	visits int
 	// parts are those of all officers. own is nil unless the log's officer has one.
-	parts []officerPart
+	parts []presenter.OfficerPart
 	own   *datedWork
 }
 
@@ -78,9 +78,9 @@ func (w *officerWork) addWork(c *presenter.Case) {
 
 	a := c.Account()
 	for i, visit := range a.Visits {
-		worked := workedVisit{opened: c.File.Opened, visits: len(a.Visits), parts: partsOf(visit)}
+		worked := workedVisit{opened: c.File.Opened, visits: len(a.Visits), parts: presenter.PartsOf(visit)}
 		for _, part := range worked.parts {
-			if part.officer == w.officer {
+			if part.Officer == w.officer {
 				worked.own = describeVisit(c, i, &part)
 			}
 		}
@@ -92,46 +92,6 @@ func (w *officerWork) addWork(c *presenter.Case) {
 			w.visits[id] = worked
 		}
 	}
-}
-
-// officerPart is what one officer had to do with a visit.
-type officerPart struct {
-	officer, unit string
-	held, excess  time.Duration
-	hasFinished   bool
-	// at decides the period. It is the last instant of their last span or, if that is later, of the move that they made.
-	at time.Time
-}
-
-// partsOf returns the part of each officer who held the case in a visit, or ended the visit.
-func partsOf(visit *account.Visit) []officerPart {
-	var parts []officerPart
-	indexOf := func(officer string) int {
-		return indexOrLen(parts, func(part officerPart) bool { return part.officer == officer })
-	}
-
-	// An officer who held the case for two units has a holding for each, and these are merged into one part.
-	for _, holding := range visit.Holdings {
-		i := indexOf(holding.Officer.Officer)
-		if i == len(parts) {
-			parts = append(parts, officerPart{officer: holding.Officer.Officer, unit: holding.Officer.Unit})
-		}
-		parts[i].held += holding.Held
-		parts[i].excess += holding.Excess
-		parts[i].at = calendar.Later(parts[i].at, holding.Until.Add(-calendar.Tick))
-	}
-
-	// Whoever ended the visit has a part in it, even without having held the case. A visit that is still running has no
-	// end, and one that the applicant, a program, a parent case or the engine ended was finished by no officer.
-	if end := visit.End; end != nil && end.ByOfficer() {
-		i := indexOf(end.Actor)
-		if i == len(parts) {
-			parts = append(parts, officerPart{officer: end.Actor, unit: end.Before.Holder.Unit})
-		}
-		parts[i].at = calendar.Later(parts[i].at, end.At)
-		parts[i].hasFinished = true
-	}
-	return parts
 }
 
 // newWork returns a piece of work in a case, under one version of a procedure.
@@ -177,14 +137,14 @@ func describeReceipt(c *presenter.Case, opening *casefile.Entry) datedWork {
 }
 
 // describeVisit describes an officer's part in one of the visits of a case's account.
-func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
+func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *datedWork {
 	visit := c.Account().Visits[index]
 	work := newWork(c, visit.Machine)
 	work.Step = new(visit.Step)
 	work.Duty = orNull(visit.State.Duty.In(c.Lang))
 	work.Did = i18n.T("Held, but not finished").In(c.Lang)
-	work.Held = part.held.Seconds()
-	work.Excess = part.excess.Seconds()
+	work.Held = part.Held.Seconds()
+	work.Excess = part.Excess.Seconds()
 
 	// A visit has no row if all of it is waiting, or comes after the result, and a row has no allowance if no limit
 	// applies to it. A wait for an outside body does have a row, but its limit is for that body, and not for the
@@ -197,7 +157,7 @@ func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
 	}
 
 	// Unruled names the officer who held the case, even if a ruling has since charged the time to somebody else.
-	isTheirs := func(span account.Span) bool { return span.Visit == visit && span.Unruled.Party.Officer == part.officer }
+	isTheirs := func(span account.Span) bool { return span.Visit == visit && span.Unruled.Party.Officer == part.Officer }
 	spans := c.Account().Spans
 	if i := slices.IndexFunc(spans, isTheirs); i >= 0 {
 		work.Received = spans[i].From
@@ -205,14 +165,14 @@ func describeVisit(c *presenter.Case, index int, part *officerPart) *datedWork {
 		work.Received = visit.End.Before.Visit.Started
 	}
 
-	if part.hasFinished {
+	if part.HasFinished {
 		work.finishWith(c, visit.End.Entry, visit.End.Move.Title)
-		work.IsReturn = isReturn(visit.End)
+		work.IsReturn = part.IsReturn
 	}
 	if visit.Case != c.File.ID { // the move is in the journal of the voided case
 		work.Entry = nil
 	}
-	return &datedWork{CompletedWork: work, at: part.at, visit: index, unit: part.unit}
+	return &datedWork{CompletedWork: work, at: part.At, visit: index, unit: part.Unit}
 }
 
 // own returns the work of the log's officer in a period, in the order of time.
@@ -240,7 +200,7 @@ func (w *officerWork) medianSteps(officers []string, period store.TimeRange) flo
 	steps := make([]int, len(officers))
 	for _, visit := range w.visits {
 		for _, part := range visit.parts {
-			if i := slices.Index(officers, part.officer); i >= 0 && period.Contains(part.at) {
+			if i := slices.Index(officers, part.Officer); i >= 0 && period.Contains(part.At) {
 				steps[i]++
 			}
 		}

@@ -19,6 +19,31 @@ type OfficerWeek struct {
 	Cases int `json:"cases"`
 	// ExcessSeconds is that excess, as in the overview of the week.
 	ExcessSeconds int64 `json:"excess_seconds"`
+
+	// Worked counts the cases behind Steps and Returns.
+	Worked WorkedCases `json:"-"`
+}
+
+// WorkedCases counts the cases in which an officer did some steps. A case counts once, however many it has.
+type WorkedCases struct {
+	All      int // the cases with one of the steps
+	Returned int // those that the officer sent back in one of them
+}
+
+// workedCases counts the cases of those items of a work log that are steps, and that matches accepts.
+func workedCases(items []CompletedWork, matches func(*CompletedWork) bool) WorkedCases {
+	all, returned := map[string]bool{}, map[string]bool{}
+	for i := range items {
+		item := &items[i]
+		if item.Step == nil || !matches(item) {
+			continue
+		}
+		all[item.Case] = true
+		if item.IsReturn {
+			returned[item.Case] = true
+		}
+	}
+	return WorkedCases{All: len(all), Returned: len(returned)}
 }
 
 // StepWork adds up the items of a work log that belong to one step of a procedure.
@@ -29,6 +54,8 @@ type StepWork struct {
 	ProcedureTitle, Duty string
 	// Returns counts the items that the officer finished by sending the case back.
 	Returns int
+	// Worked counts the cases of the items.
+	Worked WorkedCases
 	// StepTimes has a time for each item: that for which the officer held the case in the visit.
 	StepTimes
 }
@@ -101,6 +128,7 @@ func (w *officerWork) logOf(days dateRange, cal *calendar.Calendar) WorkLog {
 	doc.Officer = w.officer
 	doc.Workload = w.held
 	doc.StepLate = w.stepLate
+	doc.Worked = workedCases(doc.Items, func(*CompletedWork) bool { return true })
 	doc.ByStep = sumByStep(doc.Items)
 	doc.Charged, doc.ExcessSeconds = w.chargedIn(days)
 	return doc
@@ -115,6 +143,7 @@ func (w *officerWork) figuresOf(week *weekTally, cal *calendar.Calendar) Officer
 		Returns:       log.Returns,
 		Cases:         len(log.Charged),
 		ExcessSeconds: log.ExcessSeconds,
+		Worked:        log.Worked,
 	}
 }
 
@@ -148,6 +177,9 @@ func sumByStep(items []CompletedWork) []StepWork {
 
 	for i := range steps {
 		steps[i].StepTimes = samples[i].describe()
+		steps[i].Worked = workedCases(items, func(item *CompletedWork) bool {
+			return item.Procedure == steps[i].Procedure && *item.Step == steps[i].Step
+		})
 	}
 	slices.SortStableFunc(steps, func(a, b StepWork) int { return cmp.Compare(b.Measured, a.Measured) })
 	return steps

@@ -50,6 +50,21 @@ type ProcedureMap struct {
 	Machine *procedure.Machine `json:"-"`
 	// Workday is the length of a working day, by which the figures are shown in days.
 	Workday time.Duration `json:"-"`
+	// GoneSteps are the names of the steps of the cases that InGoneSteps counts.
+	GoneSteps []string `json:"-"`
+
+	journeys [][]presenter.Move // the moves of each measured case
+}
+
+// CasesWithMove counts the measured cases that made a move which fits [view.Query.From], [view.Query.To] and
+// [view.Query.SentBack]. A case counts once, however often it made the move.
+func (p ProcedureMap) CasesWithMove(query view.Query) (cases int) {
+	for _, moves := range p.journeys {
+		if presenter.HasMove(moves, &query) {
+			cases++
+		}
+	}
+	return cases
 }
 
 // MapStep has the figures of one step of a process map. Cases of older versions count by the name of their step.
@@ -136,7 +151,7 @@ func (c Client) Procedure(ctx context.Context, name string, period view.Period) 
 		return ProcedureMap{}, err
 	}
 
-	sums := newMapSums(procedure.NewPaths(published.Machine, published.Definition).Steps(), days, today)
+	sums := newMapSums(procedure.NewPaths(published.Machine, published.Definition).Steps(), days)
 	activity := listing.Activity{First: days.first, Last: days.last, Procedure: published.Name}
 	activity.WithConfidential = reach > auth.ReachNothing
 	if err := call.List.EachActive(ctx, district, activity, sums.add); err != nil {

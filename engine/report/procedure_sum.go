@@ -6,23 +6,22 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
-	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // mapSums adds up the cases of one procedure for its [ProcedureMap].
 type mapSums struct {
-	period        dateRange
-	includesToday bool
+	period dateRange
 
-	steps []*stepSums // in the order of the map
-	moves map[moveKey]int
+	steps    []*stepSums // in the order of the map
+	moves    map[presenter.Move]int
+	journeys [][]presenter.Move // the moves of each measured case
 
-	pending, resultOverdue, inGoneSteps int
+	pending, resultOverdue int
+	goneSteps              []string // that of each open case whose step is not on the map
 }
 
 // stepSums is what the cases add to one step.
@@ -36,13 +35,7 @@ type stepSums struct {
 	amounts                       account.Amounts
 }
 
-// moveKey identifies the moves that one [MapMove] counts. from is "" for an opening.
-type moveKey struct {
-	from, to  string
-	sendsBack bool
-}
-
-func newMapSums(steps []procedure.Step, period dateRange, today calendar.Date) *mapSums {
+func newMapSums(steps []procedure.Step, period dateRange) *mapSums {
 	stepsWithRest := 0
 	for _, step := range steps {
 		if account.GetsRest(step.State) {
@@ -50,7 +43,7 @@ func newMapSums(steps []procedure.Step, period dateRange, today calendar.Date) *
 		}
 	}
 
-	sums := &mapSums{period: period, includesToday: period.contains(today), moves: map[moveKey]int{}}
+	sums := &mapSums{period: period, moves: map[presenter.Move]int{}}
 	for _, step := range steps {
 		sharesRow := account.GetsRest(step.State) && stepsWithRest > 1
 		sums.steps = append(sums.steps, &stepSums{Step: step, hasOwnRow: step.WaitsFor == "" && !sharesRow})
@@ -65,23 +58,22 @@ func (m *mapSums) indexOf(name string) int {
 
 // add adds a case to each figure that covers it.
 func (m *mapSums) add(c *presenter.Case) {
-	isOpen := !c.File.Ended()
-	if isOpen {
+	if !c.File.Ended() {
 		m.addToQueue(c)
 	}
 
-	countsInPeriod := m.period.contains(c.CountsOn())
-	if countsInPeriod {
+	if m.period.contains(c.CountsOn()) {
 		m.addExcess(c.Account())
 	}
 
-	// Without the open cases, a step in which cases pile up would seem as quick as the few that get through it. Their
-	// times run up to now, so they are added only to a period that includes today.
-	if countsInPeriod || (isOpen && m.includesToday) {
+	if c.IsMeasuredIn(m.period.first, m.period.last) {
 		for _, step := range m.steps {
 			step.measure(c.Account())
 		}
-		for _, move := range movesOf(c.History) {
+
+		moves := c.Moves()
+		m.journeys = append(m.journeys, moves)
+		for _, move := range moves {
 			m.moves[move]++
 		}
 	}
@@ -99,7 +91,7 @@ func (m *mapSums) addToQueue(c *presenter.Case) {
 
 	i := m.indexOf(summary.State)
 	if i == len(m.steps) { // the case follows another version, and the one on the map lacks its step
-		m.inGoneSteps++
+		m.goneSteps = append(m.goneSteps, summary.State)
 		return
 	}
 
@@ -165,40 +157,16 @@ func timeInStep(spans []*account.Span, step string) (used time.Duration, count i
 	return used, count
 }
 
-// movesOf returns the opening of a case and its moves to other states. As in its account, the states have the names
-// that its migrations have given them. A move that was taken back is not in a history.
-func movesOf(h *history.History) []moveKey {
-	var moves []moveKey
-	for i := range h.Entries {
-		entry := &h.Entries[i]
-		if migration := entry.Migration; migration != nil {
-			for j := range moves {
-				moves[j].from = migration.States.Rename(moves[j].from)
-				moves[j].to = migration.States.Rename(moves[j].to)
-			}
-		}
-
-		stays := entry.To == "" || entry.To == entry.Before.State
-		if entry.Kind.ChangesState() && !stays {
-			moves = append(moves, moveKey{from: entry.Before.State, to: entry.To, sendsBack: isReturn(entry)})
-		}
-	}
-	return moves
-}
-
-// isReturn reports whether an entry is a move that its procedure marks as sending the case back.
-func isReturn(entry *history.Entry) bool {
-	return entry.Route == history.SentBack || entry.Route == history.Corrected
-}
-
 // figures returns the parts of a map that come from the cases.
 func (m *mapSums) figures(lang i18n.Lang) ProcedureMap {
 	doc := ProcedureMap{
 		Pending:       m.pending,
 		ResultOverdue: m.resultOverdue,
-		InGoneSteps:   m.inGoneSteps,
+		InGoneSteps:   len(m.goneSteps),
+		GoneSteps:     slices.Compact(slices.Sorted(slices.Values(m.goneSteps))),
 		Steps:         []MapStep{},
 		Moves:         []MapMove{},
+		journeys:      m.journeys,
 	}
 
 	var mostExcess time.Duration
@@ -220,7 +188,7 @@ func (m *mapSums) figures(lang i18n.Lang) ProcedureMap {
 	}
 
 	for _, move := range slices.SortedFunc(maps.Keys(m.moves), m.compareMoves) {
-		counted := MapMove{From: orNull(move.from), To: move.to, Count: m.moves[move], SendsBack: move.sendsBack}
+		counted := MapMove{From: orNull(move.From), To: move.To, Count: m.moves[move], SendsBack: move.SendsBack}
 		doc.Moves = append(doc.Moves, counted)
 	}
 	return doc
@@ -228,7 +196,7 @@ func (m *mapSums) figures(lang i18n.Lang) ProcedureMap {
 
 // compareMoves puts the openings first, and orders the other moves by the places of their states on the map. Names
 // decide between the states that have no place. Between the same states, a return comes last.
-func (m *mapSums) compareMoves(a, b moveKey) int {
+func (m *mapSums) compareMoves(a, b presenter.Move) int {
 	falseFirst := func(x, y bool) int {
 		switch {
 		case x == y:
@@ -241,9 +209,9 @@ func (m *mapSums) compareMoves(a, b moveKey) int {
 	byPlace := func(x, y string) int { return cmp.Or(cmp.Compare(m.indexOf(x), m.indexOf(y)), cmp.Compare(x, y)) }
 
 	return cmp.Or(
-		falseFirst(a.from != "", b.from != ""),
-		byPlace(a.from, b.from),
-		byPlace(a.to, b.to),
-		falseFirst(a.sendsBack, b.sendsBack),
+		falseFirst(a.From != "", b.From != ""),
+		byPlace(a.From, b.From),
+		byPlace(a.To, b.To),
+		falseFirst(a.SendsBack, b.SendsBack),
 	)
 }

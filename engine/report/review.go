@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/core/listing"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
@@ -139,7 +140,7 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 	// An external case has no journal to review. Here it counts only as a late result, on the day of its settlement.
 	for _, late := range o.lateExternal[district] {
 		if first <= late.day && late.day <= last {
-			reviews = append(reviews, caseReview{key: late.key, isSettledLate: true})
+			reviews = append(reviews, caseReview{key: late.key, Review: presenter.Review{IsSettledLate: true}})
 		}
 	}
 
@@ -149,7 +150,7 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 	}
 
 	for _, review := range reviews {
-		for _, unit := range review.blamed {
+		for _, unit := range review.Blamed {
 			o.blamed[unit] = true
 		}
 	}
@@ -186,12 +187,12 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 			return err
 		}
 
-		review, err := reviewCase(own, from, to)
+		review, err := own.Review(from, to)
 		if err != nil {
 			return err
 		}
-		review.key = CaseKey{District: district, ID: own.File.ID}
-		reviews = append(reviews, review)
+		key := CaseKey{District: district, ID: own.File.ID}
+		reviews = append(reviews, caseReview{Review: review, key: key, register: own.Register, machine: own.Machine})
 		return nil
 	}
 
@@ -240,18 +241,10 @@ func (o *overview) casesToReview(
 				return nil, 0, err
 			}
 			rows++
-			if needsReview(&summary, o.At) {
+			if listing.NeedsReview(&summary, o.At) {
 				ids = append(ids, summary.Case.String())
 			}
 		}
 	}
 	return ids, rows, nil
-}
-
-// needsReview reports whether a summary shows a finding or a delay, or may be out of date.
-func needsReview(s *store.Summary, now time.Time) bool {
-	past := store.TimeRange{Until: now}
-	// Found holds only the mark in a child case without findings.
-	hasFindings := s.Found != "" && s.Found != store.ChildMark
-	return hasFindings || s.SettledLate || past.Contains(s.Late) || past.Contains(s.RefreshAt)
 }

@@ -1,11 +1,9 @@
 package report
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/core/listing"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -74,7 +72,7 @@ func activityOf(period dateRange, weeks []weekTally) listing.Activity {
 // add counts a case's receipt, missed due date, excess and result, each if its day lies in the period. It also counts
 // the case in the workload if it was pending at the end of the period, or is pending now in one that has not ended.
 func (t *weekTally) add(c *caseDays) {
-	if c.isApplication && t.contains(c.received) {
+	if c.IsApplication && t.contains(c.Received) {
 		t.Received++
 	}
 	if t.contains(c.missed) {
@@ -84,7 +82,7 @@ func (t *weekTally) add(c *caseDays) {
 		t.ExcessSeconds += seconds(c.excess)
 	}
 
-	if t.contains(c.settled) {
+	if t.contains(c.Settled) {
 		t.OnTime += c.result.OnTime
 		t.results = t.results.Plus(c.result)
 		if c.isExternal {
@@ -93,51 +91,33 @@ func (t *weekTally) add(c *caseDays) {
 	}
 
 	switch {
-	case !t.hasEnded && c.settled == 0:
+	case !t.hasEnded && c.Settled == 0:
 		t.Workload.add(c.isOverdue)
-	case t.hasEnded && c.wasPendingAfter(t.last):
-		t.Workload.add(c.wasOverdueAfter(t.last))
+	case t.hasEnded && c.WasPendingAfter(t.last):
+		t.Workload.add(c.WasOverdueAfter(t.last))
 	}
 }
 
 // caseDays is what the weeks need of an own or an external case. A day that the case does not have is 0.
 type caseDays struct {
-	isApplication, isExternal bool
-	// settled is the day of its result or its ending, and missed that of the first due date that it missed.
-	received, settled, missed calendar.Date
+	presenter.Stay
+	isExternal bool
+	// missed is the day of the first due date that it missed.
+	missed calendar.Date
 	// result is zero unless the case is an application that was settled under a time limit.
 	result Punctuality
 	// excess is that of its account, which counts on the day countsOn.
 	excess   time.Duration
 	countsOn calendar.Date
 
-	// isOverdue says whether the case is past the applicant's due date now, and wasOverdueAfter whether it was at the
-	// end of a past day on which it was pending.
-	isOverdue       bool
-	wasOverdueAfter func(calendar.Date) bool
-}
-
-// wasPendingAfter reports whether the case was pending at the end of a day.
-func (c *caseDays) wasPendingAfter(day calendar.Date) bool {
-	return c.received <= day && (c.settled == 0 || c.settled > day)
+	// isOverdue says whether the case is past the applicant's due date now.
+	isOverdue bool
 }
 
 // daysOfOwn returns the days of a case that is kept here, and not merely known from an official list.
 func daysOfOwn(c *presenter.Case) caseDays {
-	cal := c.History.Calendar
-	days := caseDays{
-		// A case with a parent is a request that another case has made of an office.
-		isApplication:   c.File.Parent.Case == "",
-		received:        cal.DateOf(c.File.CountsFrom()),
-		missed:          c.MissedOn(),
-		countsOn:        c.CountsOn(),
-		isOverdue:       c.File.IsResultOverdue(),
-		wasOverdueAfter: func(day calendar.Date) bool { return c.WasOverdueAt(cal.Midnight(day + 1)) },
-	}
+	days := caseDays{Stay: c.Stay(), missed: c.MissedOn(), countsOn: c.CountsOn(), isOverdue: c.File.IsResultOverdue()}
 
-	if !c.IsPending() {
-		days.settled = cal.DateOf(c.History.Settled)
-	}
 	// The row covers the case's whole life. It has a result only for an application that was settled under a time
 	// limit, and any other case counts neither as on time nor as late.
 	if result := finding.RowOf(c.History, c.Replacement, time.Time{}, c.History.Until).Result; !result.At.IsZero() {
@@ -154,33 +134,9 @@ func daysOfOwn(c *presenter.Case) caseDays {
 }
 
 func daysOfExternal(c *presenter.ExternalCase, summary *view.Case) caseDays {
-	days := caseDays{isApplication: true, isExternal: true, missed: c.MissedOn(), isOverdue: summary.ResultOverdue}
-	days.received, days.settled = externalDays(c, summary)
-	days.wasOverdueAfter = func(day calendar.Date) bool { return days.missed != 0 && days.missed <= day }
-
+	days := caseDays{Stay: c.Stay(summary), isExternal: true, missed: c.MissedOn(), isOverdue: summary.ResultOverdue}
 	if result := c.Settlement(); !result.At.IsZero() {
 		days.result = resultOf(result).Punctuality
 	}
 	return days
-}
-
-// externalDays returns the days on which an external case was received and ended. The second is 0 while it is open.
-func externalDays(c *presenter.ExternalCase, summary *view.Case) (received, ended calendar.Date) {
-	listed := c.Last()
-	result, hasEnded := externallist.ResultOf(c.Seen)
-	switch {
-	case hasEnded:
-		// An end has no date only if the first list shows the case as ended already, so that list's day stands in.
-		ended = cmp.Or(result.At.Date, c.Seen[0].Day)
-	case summary.Outcome != nil:
-		// The last list that has the case shows it as open, but the latest list omits it.
-		ended = listed.Day
-	}
-
-	received = c.Calendar().DateOf(summary.Opened)
-	if ended != 0 && cmp.Or(listed.Received, listed.Filed).IsZero() {
-		// The lists give no date of receipt, and the first of them may come after the end.
-		received = min(received, ended)
-	}
-	return received, ended
 }

@@ -47,6 +47,8 @@ type WorkLog struct {
 
 	// StepLate counts those of the pending cases that have missed only an internal limit.
 	StepLate int `json:"-"`
+	// Worked counts the cases behind Steps and Returns.
+	Worked WorkedCases `json:"-"`
 	// Unit is the id of the unit of UnitMedianSteps, or "".
 	Unit string `json:"-"`
 	// ByStep adds up the items for each step of each procedure, the step with the most items first.

@@ -42,6 +42,9 @@ type ListedCase struct {
 	// Applicant is the applicant's name. It is omitted unless the list is a search or asks for
 	// applicants, and the caller may read it.
 	Applicant string `json:"applicant,omitempty"`
+	// ExcessSeconds is the working time beyond the limits by which a list of a period's excess has selected the case. It
+	// is omitted in other lists.
+	ExcessSeconds int64 `json:"excess_seconds,omitempty"`
 
 	// Next, Ending and Settled are those of [CaseDetail], if the query asks for details. A query for
 	// settled cases sets Settled too.

@@ -32,8 +32,17 @@ type Query struct {
 	Outcome   string
 	Unit      string
 	Officer   string
-	// WaitsFor selects the cases that wait for that party.
-	WaitsFor procedure.WaitsFor
+	// Procedures and States are Procedure and State for several, of which a case must have one.
+	Procedures, States []string
+	// Unassigned selects the cases that no officer holds. With Charged it narrows the excess instead, to that which is
+	// charged to a unit itself.
+	Unassigned bool
+	// WaitsFor selects the cases that wait for that party, and OtherWaits those that wait for any but an outside body.
+	WaitsFor   procedure.WaitsFor
+	OtherWaits bool
+	// Agency selects the cases that wait for the outside body with that title. With ExcessIn it narrows the excess
+	// instead, to that which is charged to the body.
+	Agency string
 	// Task selects the cases that wait for a program to do that task.
 	Task string
 	// TakenInBy selects the cases that the desk of that district, or of one that it continues, received for other
@@ -47,13 +56,21 @@ type Query struct {
 	// Overdue selects the cases that are overdue or late in a step, and Suspended the suspended ones.
 	Overdue, Suspended bool
 
-	// Pending, ResultOverdue, MissedIn, Settled and ExcessIn select the cases behind the figures of package report. Like
-	// those figures they omit confidential cases, unless the caller is an auditor and Procedure is set. A malformed
-	// period is an ErrInvalid.
+	// Pending, ResultOverdue, StepLate and the fields of type Period select the cases behind the figures of package
+	// report. Like those figures they omit confidential cases, unless the caller is an auditor and Procedure is set. A
+	// malformed period is an ErrInvalid, and so is a field that narrows a period which is not set.
 	//
 	// Pending selects the cases that have no result yet and have not ended, and ResultOverdue those that are past the
 	// applicant's due date now. With Unit or Officer, Pending omits the cases that wait, unless WaitsFor is set.
 	Pending, ResultOverdue bool
+	// StepLate selects the cases that are late in a step, but not past the applicant's due date.
+	StepLate bool
+	// ReceivedIn selects the own and external applications that were received in a period.
+	ReceivedIn Period
+	// PendingAfter selects the cases that were pending at the end of a period that is over. WasOverdue narrows them to
+	// those that were past the applicant's due date then.
+	PendingAfter Period
+	WasOverdue   bool
 	// MissedIn selects the cases that first missed their due date in a period, whatever has become of them since.
 	MissedIn Period
 	// Settled selects the own and external applications that were settled under a time limit in a period. OnTime and
@@ -66,6 +83,23 @@ type Query struct {
 	// to their work log. If a text fits both, an id prevails over a name, and then a unit over an officer.
 	ExcessIn      Period
 	Charged, Step string
+	// ComparedIn selects the own cases by which districts are compared in a period or, with Step, those that count for
+	// that step.
+	ComparedIn Period
+	// MeasuredIn selects the own cases that a process map measures for a period. From, To and SentBack narrow them to
+	// those with a move that leaves a state, enters a state, and is a return; with several, it must be the same move.
+	MeasuredIn Period
+	From, To   string
+	SentBack   bool
+	// WorkedIn selects the cases with a step in a work log of a period. Worker, Step and SentBack narrow the step. Worker
+	// is an officer, and needs the right to their work log.
+	WorkedIn Period
+	Worker   string
+	// FoundIn selects the cases that the overview of a period counts in a family of findings. Family narrows them to one
+	// family, and Unanswered to those with a finding that nobody has answered.
+	FoundIn    Period
+	Family     string
+	Unanswered bool
 
 	// Circulating selects the open cases that are in a loop. Between narrows them to those of one
 	// [Loop], by the ids of its units.
@@ -76,6 +110,8 @@ type Query struct {
 	FollowUp bool
 	// External selects the external cases, and Own selects the cases that motcua runs.
 	External, Own bool
+	// System selects the external cases of an official system.
+	System string
 	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
 	Due, Opened, Changed TimeRange
 

@@ -50,6 +50,26 @@ type ListParams struct {
 	ExcessIn      string   `query:"excess_in" maxLength:"18" doc:"Only the cases behind the excess time of this period in the overview"`
 	Charged       string   `query:"charged" maxLength:"128" doc:"With excess_in: only cases with excess that is charged to this unit or its officers, or to this officer, which needs the right to their work log"`
 	Step          string   `query:"step" maxLength:"64" doc:"With excess_in: only cases with excess in this step"`
+	Procedures    []string `query:"procedures" maxItems:"200" doc:"Only cases of one of these procedures"`
+	States        []string `query:"states" maxItems:"200" doc:"Only cases in one of these states"`
+	Unassigned    bool     `query:"unassigned" doc:"Only cases that no officer holds; with charged, only excess of the unit itself"`
+	OtherWaits    bool     `query:"other_waits" doc:"Only cases that wait for anything but an outside body"`
+	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with excess_in, only its excess"`
+	System        string   `query:"system" maxLength:"128" doc:"Only external cases of this official system"`
+	StepLate      bool     `query:"step_late" doc:"Only cases that are late in a step, but not past the applicant's due date"`
+	ReceivedIn    string   `query:"received_in" maxLength:"18" doc:"Only applications received in this period"`
+	PendingAfter  string   `query:"pending_after" maxLength:"18" doc:"Only cases that were pending at the end of this period"`
+	WasOverdue    bool     `query:"was_overdue" doc:"With pending_after: only cases that were overdue then"`
+	ComparedIn    string   `query:"compared_in" maxLength:"18" doc:"Only cases by which districts are compared in this period; with step, those of that step"`
+	MeasuredIn    string   `query:"measured_in" maxLength:"18" doc:"Only cases that the process map measures for this period"`
+	From          string   `query:"moved_from" maxLength:"128" doc:"With measured_in: only cases that made a move from this state"`
+	To            string   `query:"moved_to" maxLength:"128" doc:"With measured_in: only cases that made a move to this state"`
+	WorkedIn      string   `query:"worked_in" maxLength:"18" doc:"Only cases with a step in a work log for this period; step narrows the step"`
+	Worker        string   `query:"worker" maxLength:"128" doc:"With worked_in: only cases in the work log of this officer"`
+	SentBack      bool     `query:"sent_back" doc:"Only cases in which the move of measured_in, or the step of worked_in, sent the case back"`
+	FoundIn       string   `query:"found_in" maxLength:"18" doc:"Only cases behind the findings of this period in the overview"`
+	Family        string   `query:"family" maxLength:"128" doc:"With found_in: only cases of this family: buck-passing, delay, applicants or figures"`
+	Unanswered    bool     `query:"unanswered" doc:"With found_in: only cases with a finding that nobody has answered"`
 	External      bool     `query:"external" doc:"Only external cases, which are tracked from the lists of official systems"`
 	DueFrom       string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
 	DueUntil      string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`

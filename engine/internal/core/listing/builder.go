@@ -37,7 +37,9 @@ type builder struct {
 	loaded       []Item
 	streams      []*summaryStream
 
-	settledIn, missedIn, excessIn period // the parsed fields of the query
+	// These are the parsed fields of the query.
+	settledIn, missedIn, excessIn, comparedIn               period
+	receivedIn, pendingAfter, measuredIn, workedIn, foundIn period
 }
 
 // page returns the cases of one page, and the cursor of the next or "".
@@ -230,14 +232,14 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 
 // collectAll collects the external and the own cases of a district.
 func (b *builder) collectAll(ctx context.Context, district string) error {
-	if b.query.Own || b.query.ExcessIn != "" { // an external case has no account
+	if b.query.Own || needsAccount(b.query) {
 		return b.collectFromSummaries(ctx, district)
 	}
 
 	if err := b.collectExternalCases(ctx, district, func(*presenter.ExternalCase) bool { return true }); err != nil {
 		return err
 	}
-	if b.query.External {
+	if b.query.External || b.query.System != "" {
 		return nil
 	}
 	return b.collectFromSummaries(ctx, district)
@@ -258,15 +260,7 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 		return err
 	}
 
-	// The store's index by due date has only the open cases, so a query for all could not use it. The ended cases have
-	// no due date, and get a stream of their own.
-	stream := b.addStream(district, setOf(slices.Concat(changed, keyed)))
-	if b.order == store.ByDue && stream.Status == store.AnyStatus {
-		ended := *stream
-		ended.Status = store.Ended
-		stream.Status = store.Open
-		b.streams = append(b.streams, &ended)
-	}
+	b.separateEnded(b.addStream(district, setOf(slices.Concat(changed, keyed))))
 
 	// The store applies a search only to the streams, so each changed case must be checked later.
 	// There are many if no node writes summaries, or if the query is about the past. One search

@@ -1,6 +1,7 @@
 package listing
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -18,11 +20,17 @@ import (
 )
 
 // AsksForFigure reports whether a query selects the cases behind a figure of package report.
-func AsksForFigure(q *view.Query) bool { return q.ResultOverdue || needsJournal(q) }
+func AsksForFigure(q *view.Query) bool { return q.ResultOverdue || q.StepLate || needsJournal(q) }
 
 // needsJournal reports whether a query asks for a figure that only the history of a case decides.
 func needsJournal(q *view.Query) bool {
-	return q.Pending || q.Settled != "" || q.MissedIn != "" || q.ExcessIn != ""
+	hasPeriodOfWeek := cmp.Or(q.ReceivedIn, q.PendingAfter, q.Settled, q.MissedIn) != ""
+	return q.Pending || hasPeriodOfWeek || q.FoundIn != "" || needsAccount(q)
+}
+
+// needsAccount reports whether a query asks for a figure that comes from accounts, which external cases lack.
+func needsAccount(q *view.Query) bool {
+	return cmp.Or(q.ExcessIn, q.ComparedIn, q.MeasuredIn, q.WorkedIn) != ""
 }
 
 // period is the local days from first to last, both inclusive. The zero period is that of a filter which is not set.
@@ -68,20 +76,29 @@ func (b *builder) parsePeriods() (err error) {
 	if query.Settled == "" && (query.OnTime || query.Late) {
 		return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
 	}
-	if query.ExcessIn == "" && (query.Charged != "" || query.Step != "") {
+	stepLacksPeriod := query.Step != "" && cmp.Or(query.ExcessIn, query.ComparedIn, query.WorkedIn) == ""
+	if stepLacksPeriod || (query.Charged != "" && query.ExcessIn == "") {
 		return errs.New(errs.ErrInvalid, "a filter on where cases took too long needs a period")
 	}
+	if err := checkNarrowing(query); err != nil {
+		return err
+	}
 
-	b.settledIn, err = parsePeriod(query.Settled)
-	if err != nil {
-		return err
+	fields := []struct {
+		text   view.Period
+		parsed *period
+	}{
+		{query.Settled, &b.settledIn}, {query.MissedIn, &b.missedIn}, {query.ExcessIn, &b.excessIn},
+		{query.ComparedIn, &b.comparedIn}, {query.ReceivedIn, &b.receivedIn}, {query.PendingAfter, &b.pendingAfter},
+		{query.MeasuredIn, &b.measuredIn}, {query.WorkedIn, &b.workedIn}, {query.FoundIn, &b.foundIn},
 	}
-	b.missedIn, err = parsePeriod(query.MissedIn)
-	if err != nil {
-		return err
+	for _, field := range fields {
+		*field.parsed, err = parsePeriod(field.text)
+		if err != nil {
+			return err
+		}
 	}
-	b.excessIn, err = parsePeriod(query.ExcessIn)
-	return err
+	return nil
 }
 
 // mayBeInFigure reports whether a summary can be of a case that matchesFigure accepts. It saves loading the others.
@@ -99,6 +116,9 @@ func (b *builder) mayBeInFigure(summary *store.Summary) bool {
 	}
 	// A late case counts in the month in which it first missed its due date, but only a case with figures stores that.
 	if summary.Figures != "" && !b.missedIn.mayAdmit(summary.CountsIn) {
+		return false
+	}
+	if query.FoundIn != "" && !NeedsReview(summary, b.At) {
 		return false
 	}
 	return query.ExcessIn == "" || b.mayHaveExcess(summary)
@@ -126,7 +146,7 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 }
 
 // matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For Query.Settled it
-// also puts the time of the settlement into the item's view.
+// also puts the time of the settlement into the item's view, and for Query.ExcessIn the excess.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	own := item.Own
 	if own == nil {
@@ -146,13 +166,16 @@ func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 		}
 	}
 
-	if !needsJournal(b.query) { // the only figure asked for is ResultOverdue, which matchesQuery has applied
+	if !needsJournal(b.query) { // matchesQuery has applied ResultOverdue and StepLate
 		return true, nil
 	}
 	if err := b.read.AddJournal(ctx, own); err != nil {
 		return false, err
 	}
-	return b.matchesOwnFigure(item), nil
+	if !b.matchesOwnFigure(item) {
+		return false, nil
+	}
+	return b.matchesFindings(own)
 }
 
 // matchesExternalFigure is matchesFigure for an external case, which is pending for as long as it is open, and has no
@@ -163,7 +186,10 @@ func (b *builder) matchesExternalFigure(item *Item) bool {
 	if query.Settled != "" && !b.matchesSettlement(item, external.Settlement(), external.Calendar()) {
 		return false
 	}
-	return query.ExcessIn == "" && b.missedIn.admits(external.MissedOn())
+	if needsAccount(query) || !b.missedIn.admits(external.MissedOn()) {
+		return false
+	}
+	return b.matchesStay(external.Stay(&item.View.Case)) && b.matchesExternalFindings(item)
 }
 
 // matchesOwnFigure is matchesFigure for an own case that has its history.
@@ -182,11 +208,19 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 	if query.MissedIn != "" && !b.missedIn.admits(own.MissedOn()) {
 		return false
 	}
+	if cmp.Or(query.ReceivedIn, query.PendingAfter) != "" && (!own.IsCounted() || !b.matchesStay(own.Stay())) {
+		return false
+	}
+	if !b.matchesComparison(own) || !b.matchesMoves(own) || !b.matchesWork(own) {
+		return false
+	}
 
 	if query.ExcessIn == "" {
 		return true
 	}
-	return b.excessIn.admits(own.CountsOn()) && slices.ContainsFunc(own.Account().Rows, b.matchesExcess)
+	excess := b.excessOf(own.Account())
+	item.View.ExcessSeconds = int64(excess / time.Second)
+	return excess > 0 && b.excessIn.admits(own.CountsOn())
 }
 
 // matchesSettlement applies Query.Settled and the filters that narrow it, and adds to the item when it was settled.
@@ -206,18 +240,39 @@ func (b *builder) matchesPunctuality(isLate bool) bool {
 	return !b.query.Late
 }
 
-// matchesExcess reports whether a row of an account has excess that fits Query.Step and Query.Charged.
-func (b *builder) matchesExcess(row *account.Row) bool {
-	// The excess of a wait for requests counts in the requests.
-	if row.IsAsked() || !fits(b.query.Step, row.Step) {
+// excessOf adds up the excess of an account that fits Query.Step and the filters on who is charged.
+func (b *builder) excessOf(a *account.Account) (excess time.Duration) {
+	for _, row := range a.Rows {
+		// The excess of a wait for requests counts in the requests.
+		if row.IsAsked() || !fits(b.query.Step, row.Step) {
+			continue
+		}
+		for _, charge := range row.Charges {
+			if b.matchesCharged(charge.Party) {
+				excess += charge.Time
+			}
+		}
+	}
+	return excess
+}
+
+// matchesCharged applies Query.Charged, Query.Unassigned and Query.Agency to a party that is charged with excess.
+func (b *builder) matchesCharged(party account.Party) bool {
+	query := b.query
+	asksForUnitItself := query.Unassigned && query.Charged != ""
+	if (asksForUnitItself && party.Officer != "") || !b.namesAgency(party) {
 		return false
 	}
 
-	officer, isOfficer := strings.CutPrefix(b.query.Charged, officerMark)
-	return slices.ContainsFunc(row.Charges, func(charge account.Charge) bool {
-		if isOfficer {
-			return charge.Time > 0 && charge.Party.Officer == officer
-		}
-		return charge.Time > 0 && fits(b.query.Charged, charge.Party.Unit)
-	})
+	if officer, isOfficer := strings.CutPrefix(query.Charged, officerMark); isOfficer {
+		return party.Officer == officer
+	}
+	return fits(query.Charged, party.Unit)
+}
+
+// namesAgency reports whether Query.Agency is not set, or is the title of a party. It may be in another language than
+// the caller's, as in a link that a colleague has sent.
+func (b *builder) namesAgency(party account.Party) bool {
+	titles := []string{party.Agency.In(b.Lang), party.Agency.In(i18n.VI), party.Agency.In(i18n.EN)}
+	return b.query.Agency == "" || slices.Contains(titles, b.query.Agency)
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -22,7 +24,7 @@ func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 	if item.workload != nil && !item.workload.includes(item) {
 		return false, nil
 	}
-	if !matchesQuery(b.query, &item.View.Case) || !b.matchesValues(item) {
+	if !matchesQuery(b.query, &item.View.Case) || !b.matchesValues(item) || !b.matchesAgency(item) {
 		return false, nil
 	}
 	// collectTakenIn is not used if the query also has a field such as Text, so the candidates may be of any desk.
@@ -50,6 +52,9 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 	if !stageFits || !holderFits || !waitFits || !matchesFlags(q, c) {
 		return false
 	}
+	if !fitsAny(q.Procedures, c.Procedure) || !fitsAny(q.States, c.State) || !fits(q.System, deref(c.External).System) {
+		return false
+	}
 
 	// The overview counts a case that waits for somebody else with no unit and no officer, and this is its list.
 	asksForWorkload := q.Pending && q.WaitsFor == "" && (q.Unit != "" || q.Officer != "")
@@ -63,16 +68,38 @@ func matchesQuery(q *view.Query, c *view.Case) bool {
 // fits reports whether a value passes a filter, which is "" if it is not set.
 func fits(want, got string) bool { return want == "" || want == got }
 
+// fitsAny is fits for a filter with several values, which has none if it is not set.
+func fitsAny(wanted []string, got string) bool {
+	return len(wanted) == 0 || slices.Contains(wanted, got)
+}
+
+// matchesAgency applies Query.Agency to what a case waits for, unless the filter narrows the excess.
+func (b *builder) matchesAgency(item *Item) bool {
+	if b.query.Agency == "" || b.query.ExcessIn != "" {
+		return true
+	}
+	own := item.Own
+	waitsForAgency := own != nil && own.File.Wait == procedure.WaitsForAgency
+	return waitsForAgency && b.namesAgency(account.AwaitedBody(own.Machine, own.File))
+}
+
 // matchesFlags is the part of matchesQuery for the boolean filters.
 func matchesFlags(q *view.Query, c *view.Case) bool {
 	isEnded := c.Outcome != nil
 	isExternal := c.External != nil
+	isOtherWait := c.WaitsFor != nil && *c.WaitsFor != string(procedure.WaitsForAgency)
 	switch {
 	case q.Open != q.Ended && q.Ended != isEnded: // one of Open and Ended is set, and the case is the opposite
 		return false
 	case q.Overdue && !c.Overdue:
 		return false
 	case q.ResultOverdue && !c.ResultOverdue:
+		return false
+	case q.StepLate && !c.IsStepLate():
+		return false
+	case q.OtherWaits && !isOtherWait:
+		return false
+	case q.Unassigned && q.Charged == "" && deref(c.Holder).Officer != nil: // with Charged, it narrows the excess
 		return false
 	case q.Pending && isEnded: // an open case may have its result already, which matchesFigure tests
 		return false

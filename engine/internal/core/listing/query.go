@@ -29,14 +29,19 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	if err != nil {
 		return "", err
 	}
-	// A step is a state, and is resolved as one. The call above had room only for Query.State.
-	if query.Step != "" {
-		err = l.find.ResolveFilters(ctx, district, &query.Procedure, &query.Step, new(""), new(""))
+	if err := l.resolveStages(ctx, district, query); err != nil {
+		return "", err
+	}
+
+	if query.Worker != "" {
+		district, query.Worker, err = l.resolveOfficerIn(ctx, district, query.Worker)
 		if err != nil {
+			return "", errmap.AsInvalid(err)
+		}
+		if err := l.rights.Check(ctx, auth.OpWorkLog, district, query.Worker); err != nil {
 			return "", err
 		}
 	}
-
 	if query.Charged != "" {
 		district, err = l.resolveCharged(ctx, district, query)
 		if err != nil {
@@ -56,6 +61,30 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 		}
 	}
 	return district, nil
+}
+
+// resolveStages resolves the procedures and the states of a query other than Query.Procedure and Query.State.
+func (l *Lister) resolveStages(ctx context.Context, district string, query *view.Query) error {
+	// The slices are the caller's.
+	query.Procedures = slices.Clone(query.Procedures)
+	query.States = slices.Clone(query.States)
+
+	for i := range query.Procedures {
+		if err := l.find.ResolveFilters(ctx, district, &query.Procedures[i], new(""), new(""), new("")); err != nil {
+			return err
+		}
+	}
+
+	states := []*string{&query.Step, &query.From, &query.To}
+	for i := range query.States {
+		states = append(states, &query.States[i])
+	}
+	for _, state := range slices.DeleteFunc(states, func(name *string) bool { return *name == "" }) {
+		if err := l.find.ResolveFilters(ctx, district, &query.Procedure, state, new(""), new("")); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // authoriseQuery checks the right to ask a query, and returns the district to list. It replaces Query.Mine with an id.
@@ -191,9 +220,9 @@ func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error
 // needsOfficer reports whether a query has a field that a service may set only when it acts for an officer.
 func needsOfficer(q *view.Query) bool {
 	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil
-	namesPeople := q.Mine != "" || q.Officer != ""
+	namesPeople := q.Mine != "" || q.Officer != "" || q.Worker != "" || q.Unassigned
 	namesOffices := q.Unit != "" || q.TakenInBy != ""
-	asksForFindings := AsksForLoops(q) || q.FollowUp || q.ExcessIn != ""
+	asksForFindings := AsksForLoops(q) || q.FollowUp || q.FoundIn != "" || needsAccount(q)
 	asksForExtras := q.Applicants || q.Details
 
 	namesStaff := namesPeople || namesOffices

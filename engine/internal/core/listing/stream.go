@@ -66,6 +66,26 @@ func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summary
 	return stream
 }
 
+// separateEnded gives the ended cases of a stream a stream of their own, if they must be read in another way than the
+// open ones. That is so in the order by due date, because the store's index for it has only the open cases, and for a
+// period that rules out only ended cases.
+func (b *builder) separateEnded(stream *summaryStream) {
+	periods := b.lastingPeriods()
+	ended := stream
+	if stream.Status == store.AnyStatus && (b.order == store.ByDue || len(periods) > 0) {
+		ended = new(*stream)
+		ended.Status = store.Ended
+		stream.Status = store.Open
+		b.streams = append(b.streams, ended)
+	}
+
+	if ended.Status == store.Ended {
+		for _, p := range periods {
+			p.narrow(&ended.SummaryQuery)
+		}
+	}
+}
+
 // summaryQuery translates the query for the summaries of a district. The result may select more than the query does,
 // because merge checks each case again.
 func (b *builder) summaryQuery(district string) store.SummaryQuery {
@@ -87,7 +107,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	}
 
 	// These filters match only open cases, so they need not read the ended ones.
-	asksForOpen := query.Open || query.Pending || query.ResultOverdue || query.Suspended
+	asksForOpen := query.Open || query.Pending || query.ResultOverdue || query.StepLate || query.Suspended
 	asksForUnfinishedWork := query.FollowUp || AsksForLoops(query) || query.Task != ""
 	if asksForOpen || asksForUnfinishedWork {
 		filter.Status = store.Open
@@ -98,13 +118,13 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		filter.Outcome = "" // a voided case may be stored as uncounted, which matchesSummary lets pass too
 	}
 
-	// A summary has one time from which an office is late, whether with the step or with the result, so it serves both
+	// A summary has one time from which an office is late, whether with the step or with the result, so it serves all these
 	// filters. An ended case has no such time.
-	if query.Overdue || query.ResultOverdue {
+	if query.Overdue || query.ResultOverdue || query.StepLate {
 		filter.Late = b.At
 	}
 	// Each period that the query names rules out some cases by their dates. One that it does not name changes nothing.
-	for _, p := range []period{b.settledIn, b.missedIn, b.excessIn} {
+	for _, p := range []period{b.settledIn, b.missedIn, b.excessIn, b.comparedIn} {
 		p.narrow(&filter)
 	}
 

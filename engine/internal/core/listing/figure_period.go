@@ -1,0 +1,142 @@
+package listing
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// checkNarrowing returns an ErrInvalid if a filter on moves, work, findings or the end of a period lacks its period, or
+// names no family that exists.
+func checkNarrowing(q *view.Query) error {
+	lacksPeriod := []bool{
+		q.WasOverdue && q.PendingAfter == "",
+		cmp.Or(q.From, q.To) != "" && q.MeasuredIn == "",
+		q.Worker != "" && q.WorkedIn == "",
+		q.SentBack && cmp.Or(q.MeasuredIn, q.WorkedIn) == "",
+		(q.Family != "" || q.Unanswered) && q.FoundIn == "",
+	}
+	if slices.Contains(lacksPeriod, true) {
+		return errs.New(errs.ErrInvalid, "a filter lacks the period that it narrows")
+	}
+	if q.Family != "" && !slices.Contains(finding.Families(), finding.Family(q.Family)) {
+		return errs.New(errs.ErrInvalid, "no family of findings «%s»", q.Family).
+			WithHint("choose buck-passing, delay, applicants or figures")
+	}
+	return nil
+}
+
+// lastingPeriods returns those periods of the query in which an open case may count without having changed since they
+// began. They rule out only ended cases by their dates.
+func (b *builder) lastingPeriods() []period {
+	all := []period{b.receivedIn, b.pendingAfter, b.measuredIn, b.workedIn, b.foundIn}
+	return slices.DeleteFunc(all, func(p period) bool { return p == period{} })
+}
+
+// matchesStay applies Query.ReceivedIn, Query.PendingAfter and Query.WasOverdue.
+func (b *builder) matchesStay(stay presenter.Stay) bool {
+	query := b.query
+	if query.ReceivedIn != "" && (!stay.IsApplication || !b.receivedIn.admits(stay.Received)) {
+		return false
+	}
+	if query.PendingAfter == "" {
+		return true
+	}
+
+	last := b.pendingAfter.last
+	return stay.WasPendingAfter(last) && (!query.WasOverdue || stay.WasOverdueAfter(last))
+}
+
+// matchesComparison applies Query.ComparedIn, and Query.Step with it.
+func (b *builder) matchesComparison(own *presenter.Case) bool {
+	if b.query.ComparedIn == "" {
+		return true
+	}
+	// The line without a party is that of a step or, without a step too, that of the whole case.
+	isLine := func(line account.Figure) bool { return line.Party == account.Party{} && line.Step == b.query.Step }
+	return b.comparedIn.admits(own.CountsOn()) && slices.ContainsFunc(own.Account().Figures(), isLine)
+}
+
+// matchesMoves applies Query.MeasuredIn and the filters that narrow it.
+func (b *builder) matchesMoves(own *presenter.Case) bool {
+	if b.query.MeasuredIn == "" {
+		return true
+	}
+	return own.IsMeasuredIn(b.measuredIn.first, b.measuredIn.last) && presenter.HasMove(own.Moves(), b.query)
+}
+
+// matchesWork applies Query.WorkedIn and the filters that narrow it.
+func (b *builder) matchesWork(own *presenter.Case) bool {
+	query := b.query
+	if query.WorkedIn == "" {
+		return true
+	}
+	if own.Replacement != finding.NotReplaced { // a work log lists its steps under the replacement
+		return false
+	}
+
+	isAskedFor := func(part presenter.OfficerPart) bool {
+		isInLog := fits(query.Worker, part.Officer) && b.workedIn.admits(own.Calendar().DateOf(part.At))
+		return isInLog && (part.IsReturn || !query.SentBack)
+	}
+	return slices.ContainsFunc(own.Account().Visits, func(visit *account.Visit) bool {
+		return fits(query.Step, visit.Step) && slices.ContainsFunc(presenter.PartsOf(visit), isAskedFor)
+	})
+}
+
+// matchesFindings applies Query.FoundIn and the filters that narrow it to an own case that has its history.
+func (b *builder) matchesFindings(own *presenter.Case) (bool, error) {
+	if b.query.FoundIn == "" {
+		return true, nil
+	}
+
+	cal := own.Calendar()
+	review, err := own.Review(cal.Midnight(b.foundIn.first), cal.Midnight(b.foundIn.last+1).Add(-calendar.Tick))
+	if err != nil {
+		return false, err
+	}
+	return b.matchesReview(review, own.File.IsResultOverdue(), cal), nil
+}
+
+// matchesExternalFindings is matchesFindings for an external case, which has no findings but may count as a delay.
+func (b *builder) matchesExternalFindings(item *Item) bool {
+	if b.query.FoundIn == "" {
+		return true
+	}
+
+	cal := item.External.Calendar()
+	settled := item.External.Settlement()
+	review := presenter.Review{IsSettledLate: settled.IsLate && b.foundIn.admits(cal.DateOf(settled.At))}
+	return b.matchesReview(review, item.View.ResultOverdue, cal)
+}
+
+// matchesReview applies Query.Family and Query.Unanswered to a case. As in the overview, one that is overdue now is a
+// delay of the current period.
+func (b *builder) matchesReview(review presenter.Review, isOverdue bool, cal *calendar.Calendar) bool {
+	isOverdueInPeriod := isOverdue && b.foundIn.admits(cal.DateOf(b.At))
+	return slices.ContainsFunc(finding.Families(), func(family finding.Family) bool {
+		switch {
+		case !fits(b.query.Family, string(family)):
+			return false
+		case b.query.Unanswered:
+			return review.Unanswered[family] > 0
+		}
+		return review.IsIn(family) || (family == finding.Delay && isOverdueInPeriod)
+	})
+}
+
+// NeedsReview reports whether a summary shows a finding or a delay, or may be out of date.
+func NeedsReview(s *store.Summary, now time.Time) bool {
+	past := store.TimeRange{Until: now}
+	// Found holds only the mark in a child case without findings.
+	hasFindings := s.Found != "" && s.Found != store.ChildMark
+	return hasFindings || s.SettledLate || past.Contains(s.Late) || past.Contains(s.RefreshAt)
+}

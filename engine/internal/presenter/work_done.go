@@ -1,0 +1,108 @@
+package presenter
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// IsMeasuredIn reports whether the process map of a period covers the times and the moves of the case. It needs History
+// and Replacement.
+func (c *Case) IsMeasuredIn(first, last calendar.Date) bool {
+	isInPeriod := func(day calendar.Date) bool { return first <= day && day <= last }
+
+	// Without the open cases, a step in which cases pile up would seem as quick as the few that get through it. Their
+	// times run up to now, so they are added only to a period that includes today.
+	isOpenInPeriod := !c.File.Ended() && isInPeriod(c.Calendar().DateOf(c.Now))
+	return isOpenInPeriod || isInPeriod(c.CountsOn())
+}
+
+// Move is a change of state, as a process map counts it. From is "" for an opening.
+type Move struct {
+	From, To  string
+	SendsBack bool
+}
+
+// Moves returns the opening of a case and its moves to other states. As in its account, the states have the names
+// that its migrations have given them. A move that was taken back is not in a history. It needs History.
+func (c *Case) Moves() []Move {
+	h := c.History
+	var moves []Move
+	for i := range h.Entries {
+		entry := &h.Entries[i]
+		if migration := entry.Migration; migration != nil {
+			for j := range moves {
+				moves[j].From = migration.States.Rename(moves[j].From)
+				moves[j].To = migration.States.Rename(moves[j].To)
+			}
+		}
+
+		stays := entry.To == "" || entry.To == entry.Before.State
+		if entry.Kind.ChangesState() && !stays {
+			moves = append(moves, Move{From: entry.Before.State, To: entry.To, SendsBack: isReturn(entry)})
+		}
+	}
+	return moves
+}
+
+// HasMove reports whether one of some moves fits Query.From, Query.To and Query.SentBack.
+func HasMove(moves []Move, query *view.Query) bool {
+	return slices.ContainsFunc(moves, func(move Move) bool {
+		fromFits := query.From == "" || query.From == move.From
+		toFits := query.To == "" || query.To == move.To
+		return fromFits && toFits && (move.SendsBack || !query.SentBack)
+	})
+}
+
+// isReturn reports whether an entry is a move that its procedure marks as sending the case back.
+func isReturn(entry *history.Entry) bool {
+	return entry.Route == history.SentBack || entry.Route == history.Corrected
+}
+
+// OfficerPart is what one officer had to do with a visit.
+type OfficerPart struct {
+	Officer, Unit string
+	Held, Excess  time.Duration
+	// HasFinished reports that they ended the visit, and IsReturn that they did so by sending the case back.
+	HasFinished, IsReturn bool
+	// At decides the period. It is the last instant of their last span or, if that is later, of the move that they made.
+	At time.Time
+}
+
+// PartsOf returns the part of each officer who held the case in a visit, or ended the visit.
+func PartsOf(visit *account.Visit) []OfficerPart {
+	var parts []OfficerPart
+	indexOf := func(officer string) int {
+		return slices.IndexFunc(parts, func(part OfficerPart) bool { return part.Officer == officer })
+	}
+
+	// An officer who held the case for two units has a holding for each, and these are merged into one part.
+	for _, holding := range visit.Holdings {
+		i := indexOf(holding.Officer.Officer)
+		if i < 0 {
+			i = len(parts)
+			parts = append(parts, OfficerPart{Officer: holding.Officer.Officer, Unit: holding.Officer.Unit})
+		}
+		parts[i].Held += holding.Held
+		parts[i].Excess += holding.Excess
+		parts[i].At = calendar.Later(parts[i].At, holding.Until.Add(-calendar.Tick))
+	}
+
+	// Whoever ended the visit has a part in it, even without having held the case. A visit that is still running has no
+	// end, and one that the applicant, a program, a parent case or the engine ended was finished by no officer.
+	if end := visit.End; end != nil && end.ByOfficer() {
+		i := indexOf(end.Actor)
+		if i < 0 {
+			i = len(parts)
+			parts = append(parts, OfficerPart{Officer: end.Actor, Unit: end.Before.Holder.Unit})
+		}
+		parts[i].At = calendar.Later(parts[i].At, end.At)
+		parts[i].HasFinished = true
+		parts[i].IsReturn = isReturn(end)
+	}
+	return parts
+}
