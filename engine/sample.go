@@ -57,9 +57,10 @@ func (c call) checkSample(query *Query) error {
 
 // filtersByChangingData reports whether a case can enter or leave the result of a query after it was opened.
 func filtersByChangingData(query *Query) bool {
-	byState := query.State != "" || query.Outcome != "" || query.WaitsFor != ""
+	byState := query.State != "" || len(query.States) > 0 || query.Outcome != ""
 	byStatus := query.Open || query.Ended || query.Overdue || query.Suspended
-	byHolder := query.Unit != "" || query.Officer != ""
+	byWait := query.WaitsFor != "" || query.OtherWaits || query.Agency != ""
+	byHolder := query.Unit != "" || query.Officer != "" || query.Unassigned || byWait
 	byTime := query.Due != view.TimeRange{} || query.Changed != view.TimeRange{}
 	if byState || byStatus || byHolder || byTime {
 		return true

@@ -169,6 +169,7 @@ func addFigureFilters(query *engine.Query, in *wire.ListParams) {
 	query.OtherWaits = in.OtherWaits
 	query.Agency = in.Agency
 	query.System = in.System
+	query.WithResult = in.WithResult
 	query.StepLate = in.StepLate
 
 	query.ReceivedIn = view.Period(in.ReceivedIn)

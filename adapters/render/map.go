@@ -24,10 +24,19 @@ type MapOptions struct {
 	Lang i18n.Lang
 	// Figures are those of the version that is drawn. Without them, the map shows the usual time allowed.
 	Figures *report.ProcedureMap
-	// QueueURL returns the address of the cases that are in a step. If it is nil, no card is a link.
-	QueueURL func(step string) string
 	// Units has, by role, the titles of the district's units that have it. A lane shows them below its own title.
 	Units map[string][]string
+	// CasesURL returns the address of the list of those cases of the procedure that a query selects. If it is nil, no
+	// count is a link.
+	CasesURL func(view.Query) string
+}
+
+// MapLink is a text that counts something on a map, with the address of the cases behind it.
+type MapLink struct {
+	// Text also gives the number of the cases if it counts moves, and some case has made several.
+	Text string
+	// URL is "" if there are no cases, or the map has no links.
+	URL string
 }
 
 // ProcessMap is the picture of a procedure.
@@ -36,8 +45,10 @@ type ProcessMap struct {
 	Main MapPath
 	// Exceptions are the other paths, in the order of their letters.
 	Exceptions []MapPath
-	// OtherEndings lists, in one line, the endings besides that of the main path. It is "" if there are none.
-	OtherEndings string
+	// OtherEndings are the endings besides that of the main path.
+	OtherEndings []MapLink
+
+	lang i18n.Lang
 }
 
 // MapPath is one path of a [ProcessMap].
@@ -50,6 +61,8 @@ type MapPath struct {
 	Title string
 	// Origin says from which steps an exception is entered, and how often. It is "" for the main path.
 	Origin string
+	// Entries says how often an exception was entered. Its text is "" for the main path, and if no move is counted.
+	Entries MapLink
 	// Queue counts the cases that are in the path now.
 	Queue MapQueue
 	// Wide and Phone are svg elements, for a wide screen and for a narrow one. All text in them is escaped, so
@@ -63,6 +76,8 @@ type MapPath struct {
 type MapQueue struct {
 	// Text is such as "3 here" or "2 of 7 overdue". It is "" if there are no cases.
 	Text string
+	// URL lists the cases that the first number of Text counts. It is "" if there are none, or the map has no links.
+	URL string
 	// Overdue is the number of cases that are past the applicant's due date.
 	Overdue int
 	// StepLate is the number of other cases that are past the due date of their step.
@@ -74,7 +89,7 @@ type MapQueue struct {
 func Map(proc *view.Procedure, options MapOptions) ProcessMap {
 	subject := newMapSubject(proc, options)
 	drawn := mapSlice(subject.paths, subject.drawPath)
-	return ProcessMap{Main: drawn[0], Exceptions: drawn[1:], OtherEndings: subject.otherEndings()}
+	return ProcessMap{Main: drawn[0], Exceptions: drawn[1:], OtherEndings: subject.otherEndings(), lang: options.Lang}
 }
 
 // Standalone returns an SVG file that has the wide drawings of all paths below each other, and their style.
@@ -96,7 +111,10 @@ func (m ProcessMap) Standalone() string {
 		fmt.Fprintf(&body, `<g id="%s" transform="translate(%d %d)">%s</g>`+"\n", path.Anchor, margin, y, path.Wide)
 		y += path.wideHeight + margin
 	}
-	writeLine("m-title", m.OtherEndings)
+	if len(m.OtherEndings) > 0 {
+		endings := joinMapped(m.OtherEndings, " · ", func(ending MapLink) string { return ending.Text })
+		writeLine("m-title", i18n.T("Other endings:").In(m.lang)+" "+endings)
+	}
 
 	const file = `<svg xmlns="http://www.w3.org/2000/svg" class="process-map" viewBox="0 0 %d %d" width="%[1]d" height="%[2]d">
 <title>%s</title>
@@ -131,8 +149,10 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 		Queue:  s.queue(path.Steps...),
 	}
 	if path.Letter != "" {
-		entries := s.entries(path)
-		drawn.Origin = joinPhrases(" · ", s.origin(path), textIf(s.hasMoves(), s.say("%d {time|times}", entries)))
+		if entries := s.entries(path); s.hasMoves() {
+			drawn.Entries = s.moved(s.say("%d {time|times}", entries), entries, view.Query{To: path.Steps[0].Name})
+		}
+		drawn.Origin = joinPhrases(" · ", s.origin(path), drawn.Entries.Text)
 	}
 
 	wide := newPathLayout(s, path, wideMap)
@@ -180,6 +200,27 @@ func (s *mapSubject) countMoves(matches func(from string, move report.MapMove) b
 		}
 	}
 	return count
+}
+
+// casesURL returns the address of the cases that a query selects, or "" if the map has no links.
+func (s *mapSubject) casesURL(query view.Query) string {
+	if s.CasesURL == nil {
+		return ""
+	}
+	return s.CasesURL(query)
+}
+
+// moved links a text that counts some moves to the cases that made them. The query says which moves.
+func (s *mapSubject) moved(text string, moves int, query view.Query) MapLink {
+	if moves == 0 || s.CasesURL == nil {
+		return MapLink{Text: text}
+	}
+
+	query.MeasuredIn = s.Figures.Period
+	if cases := s.Figures.CasesWithMove(query); cases != moves {
+		text = s.say("%[2]s in %[1]d {case|cases}", cases, text)
+	}
+	return MapLink{Text: text, URL: s.CasesURL(query)}
 }
 
 // linkCount returns how often a link of a step was taken.
@@ -254,7 +295,9 @@ func (s *mapSubject) origin(path procedure.Path) string {
 // queue counts the cases that are in some steps, and names the worst of their conditions.
 func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
 	here := 0
+	query := view.Query{Open: true} // those that wait to be collected count too, although they are not pending
 	for _, step := range steps {
+		query.States = append(query.States, step.Name)
 		figures := s.Figures.Step(step.Name)
 		here += figures.Here
 		queue.Overdue += figures.ResultOverdue
@@ -264,11 +307,16 @@ func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
 	switch {
 	case queue.Overdue > 0:
 		queue.Text = s.say("map::%d of %d overdue", queue.Overdue, here)
+		query.ResultOverdue = true
 	case queue.StepLate > 0:
 		queue.Text = s.say("map::%d of %d step late", queue.StepLate, here)
+		query.StepLate = true
 	case here > 0:
 		queue.Text = s.say("map::%d here", here)
+	default:
+		return MapQueue{}
 	}
+	queue.URL = s.casesURL(query)
 	return queue
 }
 
@@ -317,30 +365,27 @@ func (s *mapSubject) measuredAllowance(step procedure.Step) string {
 	return s.say("map::allowed %s", s.duration(seconds))
 }
 
-// ending names a final state and, if moves are counted, says how many cases have ended in it.
-func (s *mapSubject) ending(state *procedure.State) string {
+// ending names a final state and, if moves are counted, says how often a case has ended in it.
+func (s *mapSubject) ending(state *procedure.State) MapLink {
 	title := state.Title.In(s.Lang)
 	if !s.hasMoves() {
-		return title
+		return MapLink{Text: title}
 	}
 
 	count := s.countMoves(func(_ string, move report.MapMove) bool { return move.To == state.Name })
-	return fmt.Sprintf("%s (%d)", title, count)
+	link := s.moved(fmt.Sprint(count), count, view.Query{To: state.Name})
+	link.Text = fmt.Sprintf("%s (%s)", title, link.Text)
+	return link
 }
 
-func (s *mapSubject) otherEndings() string {
-	var endings []string
+func (s *mapSubject) otherEndings() (endings []MapLink) {
 	for _, written := range s.proc.States { // in the order of the file
 		state := s.proc.Machine.State(written.Name)
 		if state.Final() && state != s.paths[0].Next {
 			endings = append(endings, s.ending(state))
 		}
 	}
-
-	if len(endings) == 0 {
-		return ""
-	}
-	return s.say("Other endings: %s", strings.Join(endings, " · "))
+	return endings
 }
 
 // joinPhrases joins the phrases that are not empty.

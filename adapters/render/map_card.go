@@ -2,12 +2,14 @@ package render
 
 import (
 	"fmt"
+	"image"
 	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The measures of a card, in pixels.
@@ -61,7 +63,7 @@ func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 func (l *pathLayout) newEndingCard(state *procedure.State, last mapCard) mapCard {
 	card := mapCard{Step: procedure.Step{State: state}, lane: last.lane}
 	card.x = last.x
-	card.text = wrapEvenly("m-head m-white", l.ending(state), card.inner().length(), maxCardLines)
+	card.text = wrapEvenly("m-head m-white", l.ending(state).Text, card.inner().length(), maxCardLines)
 	card.y = span{0, card.text.height() + lineHeight}
 	return card
 }
@@ -192,9 +194,9 @@ func (d *pathDrawing) drawStep(card mapCard) {
 	element := "g"
 	attribute := `role="img"`
 	// A card without cases is not a link, because it would lead to an empty list.
-	if d.QueueURL != nil && card.figures.Here > 0 {
+	if d.CasesURL != nil && card.figures.Here > 0 {
 		element = "a"
-		attribute = `href="` + escape(d.QueueURL(card.Name)) + `"`
+		attribute = `href="` + escape(d.CasesURL(view.Query{State: card.Name, Open: true})) + `"`
 	}
 	d.printf(`<%s class="%s" data-step="%s" %s><title>%s</title>`,
 		element, class, escape(card.Name), attribute, escape(d.describeStep(card)))
@@ -210,11 +212,13 @@ func (d *pathDrawing) drawStep(card mapCard) {
 
 	d.writeLines(card.text, inner.start, y, alignStart)
 	y += card.text.height()
-	d.drawQueue(card, y+labelPadding)
+	queueText := d.drawDots(card, y+labelPadding)
 	if d.isPhone {
 		d.drawTimes(card, inner, y+card.queueHeight())
 	}
 	d.printf("</%s>", element)
+	// The text has a link of its own, because it counts the late cases if there are any.
+	d.drawLinked(card.queue.URL, func() { d.writeLines(card.queueLabel(), queueText.X, queueText.Y, alignStart) })
 
 	left := card.x.start - numberOverhang
 	number := box{x: span{left, left + tagWidth(card.Number)}, y: around(card.y.start, tagHeight/2)}
@@ -236,12 +240,8 @@ func (d *pathDrawing) describeStep(card mapCard) string {
 		d.excessText(card), card.queue.Text, times, d.allowanceText(card))
 }
 
-// drawQueue draws the cases that are in a step as dots, with a text that counts them.
-func (d *pathDrawing) drawQueue(card mapCard, top int) {
-	if card.figures.Here == 0 {
-		return
-	}
-
+// drawDots draws the cases that are in a step as dots. It returns the top left corner of the text that counts them.
+func (d *pathDrawing) drawDots(card mapCard, top int) image.Point {
 	left := card.inner().start
 	rows := card.dotRows()
 	perRow := card.dotsPerRow()
@@ -259,7 +259,7 @@ func (d *pathDrawing) drawQueue(card mapCard, top int) {
 		x := left + i%perRow*dotPitch + dotPitch/2 - 1
 		d.printf(`<circle class="m-dot %s" cx="%d" cy="%d" r="4.75"/>`, tone, x, firstY+i/perRow*dotPitch)
 	}
-	d.writeLines(card.queueLabel(), textX, top+rows*dotPitch, alignStart)
+	return image.Pt(textX, top+rows*dotPitch)
 }
 
 // drawTimes draws how long a step takes or, if that was not measured, how long it may take.
@@ -398,7 +398,9 @@ func (d *pathDrawing) drawTag(text string, place box, corner int) {
 // drawEnding draws the card of a final state.
 func (d *pathDrawing) drawEnding(card mapCard) {
 	d.printf(`<g class="m-ending%s">`, textIf(card.Outcome == procedure.Done, " m-done"))
-	d.rect("m-card", card.box, lineHeight)
-	d.writeLines(card.text, card.x.middle(), card.y.start+lineHeight/2, alignMiddle)
+	d.drawLinked(d.ending(card.State).URL, func() {
+		d.rect("m-card", card.box, lineHeight)
+		d.writeLines(card.text, card.x.middle(), card.y.start+lineHeight/2, alignMiddle)
+	})
 	d.printf("</g>")
 }

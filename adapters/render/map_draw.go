@@ -66,6 +66,17 @@ func (d *pathDrawing) writeLines(text label, x, top int, align alignment) {
 	}
 }
 
+// drawLinked makes a link of what draw adds to the shapes, unless url is "".
+func (d *pathDrawing) drawLinked(url string, draw func()) {
+	if url == "" {
+		draw()
+		return
+	}
+	d.printf(`<a href="%s">`, escape(url))
+	draw()
+	d.printf("</a>")
+}
+
 // drawLanes draws the lanes with their titles, or one plain background if there is a single column. A lane without a
 // card in this path is paler.
 func (d *pathDrawing) drawLanes() {
@@ -120,7 +131,11 @@ func (d *pathDrawing) drawEntranceAndExit() {
 	x := first.x.middle()
 	top := first.y.start - arrowLength
 	d.drawArrow("m-onward", []image.Point{{x, top + 3}, {x, first.y.start}}, d.thickness(d.entries(d.path)))
-	d.writeLines(d.entrance, x, top-d.entrance.height(), alignMiddle)
+	receivedURL := ""
+	if d.path.Letter == "" && d.hasMoves() { // only then does the entrance count cases
+		receivedURL = d.casesURL(view.Query{MeasuredIn: d.Figures.Period})
+	}
+	d.drawLinked(receivedURL, func() { d.writeLines(d.entrance, x, top-d.entrance.height(), alignMiddle) })
 	d.obstacles = append(d.obstacles, box{x: first.x, y: span{0, top}})
 
 	if !d.rejoins() {
@@ -168,9 +183,22 @@ func (d *pathDrawing) drawLine(line mapLine) {
 		thickness = bareJump
 	}
 
-	d.printf(`<g aria-hidden="true"><title>%s</title>`, escape(d.describeLink(line.Link, line.count)))
+	// A line that cases have taken is a link, for which its tooltip is the name. Any other is only a drawing.
+	taken := d.taken(line, d.describeLink(line.Link, line.count))
+	element := "g"
+	attribute := `aria-hidden="true"`
+	if taken.URL != "" {
+		element = "a"
+		attribute = `href="` + escape(taken.URL) + `"`
+	}
+	d.printf(`<%s %s><title>%s</title>`, element, attribute, escape(taken.Text))
 	d.drawArrow(class, line.points, thickness)
-	d.printf("</g>")
+	d.printf("</%s>", element)
+}
+
+// taken links a text that counts the moves along a line to the cases that made them.
+func (d *pathDrawing) taken(line mapLine, text string) MapLink {
+	return d.moved(text, line.count, view.Query{From: line.from, To: line.To.Name, SentBack: line.SendsBack})
 }
 
 // drawArrow draws a line with round bends through points, and a head at the last of them.
@@ -251,13 +279,21 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 	region := box{x: around(at.X, reach), y: around(at.Y, 2*lineHeight)}
 	region.x.end = min(region.x.end, d.lanesWidth+timesGap) // stay out of the column of times
 
+	// The label repeats the link of its line, so the keyboard skips it. Other labels let the pointer through.
+	returns := d.taken(line, d.say("%d {return|returns}", line.count))
+	if returns.URL != "" {
+		const link = `<a href="%s" tabindex="-1" pointer-events="auto"><title>%s</title>`
+		fmt.Fprintf(&d.texts, link, escape(returns.URL), escape(returns.Text))
+		defer d.texts.WriteString("</a>")
+	}
+
 	switch {
 	case d.isPhone && d.hasMoves(): // the margin has room only for the number, on top of the line
 		margin := box{x: span{d.cards[0].x.end + 2, d.width}, y: around(bend.Y-lineHeight, lineHeight)}
 		d.obstacles = nil
 		d.writeNear(margin, bend.X, bend.Y-lineHeight, "m-pill", label{{"m-tag m-amber", fmt.Sprint(line.count)}})
 	case d.hasMoves():
-		words := label{{"m-count m-amber", d.say("%d {return|returns}", line.count)}}
+		words := label{{"m-count m-amber", returns.Text}}
 		d.writeNear(region, at.X, at.Y, "m-pill", words, label{{"m-tag m-amber", fmt.Sprint(line.count)}})
 	case !d.isPhone: // the margin on a phone has no room for a title
 		d.writeNear(region, at.X, at.Y, "", wrap("m-note m-amber", line.Move.Title.In(d.Lang), titleWidth, 2))

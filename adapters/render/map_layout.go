@@ -84,6 +84,7 @@ type pathLayout struct {
 // mapLine is a link between two cards of a path.
 type mapLine struct {
 	procedure.Link
+	from   string // the name of the step that it leaves
 	count  int
 	isNext bool          // it is the way on, from one card to the next
 	points []image.Point // from the source to the target; each segment is horizontal or vertical
@@ -212,7 +213,8 @@ func (l *pathLayout) routeLines() {
 			// is pointed to by a small tag on the card, or by the arrow that leaves the path.
 			to := slices.IndexFunc(l.cards, func(c mapCard) bool { return c.State == link.To })
 			// A return is drawn as a return even if its target happens to be the next card.
-			line := mapLine{Link: link, count: l.linkCount(card.Step, link), isNext: to == from+1 && !link.SendsBack}
+			line := mapLine{Link: link, from: card.Name, count: l.linkCount(card.Step, link)}
+			line.isNext = to == from+1 && !link.SendsBack
 
 			// Almost every step can end in a withdrawal or a refusal, and those lines would hide the path.
 			isGivingUp := link.To.Final() && link.To.Outcome != procedure.Done

@@ -5,7 +5,9 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strings"
 
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -174,8 +176,15 @@ func (b *filterBuilder) labels(kept url.Values) (labels []filterLabel) {
 		}
 
 		var args []any
-		if param.text != nil {
+		switch {
+		case param.text != nil:
 			args = append(args, b.titleOf(param.name, *param.text))
+		case param.names != nil:
+			var titles []string
+			for _, name := range *param.names {
+				titles = append(titles, b.titleOf(param.name, name))
+			}
+			args = append(args, strings.Join(titles, "; "))
 		}
 		labels = append(labels, filterLabel{Text: b.say(param.label, args...), URL: b.urlWithout(param.name), IsBad: isBad})
 	}
@@ -192,7 +201,7 @@ func (b *filterBuilder) urlWithout(name string) string {
 	values := maps.Clone(b.values)
 	values.Del(name)
 	for _, param := range b.list.params() {
-		if param.narrows == name {
+		if slices.Contains(param.narrows, name) {
 			values.Del(param.name)
 		}
 	}
@@ -207,15 +216,22 @@ func (b *filterBuilder) titleOf(name, value string) string {
 		title = b.district.Title
 	case "procedure":
 		title = b.procedureTitle
-	case "step":
+	case "procedures":
+		title = shortTitle(b.district.Runs(value).Title)
+	case "family":
+		if family := finding.Family(value); slices.Contains(finding.Families(), family) {
+			title = family.Title().In(b.lang)
+		}
+	case "step", "states", "moved_from", "moved_to":
 		if i := slices.IndexFunc(b.steps, func(step view.Choice) bool { return step.Value == value }); i >= 0 {
 			title = b.steps[i].Title
 		}
-	case "officer":
+	case "officer", "worker":
 		title = b.district.Names[value]
 	case "charged": // time is charged to a unit or to an officer
 		title = cmp.Or(deref(b.district.Unit(value)).Title, b.district.Names[value])
-	case "missed_in", "settled", "excess_in":
+	case "missed_in", "settled", "excess_in", "received_in", "pending_after", "compared_in", "measured_in", "worked_in",
+		"found_in":
 		if _, _, isPeriod := view.Period(value).Dates(); isPeriod {
 			title = view.Period(value).Title().In(b.lang)
 		}

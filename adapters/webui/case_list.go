@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
@@ -182,6 +183,10 @@ func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage
 		listed := &found.Cases[i]
 		row := asOf.newCaseRow(listed)
 		row.Findings = listed.FollowUp
+		if listed.ExcessSeconds > 0 {
+			excess := view.Hours(time.Duration(listed.ExcessSeconds) * time.Second)
+			row.Tags = append(row.Tags, rowTag{req.say("%s of excess", excess), "warning"})
+		}
 		page.Rows = append(page.Rows, row)
 	}
 

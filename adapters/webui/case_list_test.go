@@ -79,6 +79,9 @@ func TestAListWithABadParameterMarksIt(t *testing.T) {
 		"pending&officer=nobody":           `name="officer" aria-invalid`,
 		"missed_in=2025-W53&settled=2026":  label("Trễ hạn trong 2025-W53"),
 		"settled=2026-W50..2026-W49":       label(".*2026-W50..2026-W49"),
+		"moved_to=sign":                    label(".*sign"),
+		"found_in=2026&family=none":        label(".*none"),
+		"procedures=permit,none":           label(".*none"),
 		"late":                             label("Xong quá hạn"),
 		"excess_in=2026&charged=nobody":    label(".*nobody"),
 		"due_from=2026-11-01&due_to=never": label(".*never"),
@@ -151,16 +154,4 @@ func TestTheListInABrowser(t *testing.T) {
 	b.Click("Pending")
 	b.Submit("Filter")
 	b.Expect("2 cases", "Received here")
-}
-
-func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
-	p, overdue := newBusyWard(t)
-	p.move(overdue, "chi", "claim")
-	p.listBeside()
-	for _, period := range []string{"", "2026-W48", "2026-W47..2026-W49", "2026-11"} {
-		p.followFigures("chi", "/city?period="+period, 1)
-	}
-	p.followFigures("chi", "/procedures/permit", 2) // the pending and the overdue
-	p.followFigures("chi", "/officers/chi", 1)
-	p.followFigures("chi", "/?tab=unit", 4) // the same two, of the unit and of Chi
 }

@@ -29,21 +29,22 @@ type caseQuery struct {
 	at, limit string
 }
 
-// listParam is a parameter of the list of cases. Either text or flag points to its field.
+// listParam is a parameter of the list of cases. One of text, names and flag points to its field.
 type listParam struct {
-	name string
-	text *string
-	flag *bool
-	// label describes the filter, with %s for the value of a text.
+	name  string
+	text  *string
+	names *[]string // the URL separates them by commas
+	flag  *bool
+	// label describes the filter, with %s for the value of any but a flag.
 	label i18n.Msg
-	// narrows is the parameter without which this one means nothing, or "".
-	narrows string
+	// narrows are the parameters of which this one needs one to mean anything.
+	narrows []string
 }
 
 // params returns the parameters of the list's URL, most of which match a flag of the command "case list". Each comes
 // after those on which its validity depends, because explainListError tries them in this order to find a bad one.
 func (q *caseQuery) params() []listParam {
-	return []listParam{
+	present := []listParam{
 		{name: "district", text: &q.district, label: "District: %s"},
 		{name: "at", text: &q.at, label: "As of %s"},
 		{name: "q", text: &q.Text, label: "Search: %s"},
@@ -53,13 +54,20 @@ func (q *caseQuery) params() []listParam {
 		{name: "state", text: &q.State, label: "Step: %s"},
 		{name: "unit", text: &q.Unit, label: "Unit: %s"},
 		{name: "officer", text: &q.Officer, label: "Officer: %s"},
+		{name: "procedures", names: &q.Procedures, label: "Procedures: %s"},
+		{name: "states", names: &q.States, label: "Steps: %s"},
+		{name: "unassigned", flag: &q.Unassigned, label: "Without an officer"},
 		{name: "outcome", text: &q.Outcome, label: "Outcome: %s"},
 		{name: "waits_for", text: (*string)(&q.WaitsFor), label: "Waits for: %s"},
+		{name: "other_waits", flag: &q.OtherWaits, label: "Waiting for an applicant, a date or a request"},
+		{name: "agency", text: &q.Agency, label: "Outside body: %s"},
 		{name: "task", text: &q.Task, label: "Task of a program: %s"},
 		{name: "taken_in_by", text: &q.TakenInBy, label: "Received by the desk of %s"},
 
 		{name: "pending", flag: &q.Pending, label: "filter::Pending"},
 		{name: "result_overdue", flag: &q.ResultOverdue, label: "filter::Overdue"},
+		{name: "with_result", flag: &q.WithResult, label: "Open, with a result"},
+		{name: "step_late", flag: &q.StepLate, label: "filter::Step late"},
 		{name: "overdue", flag: &q.Overdue, label: "Overdue or step late"},
 		{name: "suspended", flag: &q.Suspended, label: "filter::Suspended"},
 		{name: "open", flag: &q.Open, label: "filter::Open"},
@@ -68,15 +76,43 @@ func (q *caseQuery) params() []listParam {
 		{name: "follow_up", flag: &q.FollowUp, label: "Unanswered findings in the units that you lead"},
 		{name: "external", flag: &q.External, label: "Official lists"},
 		{name: "own", flag: &q.Own, label: "Received here"},
+		{name: "system", text: &q.System, label: "Official list of %s"},
+	}
+	return slices.Concat(present, q.periodParams(), q.dateAndPageParams())
+}
 
+// periodParams returns the parameters that select the cases of a period, and those that narrow them.
+func (q *caseQuery) periodParams() []listParam {
+	return []listParam{
+		{name: "received_in", text: (*string)(&q.ReceivedIn), label: "Received in %s"},
+		{name: "pending_after", text: (*string)(&q.PendingAfter), label: "Pending at the end of %s"},
+		{name: "was_overdue", flag: &q.WasOverdue, label: "Overdue at that time", narrows: []string{"pending_after"}},
 		{name: "missed_in", text: (*string)(&q.MissedIn), label: "Missed the due date in %s"},
 		{name: "settled", text: (*string)(&q.Settled), label: "Settled in %s"},
-		{name: "on_time", flag: &q.OnTime, label: "Settled on time", narrows: "settled"},
-		{name: "late", flag: &q.Late, label: "Settled late", narrows: "settled"},
-		{name: "excess_in", text: (*string)(&q.ExcessIn), label: "Took longer than allowed in %s"},
-		{name: "charged", text: &q.Charged, label: "Whose time: %s", narrows: "excess_in"},
-		{name: "step", text: &q.Step, label: "Too long in the step: %s", narrows: "excess_in"},
+		{name: "on_time", flag: &q.OnTime, label: "Settled on time", narrows: []string{"settled"}},
+		{name: "late", flag: &q.Late, label: "Settled late", narrows: []string{"settled"}},
 
+		{name: "excess_in", text: (*string)(&q.ExcessIn), label: "Took longer than allowed in %s"},
+		{name: "charged", text: &q.Charged, label: "Whose time: %s", narrows: []string{"excess_in"}},
+		{name: "compared_in", text: (*string)(&q.ComparedIn), label: "Counted for %s"},
+		{name: "worked_in", text: (*string)(&q.WorkedIn), label: "Worked on in %s"},
+		{name: "worker", text: &q.Worker, label: "Worked on by %s", narrows: []string{"worked_in"}},
+		{name: "step", text: &q.Step, label: "In the step: %s", narrows: []string{"excess_in", "compared_in", "worked_in"}},
+
+		{name: "measured_in", text: (*string)(&q.MeasuredIn), label: "On the process map of %s"},
+		{name: "moved_from", text: &q.From, label: "Moved from: %s", narrows: []string{"measured_in"}},
+		{name: "moved_to", text: &q.To, label: "Moved to: %s", narrows: []string{"measured_in"}},
+		{name: "sent_back", flag: &q.SentBack, label: "filter::Sent back", narrows: []string{"measured_in", "worked_in"}},
+
+		{name: "found_in", text: (*string)(&q.FoundIn), label: "Findings of %s"},
+		{name: "family", text: &q.Family, label: "Kind of finding: %s", narrows: []string{"found_in"}},
+		{name: "unanswered", flag: &q.Unanswered, label: "filter::Unanswered", narrows: []string{"found_in"}},
+	}
+}
+
+// dateAndPageParams returns the parameters that bound the dates of a case, and those that choose a page.
+func (q *caseQuery) dateAndPageParams() []listParam {
+	return []listParam{
 		{name: "due_from", text: &q.dates.DueFrom, label: "Due from %s"},
 		{name: "due_to", text: &q.dates.DueUntil, label: "Due up to %s"},
 		{name: "opened_from", text: &q.dates.OpenedFrom, label: "Opened from %s"},
@@ -95,6 +131,8 @@ func (p listParam) value() string {
 	switch {
 	case p.text != nil:
 		return *p.text
+	case p.names != nil:
+		return strings.Join(*p.names, ",")
 	case *p.flag:
 		return "true"
 	}
@@ -111,6 +149,8 @@ func (p listParam) set(values []string) (err error) {
 	switch {
 	case p.text != nil:
 		*p.text = value
+	case p.names != nil:
+		*p.names = strings.FieldsFunc(value, func(r rune) bool { return r == ',' })
 	case value == "":
 		*p.flag = true
 	default:
@@ -152,18 +192,19 @@ func parseCaseQuery(values url.Values) (q caseQuery, badName string, err error) 
 
 // selectsOpenCases reports whether the query has a filter that finds work, and so only open cases.
 func (q *caseQuery) selectsOpenCases() bool {
-	isLate := q.Overdue || q.ResultOverdue
+	isLate := q.Overdue || q.ResultOverdue || q.StepLate
 	needsHead := q.Circulating || q.FollowUp
-	isUnfinished := q.Open || q.Pending || q.Suspended
+	isUnfinished := q.Open || q.Pending || q.WithResult || q.Suspended
 	return isUnfinished || q.isMine || isLate || needsHead
 }
 
 // isPlainSearch reports whether the query is the first page of a search without any filter but a district.
 func (q *caseQuery) isPlainSearch() bool { return q.Text != "" && q.hasOnly("q", "district") }
 
-// isWorkloadOfOfficer reports whether the query names an officer, and selects all their cases or all the pending ones.
+// isWorkloadOfOfficer reports whether the query names an officer, and selects all their cases. A list of the pending
+// ones does not, because it omits those that wait.
 func (q *caseQuery) isWorkloadOfOfficer() bool {
-	return q.Officer != "" && q.hasOnly("officer", "district", "open", "pending", "own", "order", "limit", "after")
+	return q.Officer != "" && q.hasOnly("officer", "district", "open", "own", "order", "limit", "after")
 }
 
 // hasOnly reports whether no parameter is set but some of the named ones.
@@ -176,7 +217,9 @@ func (q *caseQuery) hasOnly(names ...string) bool {
 }
 
 // hasPeriod reports whether the query selects the cases that count in a period.
-func (q *caseQuery) hasPeriod() bool { return q.MissedIn != "" || q.Settled != "" || q.ExcessIn != "" }
+func (q *caseQuery) hasPeriod() bool {
+	return slices.ContainsFunc(q.periodParams(), func(p listParam) bool { return p.value() != "" })
+}
 
 // order returns the order of the list. Unless the URL names one, work begins with the most urgent case, a period with
 // the latest change, and any other list with the newest case.

@@ -44,6 +44,7 @@ type cityHead struct {
 type tile struct {
 	figure
 	Title, Note, Tone string
+	Parts             []figure // they precede Note, and count some of the cases
 }
 
 type periodOption struct {
@@ -174,8 +175,14 @@ func (b *cityBuilder) figure(n int, district string, query engine.Query) figure 
 	return figure{N: n, Text: groupDigits(n, b.lang), URL: casesURL(district, query)}
 }
 
-// unlinked returns a number whose cases no filter of the list selects.
-func (req *request) unlinked(n int) figure { return figure{N: n, Text: groupDigits(n, req.lang)} }
+// inCases ends a text that counts steps or findings with the number of their cases, if that is another. A link with the
+// text then tells how long its list is.
+func (req *request) inCases(text string, count, cases int) string {
+	if count == cases {
+		return text
+	}
+	return req.say("%[2]s in %[1]d {case|cases}", cases, text)
+}
 
 // groupDigits formats a count: "48.210" in Vietnamese, "48,210" in English.
 func groupDigits(n int, lang i18n.Lang) string {
@@ -206,7 +213,7 @@ func (b *cityBuilder) districtRow(district string, count *report.DistrictCount) 
 	row.Title = count.Title
 	row.URL = b.districtURL(district)
 	row.Overdue = b.figure(count.ResultOverdue, district, engine.Query{ResultOverdue: true})
-	row.StepLate = b.unlinked(count.StepLate)
+	row.StepLate = b.figure(count.StepLate, district, engine.Query{StepLate: true})
 	return row
 }
 
@@ -296,9 +303,13 @@ const maxTileIndicators = 2
 // tile returns the figure of a family of findings, with its colour and a note on what was found.
 func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	result := tile{
-		figure: b.unlinked(family.Count()),
+		figure: b.figure(family.Count(), b.district, engine.Query{FoundIn: b.doc.Period, Family: string(family.Family)}),
 		Title:  family.Family.Title().In(b.lang),
 		Tone:   "warning",
+	}
+
+	if family.Family == finding.OfficeHabits { // it counts units
+		result.URL = ""
 	}
 
 	// The cases that are overdue now say nothing about a period that is over.
@@ -321,7 +332,11 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	// Delay is red only if an applicant's due date was missed. Other delays, such as idle cases, stay a warning.
 	case family.Family == finding.Delay && overdue+total.Late() > 0:
 		result.Tone = "danger"
-		result.Note = b.delayNote(overdue, total.Late(), result.N)
+		result.Parts = b.delayParts(overdue, total.Late())
+		// The others lay idle or were late requests, or are late results of another period.
+		if result.N > overdue+total.Late() {
+			result.Note = b.say("tile::and others")
+		}
 	case len(family.Indicators) > maxTileIndicators:
 		result.Note = strings.Join(family.Indicators[:maxTileIndicators], " · ") + "…"
 	default:
@@ -330,19 +345,13 @@ func (b *cityBuilder) tile(family *report.FamilyCount) tile {
 	return result
 }
 
-// delayNote divides the delayed cases. The rest lay idle or were late requests, or are late results of another period.
-func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
-	var parts []string
-	if overdue > 0 {
-		parts = append(parts, b.say("tile::%d overdue", overdue))
-	}
-	if settledLate > 0 {
-		parts = append(parts, b.say("tile::%d settled late", settledLate))
-	}
-	if rest := all - overdue - settledLate; rest > 0 {
-		parts = append(parts, b.say("tile::%d other", rest))
-	}
-	return strings.Join(parts, ", ")
+// delayParts counts the delayed cases that are overdue and those that were settled late, if there are any.
+func (b *cityBuilder) delayParts(overdue, settledLate int) []figure {
+	now := b.figure(overdue, b.district, engine.Query{ResultOverdue: true})
+	now.Text = b.say("tile::%d overdue", overdue)
+	settled := b.figure(settledLate, b.district, engine.Query{Settled: b.doc.Period, Late: true})
+	settled.Text = b.say("tile::%d settled late", settledLate)
+	return slices.DeleteFunc([]figure{now, settled}, func(part figure) bool { return part.N == 0 })
 }
 
 // periods returns the last twelve months, four quarters and two years, and the period shown. For one district, the

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 )
@@ -47,14 +48,16 @@ type verdictCount struct {
 
 // namedDistrict is a district to follow up or to praise, with the figures that are the reason.
 type namedDistrict struct {
-	Title, URL, Cases string
-	Reasons           []rowTag
+	Title, URL string
+	Cases      figure
+	Reasons    []rowTag
 }
 
 // comparisonRow has a district's line in the table that gives the plots as text.
 type comparisonRow struct {
-	Title, URL, Cases string
-	Measures          []comparisonCell
+	Title, URL string
+	Cases      figure
+	Measures   []comparisonCell
 }
 
 // comparisonCell is one measure of a district.
@@ -169,6 +172,11 @@ func (b *cityBuilder) comparedDistricts() (compared []*report.DistrictCount) {
 	return compared
 }
 
+// comparedCases counts the cases on which the verdicts of a district rest.
+func (b *cityBuilder) comparedCases(district *report.DistrictCount) figure {
+	return b.figure(district.Comparison.Cases, district.District, engine.Query{ComparedIn: b.doc.Period})
+}
+
 // namedDistricts describes some districts, each by the measures in which it has the given verdict. For Better, only
 // lateness counts.
 func (b *cityBuilder) namedDistricts(ids []string, verdict report.Verdict) (named []namedDistrict) {
@@ -177,7 +185,7 @@ func (b *cityBuilder) namedDistricts(ids []string, verdict report.Verdict) (name
 		row := namedDistrict{
 			Title: district.Title,
 			URL:   b.districtURL(id),
-			Cases: b.say("%s {case|cases}", groupDigits(district.Comparison.Cases, b.lang)),
+			Cases: b.comparedCases(&district),
 		}
 
 		reasons := measures
@@ -201,7 +209,7 @@ func (b *cityBuilder) comparisonRows() (rows []comparisonRow) {
 		row := comparisonRow{
 			Title: district.Title,
 			URL:   b.districtURL(district.District),
-			Cases: groupDigits(district.Comparison.Cases, b.lang),
+			Cases: b.comparedCases(district),
 		}
 		for i := range measures {
 			comparison := measures[i].of(&district.Comparison)

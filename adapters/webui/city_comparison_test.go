@@ -51,7 +51,7 @@ func TestTheOverviewOfSeveralWardsGivesVerdicts(t *testing.T) {
 	p.expect(page, http.StatusOK,
 		"1 nơi cần đôn đốc", "1 nơi đáng biểu dương", "24 hồ sơ trễ, dự kiến 9,7", "0 hồ sơ trễ, dự kiến 9,7",
 		"mới tính đến hết ngày hôm trước",
-		"Tắc nhất là bước «Ký» (Cấp giấy phép)", "</a> / 93", "32%", // 30 of 93
+		"Tắc nhất là bước «Ký» (Cấp giấy phép)", ">93</a> <small>", "32%", // 30 of 93
 		"Lãnh đạo (Xã xa-d)", "792 giờ", "198 giờ", "990 giờ", // 24, 6 and 30 cases, each 33 hours over
 	)
 

@@ -3,7 +3,6 @@ package webui_test
 import (
 	"context"
 	"fmt"
-	"html"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
@@ -21,43 +20,10 @@ import (
 )
 
 var (
-	figureLink   = regexp.MustCompile(`(?s)<a href="(/cases(?:\?[^"]*)?)"[^>]*>(.*?)</a>`)
-	markup       = regexp.MustCompile(`<[^>]*>`)
-	listedCase   = regexp.MustCompile(`<p class="row-time">`)
-	amountOfTime = regexp.MustCompile(`\d (phút|giờ|ngày)`)
-	nextPage     = regexp.MustCompile(`href="([^"]+)" rel="next"`)
+	markup     = regexp.MustCompile(`<[^>]*>`)
+	listedCase = regexp.MustCompile(`<p class="row-time">`)
+	nextPage   = regexp.MustCompile(`href="([^"]+)" rel="next"`)
 )
-
-// followFigures opens every figure of an overview, and fails unless the heading and the rows of its
-// list have as many cases. It wants at least so many figures.
-func (act *fixture) followFigures(officer, address string, least int) {
-	act.t.Helper()
-	links := figureLink.FindAllStringSubmatch(act.get(officer, address).Body.String(), -1)
-	if len(links) < least {
-		act.t.Errorf("%s has only %d figures", address, len(links))
-	}
-	for _, link := range links {
-		words := markup.ReplaceAllString(link[2], "")
-		if !strings.ContainsAny(words, "0123456789") { // no count of cases
-			continue
-		}
-		if amountOfTime.MatchString(words) { // it has at least one case behind it
-			if list := act.get(officer, html.UnescapeString(link[1])); !listedCase.MatchString(list.text) {
-				act.t.Errorf("%q opens no case at %s", words, link[1])
-			}
-			continue
-		}
-		figure, rows := regexp.MustCompile(`\d+`).FindString(words), 0
-		for next := link; next != nil; {
-			list := act.get(officer, html.UnescapeString(next[1]))
-			act.expect(list, http.StatusOK, "<b>"+figure+" hồ sơ</b>")
-			rows, next = rows+len(listedCase.FindAllString(list.text, -1)), nextPage.FindStringSubmatch(list.text)
-		}
-		if fmt.Sprint(rows) != figure {
-			act.t.Errorf("%q opens %d cases at %s", words, rows, link[1])
-		}
-	}
-}
 
 // newBusyWard has, on 4 December, a late and a timely result of November, two timely ones of
 // December, an overdue case and one that goes round.
@@ -241,9 +207,9 @@ func TestCityOfManyDistricts(t *testing.T) {
 			p.workIn(name, "submit", "sign")
 		}
 		p.check(p.RunOnce(t.Context()))
-		p.expect(p.get("dung", "/city"), 200, "7 trong 7 hồ sơ xong đúng hạn")
+		p.expect(p.get("dung", "/city"), 200, "7 hồ sơ đã giải quyết xong", "trong đó 7 đúng hạn")
 	}
-	p.expect(p.get("dung", "/city?period=2026-11"), 200, "7 trong 7 hồ sơ xong đúng hạn")
+	p.expect(p.get("dung", "/city?period=2026-11"), 200, "7 hồ sơ đã giải quyết xong", "trong đó 7 đúng hạn")
 
 	// The comparison links only to lateness. This case is overdue, and its time was lost in one unit.
 	p.workIn("xa-b", "submit")

@@ -19,8 +19,8 @@ type lostRow struct {
 // bottleneckRow is a step in which much time was lost.
 type bottleneckRow struct {
 	Title, Context string
-	Over           figure
-	Cases, Excess  string
+	Over, Cases    figure
+	Excess         string
 	Percent        int // of the excess of the first row
 	Months         []monthBar
 	MonthsText     string // the bars in words
@@ -73,11 +73,12 @@ func (b *cityBuilder) bottleneckRows() (rows []bottleneckRow) {
 	for i := range b.doc.Bottlenecks {
 		step := &b.doc.Bottlenecks[i]
 		cases := b.excessURL(b.district, engine.Query{Procedure: step.Procedure, Step: step.Step})
+		counted := engine.Query{ComparedIn: b.doc.Period, Procedure: step.Procedure, Step: step.Step}
 		row := bottleneckRow{
 			Title:   step.Title,
 			Context: step.ProcedureTitle,
 			Over:    figure{N: step.Over, Text: groupDigits(step.Over, b.lang), URL: cases},
-			Cases:   groupDigits(step.Cases, b.lang),
+			Cases:   b.figure(step.Cases, b.district, counted),
 			Excess:  b.hours(step.ExcessSeconds),
 			Percent: percentOf(step.ExcessSeconds, b.doc.Bottlenecks[0].ExcessSeconds),
 			Trend:   rowTag{Text: step.Trend().In(b.lang), Tone: toneOf(step.Verdict)},

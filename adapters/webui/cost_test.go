@@ -45,7 +45,7 @@ var costQueries = map[string][]string{
 	"/api/v1/work-log":           {"", "month=2026-11"},
 	"/audit/cases":               {"finding=overdue", "between=mot-cua&and=lanh-dao&to=2026-11-30"},
 	"/audit/sample":              {"sample=2&seed=a"},
-	"/cases":                     {"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50", "settled=2026-11", "excess_in=2026-11&charged=an"},
+	"/cases":                     {"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50", "settled=2026-11", "excess_in=2026-11&charged=an", "step_late", "received_in=2026-11", "pending_after=2026-11", "compared_in=2026-11", "measured_in=2026-11", "worked_in=2026-11", "found_in=2026-11"},
 	"/city":                      {"", "message", "period=2026-11"},
 	"/city/excel":                {"", "period=2026-11"},
 	"/procedures/{name}":         {"", "period=2026-11"},
@@ -100,7 +100,8 @@ var pageQueries = map[string][]string{
 	},
 	"/cases": {
 		"", "q=Newcomer", "pending&procedure=permit", "result_overdue", "circulating", "missed_in=2026-W45..2026-W53",
-		"settled=2026-12", "excess_in=2026-12&charged=an",
+		"settled=2026-12", "excess_in=2026-12&charged=an", "received_in=2026-12", "compared_in=2026-12",
+		"measured_in=2026-12", "worked_in=2026-12", "found_in=2026-12",
 	},
 	"/api/v1/mine":     {"", "at=2026-12-16T02:00:00Z"},
 	"/api/v1/overview": {"", "period=2026-11", "at=2026-12-16T02:00:00Z"},

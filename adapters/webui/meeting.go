@@ -37,8 +37,9 @@ type bottleneckLine struct {
 
 // findingsLine counts the findings that await an answer.
 type findingsLine struct {
-	Count    int
-	Families []string // the count of each family that has any, in words
+	// Each figure counts findings, and links to their cases. Families has those families that have any.
+	Total    figure
+	Families []figure
 	// FollowUpURL lists the cases whose findings go to the user. It is "" unless they head a unit of the district.
 	FollowUpURL string
 	Circling    figure // the cases that are in a loop
@@ -92,14 +93,16 @@ type meetingBuilder struct {
 
 // count returns a number with the link to the list of the district's cases that it counts.
 func (b *meetingBuilder) count(n int, query engine.Query) figure {
-	counted := b.unlinked(n)
-	counted.URL = casesURL(b.district.District, query)
-	return counted
+	return figure{N: n, Text: groupDigits(n, b.lang), URL: casesURL(b.district.District, query)}
 }
 
-// excess returns working time as a figure without a link.
-func (b *meetingBuilder) excess(seconds int64) figure {
-	return figure{N: int(seconds), Text: b.workingSpan(seconds, b.doc.Workday)}
+// excess returns working time with the link to the list of the cases in which it arose. That list is of the overview's
+// period unless the query names another.
+func (b *meetingBuilder) excess(seconds int64, query engine.Query) figure {
+	query.ExcessIn = cmp.Or(query.ExcessIn, b.doc.Period)
+	excess := b.count(int(seconds), query)
+	excess.Text = b.workingSpan(seconds, b.doc.Workday)
+	return excess
 }
 
 // workloadCells are the pending cases of a row, and the overdue ones among them.
@@ -114,11 +117,6 @@ func (b *meetingBuilder) workload(load report.Workload, query engine.Query) work
 	return workloadCells{Pending: pending, Overdue: b.count(load.ResultOverdue, query)}
 }
 
-// plainWorkload returns the numbers of a workload that no list selects.
-func (b *meetingBuilder) plainWorkload(load report.Workload) workloadCells {
-	return workloadCells{Pending: b.unlinked(load.Pending), Overdue: b.unlinked(load.ResultOverdue)}
-}
-
 // charts returns the four charts, whose figures are those of the period. It returns nil for a period before the
 // district began.
 func (b *meetingBuilder) charts() []weekChart {
@@ -127,34 +125,52 @@ func (b *meetingBuilder) charts() []weekChart {
 	}
 	period := b.doc.InPeriod
 
-	received := b.countChart(b.say("chart::Received"), "", func(w report.WeekCount) int { return w.Received })
-
-	missed := b.countChart(b.say("Missed their due date"), "danger", func(w report.WeekCount) int { return w.Missed })
-	missed.Figure = b.count(period.Missed, engine.Query{MissedIn: b.doc.Period})
-	missed.Whole = b.wholeOf(period.OnTime + period.Missed)
-
-	overdue := b.countChart(b.say("Overdue, of those pending"), "danger", func(w report.WeekCount) int {
-		return w.ResultOverdue
+	received := b.chart(b.say("chart::Received"), "", func(w report.WeekCount) figure {
+		return b.count(w.Received, engine.Query{ReceivedIn: w.Week})
 	})
-	overdue.Whole = b.wholeOf(period.Pending)
-	countedAt := b.say("at the end of the period")
-	_, lastDay, _ := b.doc.Period.Dates() // the overview has checked it
-	// A list of cases shows the present, so the figure links to one only while the period is not over.
-	if lastDay >= b.doc.Zone.DateOf(b.doc.Until) {
-		overdue.Figure = b.workload(period.Workload, engine.Query{}).Overdue
-		countedAt = b.say("chart::now")
+
+	missed := b.chart(b.say("Missed their due date"), "danger", func(w report.WeekCount) figure {
+		return b.count(w.Missed, engine.Query{MissedIn: w.Week})
+	})
+	missed.Whole.Text = b.wholeOf(period.OnTime + period.Missed)
+
+	overdue := b.chart(b.say("Overdue, of those pending"), "danger", func(w report.WeekCount) figure {
+		return b.workloadAfter(w).Overdue
+	})
+	if period.Pending > 0 {
+		overdue.Whole = b.workloadAfter(period).Pending
+		overdue.Whole.Text = b.wholeOf(period.Pending)
 	}
 	// For a period other than the last bar, chart notes "in the whole period". This figure is no sum over the period,
 	// so its note says instead when it was counted.
 	if !b.isPeriodLastBar() {
-		overdue.Note = countedAt
+		overdue.Note = b.say("chart::now")
+		if b.isOver(b.doc.Period) {
+			overdue.Note = b.say("at the end of the period")
+		}
 	}
 
-	excess := b.chart(b.say("Excess over the time allowed"), "warning",
-		func(w report.WeekCount) int64 { return w.ExcessSeconds }, b.excess)
-	excess.Figure.URL = casesURL(b.district.District, engine.Query{ExcessIn: b.doc.Period})
-
+	excess := b.chart(b.say("Excess over the time allowed"), "warning", func(w report.WeekCount) figure {
+		return b.excess(w.ExcessSeconds, engine.Query{ExcessIn: w.Week})
+	})
 	return []weekChart{received, missed, overdue, excess}
+}
+
+// isOver reports whether a well-formed period has ended.
+func (b *meetingBuilder) isOver(period view.Period) bool {
+	_, lastDay, _ := period.Dates()
+	return lastDay < b.doc.Zone.DateOf(b.doc.Until)
+}
+
+// workloadAfter links the workload of a period, which is that at its end or, if it is not over, that of now.
+func (b *meetingBuilder) workloadAfter(period report.WeekCount) workloadCells {
+	if !b.isOver(period.Week) {
+		return b.workload(period.Workload, engine.Query{})
+	}
+	return workloadCells{
+		Pending: b.count(period.Pending, engine.Query{PendingAfter: period.Week}),
+		Overdue: b.count(period.ResultOverdue, engine.Query{PendingAfter: period.Week, WasOverdue: true}),
+	}
 }
 
 // isPeriodLastBar reports whether the period is the last week of the charts. Only then can its figures be compared with
@@ -163,30 +179,24 @@ func (b *meetingBuilder) isPeriodLastBar() bool {
 	return b.doc.Period == b.doc.Weeks[len(b.doc.Weeks)-1].Week
 }
 
-// chart draws one amount of every week, below that of the period. describe formats an amount.
-func (b *meetingBuilder) chart(
-	title, tone string, amountOf func(report.WeekCount) int64, describe func(int64) figure,
-) weekChart {
+// chart draws one amount of every week, below that of the period.
+func (b *meetingBuilder) chart(title, tone string, figureOf func(report.WeekCount) figure) weekChart {
 	var values []weekValue
+	texts := map[int64]string{} // by amount
 	for _, week := range b.doc.Weeks {
-		amount := amountOf(week)
-		values = append(values, weekValue{week: week.Week, amount: amount, text: describe(amount).Text})
+		amount := figureOf(week)
+		values = append(values, weekValue{week: week.Week, amount: int64(amount.N), text: amount.Text, url: amount.URL})
+		texts[int64(amount.N)] = amount.Text
 	}
 
 	chart := b.newWeekChart(title, tone, values)
-	chart.Figure = describe(amountOf(b.doc.InPeriod))
+	chart.Figure = figureOf(b.doc.InPeriod)
 	if !b.isPeriodLastBar() {
 		chart.Note = b.say("in the whole period")
 	} else if usual, ok := usualAmount(values); ok {
-		chart.Note = b.say("usually %s", describe(usual).Text)
+		chart.Note = b.say("usually %s", texts[usual])
 	}
 	return chart
-}
-
-// countChart is chart for a number of cases.
-func (b *meetingBuilder) countChart(title, tone string, countOf func(report.WeekCount) int) weekChart {
-	amountOf := func(w report.WeekCount) int64 { return int64(countOf(w)) }
-	return b.chart(title, tone, amountOf, func(n int64) figure { return b.unlinked(int(n)) })
 }
 
 // wholeOf returns the end of "6 of 64", or "" where it would read "0 of 0".
@@ -203,21 +213,27 @@ func (b *meetingBuilder) bottleneck() *bottleneckLine {
 	}
 
 	worst := &b.doc.Bottlenecks[0]
-	cases := engine.Query{ExcessIn: b.doc.Period, Procedure: worst.Procedure, Step: worst.Step}
+	excess := b.excess(worst.ExcessSeconds, engine.Query{Procedure: worst.Procedure, Step: worst.Step})
 	return &bottleneckLine{
 		Step:      worst.Title,
 		Procedure: shortTitle(worst.ProcedureTitle),
-		Excess:    b.excess(worst.ExcessSeconds).Text,
-		URL:       casesURL(b.district.District, cases),
+		Excess:    excess.Text,
+		URL:       excess.URL,
 	}
 }
 
 func (b *meetingBuilder) findings() findingsLine {
 	line := findingsLine{Circling: b.count(b.doc.Total().Circulating, engine.Query{Circulating: true})}
+	findings := 0
+	cases := map[report.CaseKey]bool{} // one may have findings of several families
 	for _, family := range b.doc.Families {
+		findings += family.Unanswered
+		for _, key := range family.UnansweredCases {
+			cases[key] = true
+		}
+
 		if family.Unanswered > 0 {
-			line.Count += family.Unanswered
-			line.Families = append(line.Families, b.say("%s (%d)", family.Family.Title(), family.Unanswered))
+			line.Families = append(line.Families, b.unanswered(&family))
 		}
 		if family.Family == finding.OfficeHabits {
 			line.Habits = family.Units
@@ -225,10 +241,21 @@ func (b *meetingBuilder) findings() findingsLine {
 		}
 	}
 
+	line.Total = b.count(findings, engine.Query{FoundIn: b.doc.Period, Unanswered: true})
+	line.Total.Text = b.inCases(b.say("%d unanswered {finding|findings}", findings), findings, len(cases))
+
 	if b.isHome() && slices.ContainsFunc(b.district.Units, b.heads) {
 		line.FollowUpURL = casesURL(b.district.District, engine.Query{FollowUp: true})
 	}
 	return line
+}
+
+// unanswered counts the findings of a family that await an answer.
+func (b *meetingBuilder) unanswered(family *report.FamilyCount) figure {
+	query := engine.Query{FoundIn: b.doc.Period, Family: string(family.Family), Unanswered: true}
+	counted := b.count(family.Unanswered, query)
+	counted.Text = b.say("%s (%s)", family.Family.Title(), b.inCases(counted.Text, counted.N, len(family.UnansweredCases)))
+	return counted
 }
 
 // isHome reports whether the district is the user's own.

@@ -51,22 +51,20 @@ func (b *meetingBuilder) queueRows() ([]queueRow, error) {
 
 	if rest := procedures[len(shown):]; len(rest) > 0 {
 		var sum report.Workload
+		query := engine.Query{Own: true}
 		for _, queues := range rest {
+			query.Procedures = append(query.Procedures, queues.name)
 			sum.Pending += queues.Pending
 			sum.ResultOverdue += queues.ResultOverdue
 		}
 		title := b.say("%d other {procedure|procedures}", len(rest))
-		rows = append(rows, queueRow{Title: title, workloadCells: b.plainWorkload(sum)})
+		rows = append(rows, queueRow{Title: title, workloadCells: b.workload(sum, query)})
 	}
 
 	for _, system := range systems {
 		load := report.Workload{Pending: system.Here, ResultOverdue: system.ResultOverdue}
-		row := queueRow{Title: b.say("Official list of %s", system.System), workloadCells: b.plainWorkload(load)}
-		// A list of cases cannot tell one system from another, so the numbers link to one only if there is no other.
-		if len(systems) == 1 {
-			row.workloadCells = b.workload(load, engine.Query{External: true})
-		}
-		rows = append(rows, row)
+		cells := b.workload(load, engine.Query{System: system.System})
+		rows = append(rows, queueRow{Title: b.say("Official list of %s", system.System), workloadCells: cells})
 	}
 	return rows, nil
 }
@@ -144,7 +142,7 @@ func (b *meetingBuilder) addStepToLookAt(row *queueRow, steps []report.Queue) {
 		row.Why = b.count(worst.ResultOverdue, query)
 		row.Why.Text = b.say("%d of %d overdue", worst.ResultOverdue, worst.Here)
 	case worst.StepLate > 0:
-		query.Overdue = true // this also selects overdue cases, of which the step has none
+		query.StepLate = true
 		row.Tone = "warning"
 		row.Why = b.count(worst.StepLate, query)
 		row.Why.Text = b.say("%d of %d step late", worst.StepLate, worst.Here)
@@ -158,7 +156,7 @@ func (b *meetingBuilder) addStepToLookAt(row *queueRow, steps []report.Queue) {
 type pathStrip struct {
 	Stops      []pathStop
 	Start, End int    // the ends of the road
-	Elsewhere  int    // the pending cases that are not on the main path
+	Elsewhere  figure // the pending cases that are not on the main path
 	Label      string // the drawing in words
 }
 
@@ -171,6 +169,7 @@ type pathStop struct {
 	Overdue, Late int
 	IsWait        bool
 	Tooltip       string
+	URL           string // of its cases; "" if there are none
 }
 
 // newPathStrip draws the queues of a procedure on the steps of its main path.
@@ -187,7 +186,7 @@ func (b *meetingBuilder) newPathStrip(steps []procedure.Step, queues *procedureQ
 	// On a long path the circles are small, so that neighbours do not cover each other's numbers.
 	largest := max(minRadius, min(maxRadius, float64(pitch)/2-ringGap))
 
-	strip := &pathStrip{Start: start, End: start, Elsewhere: queues.Pending}
+	strip := &pathStrip{Start: start, End: start}
 	var phrases []string
 	for i, step := range steps {
 		var queue report.Queue // a step without pending cases has no queue, and is drawn empty
@@ -210,16 +209,31 @@ func (b *meetingBuilder) newPathStrip(steps []procedure.Step, queues *procedureQ
 			stop.Tooltip = b.say("%s: %d pending, %d overdue, %d step late",
 				queue.Title, queue.Here, queue.ResultOverdue, queue.StepLate)
 			phrases = append(phrases, stop.Tooltip)
+			stop.URL = b.pendingIn(queues.name, queue).URL
 		}
 
 		strip.Stops = append(strip.Stops, stop)
 		strip.End = stop.X
-		strip.Elsewhere -= queue.Here
 	}
 
-	if strip.Elsewhere > 0 {
-		phrases = append(phrases, b.say("Off the main path: %d", strip.Elsewhere))
+	isOnPath := func(q report.Queue) bool {
+		return slices.ContainsFunc(steps, func(step procedure.Step) bool { return step.Name == q.Step })
+	}
+	strip.Elsewhere = b.pendingIn(queues.name, slices.DeleteFunc(slices.Clone(queues.steps), isOnPath)...)
+	if strip.Elsewhere.N > 0 {
+		phrases = append(phrases, b.say("Off the main path: %d", strip.Elsewhere.N))
 	}
 	strip.Label = strings.Join(phrases, "; ")
 	return strip
+}
+
+// pendingIn counts the cases in some queues of a procedure.
+func (b *meetingBuilder) pendingIn(name string, queues ...report.Queue) figure {
+	query := engine.Query{Procedure: name, Pending: true, Own: true}
+	here := 0
+	for _, queue := range queues {
+		query.States = append(query.States, queue.Step)
+		here += queue.Here
+	}
+	return b.count(here, query)
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -54,7 +53,8 @@ func (b *meetingBuilder) unitGroups() []unitGroup {
 
 	if waits := b.doc.OtherWaits; waits.Pending > 0 {
 		title := b.say("Waiting for an applicant, a date or a request")
-		groups = append(groups, unitGroup{partyRow: partyRow{Title: title, workloadCells: b.plainWorkload(waits)}})
+		cells := b.workload(waits, engine.Query{OtherWaits: true, Own: true})
+		groups = append(groups, unitGroup{partyRow: partyRow{Title: title, workloadCells: cells}})
 	}
 	return groups
 }
@@ -120,7 +120,7 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 		Title:         unit.Label().In(b.lang),
 		workloadCells: b.workload(unit.Workload, engine.Query{Unit: unit.Unit, Own: true}),
 		Steps:         b.stepsOver(unit.Steps),
-		Excess:        b.chargedExcess(unit.ExcessSeconds, unit.Unit),
+		Excess:        b.excess(unit.ExcessSeconds, engine.Query{Charged: unit.Unit}),
 	}}
 
 	switch {
@@ -139,30 +139,22 @@ func (b *meetingBuilder) unitGroup(unit *report.UnitCount) unitGroup {
 	if rest := deref(unit.Remainder); rest.Pending > 0 || rest.ExcessSeconds > 0 {
 		group.Members = append(group.Members, partyRow{
 			Title:         b.say("The unit itself: unassigned time and repeated visits"),
-			workloadCells: b.plainWorkload(rest.Workload),
-			Excess:        b.excess(rest.ExcessSeconds),
+			workloadCells: b.workload(rest.Workload, engine.Query{Unit: unit.Unit, Unassigned: true, Own: true}),
+			Excess:        b.excess(rest.ExcessSeconds, engine.Query{Charged: unit.Unit, Unassigned: true}),
 		})
 	}
 	return group
 }
 
 func (b *meetingBuilder) bodyRow(body report.BodyCount) partyRow {
-	row := partyRow{
+	query := engine.Query{Agency: body.Title}
+	return partyRow{
 		Title:         body.Title,
 		Tags:          []rowTag{{Text: b.say("tag::outside")}},
-		workloadCells: b.plainWorkload(body.Workload),
+		workloadCells: b.workload(body.Workload, query),
 		Steps:         b.stepsOver(body.Steps),
-		Excess:        b.excess(body.ExcessSeconds),
+		Excess:        b.excess(body.ExcessSeconds, query),
 	}
-
-	// A list of cases cannot tell one outside body from another.
-	isAnotherAwaited := slices.ContainsFunc(b.doc.Bodies, func(other report.BodyCount) bool {
-		return other != body && other.Pending > 0
-	})
-	if !isAnotherAwaited {
-		row.workloadCells = b.workload(body.Workload, engine.Query{WaitsFor: procedure.WaitsForAgency, Own: true})
-	}
-	return row
 }
 
 func (b *meetingBuilder) officerRow(unit string, officer report.OfficerCount) partyRow {
@@ -170,7 +162,7 @@ func (b *meetingBuilder) officerRow(unit string, officer report.OfficerCount) pa
 		Title:         officer.Name,
 		URL:           officerURL(b.district.District, officer.Officer, b.doc.Period),
 		workloadCells: b.workload(officer.Workload, engine.Query{Unit: unit, Officer: officer.Officer, Own: true}),
-		Excess:        b.chargedExcess(officer.ExcessSeconds, officer.Officer),
+		Excess:        b.excess(officer.ExcessSeconds, engine.Query{Charged: officer.Officer}),
 	}
 	if leave := b.district.LeaveOn(officer.Officer, b.doc.Zone.DateOf(b.doc.Until)); leave != nil {
 		row.Tags = []rowTag{{Text: b.say("away until %s", view.ShortDate(leave.To).In(b.lang))}}
@@ -184,11 +176,4 @@ func (b *meetingBuilder) stepsOver(steps report.Steps) string {
 		return ""
 	}
 	return b.decimal(steps.Over) + " " + b.wholeOf(steps.Count)
-}
-
-// chargedExcess returns the excess of a unit or an officer, with the link to the cases in which it arose.
-func (b *meetingBuilder) chargedExcess(seconds int64, party string) figure {
-	excess := b.excess(seconds)
-	excess.URL = casesURL(b.district.District, engine.Query{ExcessIn: b.doc.Period, Charged: party})
-	return excess
 }

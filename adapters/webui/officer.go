@@ -17,12 +17,12 @@ type officerPage struct {
 	layout
 	UnitTitle, OverviewURL string
 	Dateline               string
-	Headline               string
+	Name                   string
+	Work                   figure // the steps of the period
 	Excess                 string // the end of the headline, or "" if the officer has no excess
 
-	Pending, Overdue figure
-	StepLate         int
-	Absences         []string // sentences about their leave, and about whom they covered for
+	Pending, Overdue, StepLate figure
+	Absences                   []string // sentences about their leave, and about whom they covered for
 
 	Period      string
 	Periods     []officerPeriod
@@ -106,11 +106,12 @@ func (b *officerBuilder) page() officerPage {
 		UnitTitle:   b.district.Title,
 		OverviewURL: buildURL("/city", overview),
 		Dateline:    b.dateline(),
-		Headline:    b.say("%[2]s: %[1]d {step|steps}", log.Steps, name),
+		Name:        name,
+		Work:        b.work(log.Steps, log.Worked.All, engine.Query{WorkedIn: log.Period}),
 
 		Pending:  b.cases(log.Pending, engine.Query{Officer: log.Officer, Pending: true}),
 		Overdue:  b.cases(log.ResultOverdue, engine.Query{Officer: log.Officer, Pending: true, ResultOverdue: true}),
-		StepLate: log.StepLate,
+		StepLate: b.cases(log.StepLate, engine.Query{Officer: log.Officer, Pending: true, StepLate: true}),
 		Absences: b.absences(),
 
 		Period:   view.Capitalise(log.Period.Title().In(b.lang)),
@@ -119,7 +120,8 @@ func (b *officerBuilder) page() officerPage {
 		Visits:   b.visitRows(),
 		AllCases: b.cases(len(log.Charged), engine.Query{ExcessIn: log.Period, Charged: log.Officer}),
 	}
-	page.Charts = b.charts(page.AllCases)
+	page.Work.Text = b.inCases(b.say("%d {step|steps}", log.Steps), log.Steps, log.Worked.All)
+	page.Charts = b.charts()
 
 	// An officer who had no role in the period has no unit, and a unit may have been dissolved since. The title of the
 	// district stands in for it then.
@@ -142,6 +144,14 @@ func (b *officerBuilder) page() officerPage {
 func (b *officerBuilder) cases(n int, query engine.Query) figure {
 	query.Own = true // a work log counts no external case, although an official list may name the officer
 	return figure{N: n, Text: groupDigits(n, b.lang), URL: casesURL(b.district.District, query)}
+}
+
+// work returns a count of the officer's steps with the link to their cases, which a query selects by period and kind.
+func (b *officerBuilder) work(steps, cases int, query engine.Query) figure {
+	query.Worker = b.log.Officer
+	counted := b.cases(steps, query)
+	counted.Text = b.inCases(counted.Text, steps, cases)
+	return counted
 }
 
 func (b *officerBuilder) span(seconds int64) string { return b.workingSpan(seconds, b.log.Workday) }
@@ -223,20 +233,17 @@ func (b *officerBuilder) periods() []officerPeriod {
 	return periods
 }
 
-// charts returns the four figures of the period, each above its weeks. charged counts the cases with excess.
-func (b *officerBuilder) charts(charged figure) []weekChart {
+// charts returns the four figures of the period, each above its weeks.
+func (b *officerBuilder) charts() []weekChart {
 	log := b.log
 	count := func(n int64) string { return groupDigits(int(n), b.lang) }
-	var stepsByWeek, returnsByWeek, casesByWeek, excessByWeek []int64
-	for _, week := range log.Weeks {
-		stepsByWeek = append(stepsByWeek, int64(week.Steps))
-		returnsByWeek = append(returnsByWeek, int64(week.Returns))
-		casesByWeek = append(casesByWeek, int64(week.Cases))
-		excessByWeek = append(excessByWeek, week.ExcessSeconds)
+	charged := func(n int, period view.Period) figure {
+		return b.cases(n, engine.Query{ExcessIn: period, Charged: log.Officer})
 	}
 
-	steps := b.chart(b.say("Steps, finished or not"), "", stepsByWeek, count)
-	steps.Figure = figure{N: log.Steps, Text: count(int64(log.Steps))}
+	steps := b.chart(b.say("Steps, finished or not"), "", count, func(w report.OfficerWeek) figure {
+		return b.work(w.Steps, w.Worked.All, engine.Query{WorkedIn: w.Week})
+	})
 	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
 		// A median of whole numbers is whole, or a half.
 		text := count(int64(*median))
@@ -246,26 +253,40 @@ func (b *officerBuilder) charts(charged figure) []weekChart {
 		steps.Note = b.say("the unit's median is %s", text)
 	}
 
-	returns := b.chart(b.say("Cases sent back"), "", returnsByWeek, count)
-	returns.Figure = figure{N: log.Returns, Text: count(int64(log.Returns))}
-
-	cases := b.chart(b.say("Cases with excess"), "warning", casesByWeek, count)
-	cases.Figure = charged
-
-	excess := b.chart(b.say("officer::Excess"), "warning", excessByWeek, b.span)
-	excess.Figure = figure{N: charged.N, Text: b.span(log.ExcessSeconds), URL: charged.URL}
-
+	returns := b.chart(b.say("Cases sent back"), "", count, func(w report.OfficerWeek) figure {
+		return b.work(w.Returns, w.Worked.Returned, engine.Query{WorkedIn: w.Week, SentBack: true})
+	})
+	cases := b.chart(b.say("Cases with excess"), "warning", count, func(w report.OfficerWeek) figure {
+		return charged(w.Cases, w.Week)
+	})
+	excess := b.chart(b.say("officer::Excess"), "warning", b.span, func(w report.OfficerWeek) figure {
+		amount := charged(int(w.ExcessSeconds), w.Week)
+		amount.Text = b.span(w.ExcessSeconds)
+		return amount
+	})
 	return []weekChart{steps, returns, cases, excess}
 }
 
-// chart draws an amount for each of the log's weeks.
-func (b *officerBuilder) chart(title, tone string, amounts []int64, format func(int64) string) weekChart {
-	values := make([]weekValue, len(b.log.Weeks))
-	for i, week := range b.log.Weeks {
-		values[i] = weekValue{week: week.Week, amount: amounts[i], text: format(amounts[i])}
+// chart draws a figure of each of the log's weeks, below that of the period. format describes the usual amount.
+func (b *officerBuilder) chart(
+	title, tone string, format func(int64) string, figureOf func(report.OfficerWeek) figure,
+) weekChart {
+	log := b.log
+	values := make([]weekValue, len(log.Weeks))
+	for i, week := range log.Weeks {
+		amount := figureOf(week)
+		values[i] = weekValue{week: week.Week, amount: int64(amount.N), text: amount.Text, url: amount.URL}
 	}
 
 	chart := b.newWeekChart(title, tone, values)
+	chart.Figure = figureOf(report.OfficerWeek{
+		Week:          log.Period,
+		Steps:         log.Steps,
+		Returns:       log.Returns,
+		Cases:         len(log.Charged),
+		ExcessSeconds: log.ExcessSeconds,
+		Worked:        log.Worked,
+	})
 	// The figure of a longer period cannot be compared with a usual week.
 	if usual, ok := usualAmount(values); ok && len(b.log.Period.Weeks()) == 1 {
 		chart.Note = b.say("usually %s", format(usual))

@@ -47,9 +47,9 @@ func newSlowSigner(t *testing.T) *fixture {
 func TestTheOfficersPageKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 	p := newSlowSigner(t)
 	page := p.get("chi", "/officers/chi")
-	p.expect(page, http.StatusOK, "Phạm Chi: 8 bước", "vượt 13 ngày ở 7 hồ sơ", "1 hồ sơ đang giải quyết", "1 quá hạn",
+	p.expect(page, http.StatusOK, ">8 bước<", "vượt 13 ngày ở 7 hồ sơ", "1 hồ sơ đang giải quyết", "1 quá hạn",
 		"có mặt 4 trên 4 ngày làm việc", "Đỗ Thanh Hải", "Cán bộ này")
-	p.expect(p.get("chi", "/officers/chi?period=2026-W47"), http.StatusOK, "1 bước, không vượt thời gian", "1 hồ sơ đang giải quyết")
+	p.expect(p.get("chi", "/officers/chi?period=2026-W47"), http.StatusOK, "1 bước</a>, không vượt thời gian", "1 hồ sơ đang giải quyết")
 
 	for link, want := range map[string]int{"1 hồ sơ đang giải quyết": 1, "1 quá hạn": 1, "Cả 7 hồ sơ vượt thời gian": 7} {
 		address := regexp.MustCompile(`href="(/cases\?[^"]*)"[^>]*>` + link).FindStringSubmatch(page.text)

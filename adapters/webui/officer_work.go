@@ -3,6 +3,7 @@ package webui
 import (
 	"net/url"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -10,9 +11,10 @@ import (
 // stepWorkRow is an officer's work in one step of a procedure.
 type stepWorkRow struct {
 	report.StepWork
-	MapURL      string // "" if the district does not run the procedure, as with that of a request
-	Median, P90 timeBar
-	Allowed     string // "" if the step has no allowance, and so no bars
+	MapURL         string // "" if the district does not run the procedure, as with that of a request
+	Done, SentBack figure // the steps, and those that ended in a return
+	Median, P90    timeBar
+	Allowed        string // "" if the step has no allowance, and so no bars
 }
 
 // timeBar is a time in a bullet chart. As on the process map, the allowance is in the middle of the scale.
@@ -40,6 +42,12 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 			Median:   b.timeBar(*step.MedianSeconds, allowed), // a step of the log has at least one time
 			P90:      b.timeBar(*step.P90Seconds, allowed),
 		}
+
+		query := engine.Query{WorkedIn: b.log.Period, Procedure: step.Procedure, Step: step.Step}
+		row.Done = b.work(step.Measured, step.Worked.All, query)
+		query.SentBack = true
+		row.SentBack = b.work(step.Returns, step.Worked.Returned, query)
+
 		if allowed > 0 {
 			row.Allowed = b.span(allowed)
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"html/template"
-	"net/url"
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -18,7 +17,7 @@ import (
 type drawnMap struct {
 	Main         drawnPath
 	Exceptions   []drawnPath
-	OtherEndings string
+	OtherEndings []render.MapLink
 	IsNarrow     bool // it stands in a side column, and so has only the drawings for a phone
 }
 
@@ -33,8 +32,8 @@ type mapHeadline struct {
 	Pending, Overdue       int
 	PendingURL, OverdueURL string
 	Bottleneck             string // a sentence, or "" if no step has excess
-	InGoneSteps            int
-	WithResult             int // the open cases that are no longer pending, which the cards count too
+	InGoneSteps            figure
+	WithResult             figure // the open cases that are no longer pending, which the cards count too
 	Period                 string
 	Periods                []mapPeriod
 	IsOfAnotherPeriod      bool // the period does not include today
@@ -72,10 +71,7 @@ func (req *request) mapOptions(figures *report.ProcedureMap) (render.MapOptions,
 		return options, nil
 	}
 
-	// A card counts all open cases. Those that wait to be collected have their result, and are not pending.
-	options.QueueURL = func(step string) string {
-		return mapCasesURL(figures, url.Values{"state": {step}, "open": {"true"}})
-	}
+	options.CasesURL = func(query engine.Query) string { return mapCasesURL(figures, query) }
 
 	// The title of a role comes from the procedure, and need not be that of the unit which the overview names.
 	district, err := req.client.Within(figures.District).District(req.ctx())
@@ -107,24 +103,25 @@ func drawMap(doc *view.Procedure, options render.MapOptions) drawnMap {
 	return drawn
 }
 
-// mapCasesURL returns the address of the list of a map's cases that pass a filter. It adds to the filter.
-func mapCasesURL(figures *report.ProcedureMap, filter url.Values) string {
-	filter.Set("district", figures.District)
-	filter.Set("procedure", figures.Procedure)
-	return buildURL("/cases", filter)
+// mapCasesURL returns the address of the list of those cases of a map that a query selects.
+func mapCasesURL(figures *report.ProcedureMap, query engine.Query) string {
+	query.Procedure = figures.Procedure
+	return casesURL(figures.District, query)
 }
 
 // newMapHeadline sums up the figures of a map, with links to the cases that they count and a menu of periods.
 func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
+	inGoneSteps := engine.Query{States: figures.GoneSteps, Open: true}
 	headline := &mapHeadline{
 		Pending:     figures.Pending,
-		PendingURL:  mapCasesURL(figures, url.Values{"pending": {"true"}}),
+		PendingURL:  mapCasesURL(figures, engine.Query{Pending: true}),
 		Overdue:     figures.ResultOverdue,
-		OverdueURL:  mapCasesURL(figures, url.Values{"result_overdue": {"true"}}),
-		InGoneSteps: figures.InGoneSteps,
+		OverdueURL:  mapCasesURL(figures, engine.Query{ResultOverdue: true}),
+		InGoneSteps: figure{N: figures.InGoneSteps, URL: mapCasesURL(figures, inGoneSteps)},
 		Period:      view.Capitalise(figures.Period.Title().In(req.lang)),
 		Periods:     req.mapPeriods(figures.Period),
 	}
+	headline.WithResult.URL = mapCasesURL(figures, engine.Query{WithResult: true})
 	for _, period := range headline.Periods {
 		if period.IsCurrent { // "Last 13 weeks" says more than the numbers of those weeks
 			headline.Period = period.Title
@@ -135,7 +132,7 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 	for _, step := range figures.Steps {
 		open += step.Here
 	}
-	headline.WithResult = open - figures.Pending
+	headline.WithResult.N = open - figures.Pending
 
 	first, last, _ := figures.Period.Dates() // the report has checked it
 	today := req.cal.DateOf(req.now)

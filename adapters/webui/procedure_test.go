@@ -22,7 +22,7 @@ func TestTheProcedurePageShowsTheMap(t *testing.T) {
 	page := p.get("khoa", "/procedures/permit")
 	p.expect(page, 200, "<h1>Cấp giấy phép</h1>", "thời hạn 5 ngày làm việc",
 		"<title>1. Kiểm tra, trình ký. Một cửa. 2 ngày làm việc</title>", "<title>2. Ký. Người ký. 1 ngày làm việc</title>",
-		"<title>A1. Chờ bổ sung. Một cửa. Chờ người nộp. 30 ngày</title>", "từ bước 1", "Kết thúc khác: Đã rút",
+		"<title>A1. Chờ bổ sung. Một cửa. Chờ người nộp. 30 ngày</title>", "từ bước 1", "Kết thúc khác:\n  Đã rút",
 		"<td>Đo</td>", "<b>Xã A</b> từ 16/11/2026")
 	if strings.Contains(page.text, "m-dot") || strings.Contains(page.text, "/cases?") {
 		t.Error("an administrator sees figures")
@@ -81,6 +81,8 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 		}
 	}
 
+	p.followFigures("chi", "/procedures/permit", 12)
+
 	// A period without cases has no times, but the queues are those of now.
 	past := p.get("chi", "/procedures/permit?period=2026-W10")
 	p.expect(past, 200, "2/2 quá hạn", "Thời gian được giao")
@@ -127,6 +129,7 @@ func TestTheHeadingOfTheMapAccountsForEveryCaseOnItsCards(t *testing.T) {
 	p.workIn("xa-a", "submit", "sign")
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
 		"1 case is pending", "The map also has 1 open case that has its result.")
+	p.followFigures("chi", "/procedures/permit", 5)
 }
 
 // A case that reaches the signer at 9:00 has until 17:00 on the next day. That is 15 working hours, or 1.9 days.

@@ -13,9 +13,9 @@ import (
 type weekChart struct {
 	Title string
 	Tone  string // "danger", "warning" or "": the colour of the bars, and of a figure that is not 0
-	// Figure links to its cases if it has a URL. Whole follows it, as in "6 of 64", and Note qualifies it.
-	Figure      figure
-	Whole, Note string
+	// Whole follows Figure, as in "6 of 64", and Note qualifies it. Each figure links to its cases if it has a URL.
+	Figure, Whole figure
+	Note          string
 
 	Bars        []weekBar
 	First, Last string // the labels under the outer bars; First is "" if there is only one bar
@@ -26,13 +26,14 @@ type weekChart struct {
 type weekBar struct {
 	X, Y, Height float64
 	Tooltip      string
+	URL          string // of the cases behind the bar; "" if there are none
 }
 
-// weekValue is the amount of one week, with the text that says it.
+// weekValue is the amount of one week, with the text that says it and the URL of its cases.
 type weekValue struct {
-	week   view.Period
-	amount int64
-	text   string
+	week      view.Period
+	amount    int64
+	text, url string
 }
 
 // chartWeeks is the number of weeks for which a chart has room.
@@ -63,6 +64,9 @@ func (req *request) newWeekChart(title, tone string, values []weekValue) weekCha
 			Y:       100 - height,
 			Height:  height,
 			Tooltip: view.Capitalise(value.week.Title().In(req.lang)) + ": " + value.text,
+		}
+		if value.amount > 0 {
+			bar.URL = value.url
 		}
 		chart.Bars = append(chart.Bars, bar)
 		tooltips = append(tooltips, bar.Tooltip)

@@ -214,6 +214,7 @@ func (f *listFlags) addFigureFlags(app *app, cmd *cobra.Command) {
 	flags.Add(&f.OtherWaits, "--other-waits", "Show only cases that wait for anything but an outside body")
 	flags.Add(&f.Agency, "--agency NAME", "Show only cases that wait for this outside body; with --excess-in, only its excess")
 	flags.Add(&f.System, "--system NAME", "Show only external cases of this official system")
+	flags.Add(&f.WithResult, "--with-result", "Show only open cases that already have their result")
 	flags.Add(&f.StepLate, "--step-late", "Show only cases that are late in a step, but not past the applicant's due date")
 
 	flags.Add((*string)(&f.ReceivedIn), "--received-in PERIOD", "Show only applications received in this period")

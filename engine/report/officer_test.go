@@ -32,8 +32,8 @@ func TestAnOfficerKeepsTheirExcessWhoeverHoldsTheCase(t *testing.T) {
 	}
 	lastWeeks := []report.OfficerWeek{
 		{Week: "2026-W10"},
-		{Week: "2026-W11", Steps: 2, Cases: 1, ExcessSeconds: 2 * 3600},
-		{Week: "2026-W12", Steps: 1, Cases: 1, ExcessSeconds: 44 * 3600},
+		{Week: "2026-W11", Steps: 2, Cases: 1, ExcessSeconds: 2 * 3600, Worked: report.WorkedCases{All: 1}},
+		{Week: "2026-W12", Steps: 1, Cases: 1, ExcessSeconds: 44 * 3600, Worked: report.WorkedCases{All: 1}},
 	}
 	check := func(held report.Workload) {
 		t.Helper()

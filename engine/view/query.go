@@ -56,13 +56,15 @@ type Query struct {
 	// Overdue selects the cases that are overdue or late in a step, and Suspended the suspended ones.
 	Overdue, Suspended bool
 
-	// Pending, ResultOverdue, StepLate and the fields of type Period select the cases behind the figures of package
-	// report. Like those figures they omit confidential cases, unless the caller is an auditor and Procedure is set. A
+	// Pending, ResultOverdue, WithResult, StepLate and the fields of type Period select the cases behind the figures of
+	// package report. Like those they omit confidential cases, unless the caller is an auditor and Procedure is set. A
 	// malformed period is an ErrInvalid, and so is a field that narrows a period which is not set.
 	//
 	// Pending selects the cases that have no result yet and have not ended, and ResultOverdue those that are past the
 	// applicant's due date now. With Unit or Officer, Pending omits the cases that wait, unless WaitsFor is set.
 	Pending, ResultOverdue bool
+	// WithResult selects the open cases that are no longer pending, such as those that wait to be collected.
+	WithResult bool
 	// StepLate selects the cases that are late in a step, but not past the applicant's due date.
 	StepLate bool
 	// ReceivedIn selects the own and external applications that were received in a period.

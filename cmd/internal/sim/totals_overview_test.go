@@ -73,7 +73,7 @@ func (c *counted) selects(q url.Values) bool {
 	if q.Has("own") && c.isExternal || q.Has("external") && !c.isExternal {
 		return false
 	}
-	if q.Has("result_overdue") || q.Has("step_late") { // the second is a figure of the workbook, and has no link
+	if q.Has("result_overdue") || q.Has("step_late") {
 		return c.isOverdue && c.isStepLate == q.Has("step_late")
 	}
 	if !q.Has("settled") {
@@ -83,7 +83,8 @@ func (c *counted) selects(q url.Values) bool {
 }
 
 var (
-	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>[^<\d]*(\d+)`)
+	// A link that counts findings gives the number of their cases second, if that differs.
+	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>[^<\d]*(?:\d+[^<\d]* ở )?(\d+)`)
 	caseLink   = regexp.MustCompile(`<p class="row-case">\s*<a href="/cases/([^"]+)"`)
 )
 
@@ -149,7 +150,7 @@ func checkOverviewPage(w *world, ward string, month view.Period, behind func(que
 			continue
 		}
 		slices.Sort(listed)
-		isCounted := !regexp.MustCompile(`\b(missed_in|circulating|pending)=|settled=\d+-W`).MatchString(query)
+		isCounted := !regexp.MustCompile(`\b(missed_in|received_in|found_in|circulating|pending|pending_after)=|settled=\d+-W`).MatchString(query)
 		if link[2] != strconv.Itoa(len(listed)) || isCounted && !slices.Equal(listed, behind(query)) {
 			w.fail("a figure of the overview's page is not a count of its cases: %s is %s and opens %q, for %q", query, link[2], listed, behind(query))
 		}

@@ -41,7 +41,8 @@ func (c *Case) Stay() Stay {
 // Stay returns the stay of the case, given its summary.
 func (c *ExternalCase) Stay(summary *view.Case) Stay {
 	missed := c.MissedOn()
-	stay := Stay{IsApplication: true, WasOverdueAfter: func(day calendar.Date) bool { return missed != 0 && missed <= day }}
+	stay := Stay{IsApplication: true}
+	stay.WasOverdueAfter = func(day calendar.Date) bool { return missed != 0 && missed <= day }
 	stay.Received, stay.Settled = externalDays(c, summary)
 	return stay
 }

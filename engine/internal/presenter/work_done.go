@@ -13,7 +13,8 @@ import (
 // IsMeasuredIn reports whether the process map of a period covers the times and the moves of the case. It needs History
 // and Replacement.
 func (c *Case) IsMeasuredIn(first, last calendar.Date) bool {
-	isInPeriod := func(day calendar.Date) bool { return first <= day && day <= last }
+	// 0 is the day of a case that does not count yet, although a period that begins before 1970 has that day.
+	isInPeriod := func(day calendar.Date) bool { return day != 0 && first <= day && day <= last }
 
 	// Without the open cases, a step in which cases pile up would seem as quick as the few that get through it. Their
 	// times run up to now, so they are added only to a period that includes today.
@@ -23,8 +24,8 @@ func (c *Case) IsMeasuredIn(first, last calendar.Date) bool {
 
 // Move is a change of state, as a process map counts it. From is "" for an opening.
 type Move struct {
-	From, To  string
-	SendsBack bool
+	From, To  string // the names of the states
+	SendsBack bool   // the move is a return
 }
 
 // Moves returns the opening of a case and its moves to other states. As in its account, the states have the names
@@ -65,8 +66,8 @@ func isReturn(entry *history.Entry) bool {
 
 // OfficerPart is what one officer had to do with a visit.
 type OfficerPart struct {
-	Officer, Unit string
-	Held, Excess  time.Duration
+	Officer, Unit string        // their ids
+	Held, Excess  time.Duration // how long they held the case, and how much of that was beyond the allowance
 	// HasFinished reports that they ended the visit, and IsReturn that they did so by sending the case back.
 	HasFinished, IsReturn bool
 	// At decides the period. It is the last instant of their last span or, if that is later, of the move that they made.

@@ -56,6 +56,7 @@ type ListParams struct {
 	OtherWaits    bool     `query:"other_waits" doc:"Only cases that wait for anything but an outside body"`
 	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with excess_in, only its excess"`
 	System        string   `query:"system" maxLength:"128" doc:"Only external cases of this official system"`
+	WithResult    bool     `query:"with_result" doc:"Only open cases that already have their result"`
 	StepLate      bool     `query:"step_late" doc:"Only cases that are late in a step, but not past the applicant's due date"`
 	ReceivedIn    string   `query:"received_in" maxLength:"18" doc:"Only applications received in this period"`
 	PendingAfter  string   `query:"pending_after" maxLength:"18" doc:"Only cases that were pending at the end of this period"`

@@ -25,7 +25,8 @@ func AsksForFigure(q *view.Query) bool { return q.ResultOverdue || q.StepLate ||
 // needsJournal reports whether a query asks for a figure that only the history of a case decides.
 func needsJournal(q *view.Query) bool {
 	hasPeriodOfWeek := cmp.Or(q.ReceivedIn, q.PendingAfter, q.Settled, q.MissedIn) != ""
-	return q.Pending || hasPeriodOfWeek || q.FoundIn != "" || needsAccount(q)
+	asksForResult := q.Pending || q.WithResult
+	return asksForResult || hasPeriodOfWeek || q.FoundIn != "" || needsAccount(q)
 }
 
 // needsAccount reports whether a query asks for a figure that comes from accounts, which external cases lack.
@@ -46,7 +47,7 @@ func parsePeriod(text view.Period) (p period, err error) {
 
 // admits reports whether a day passes the filter. The day is 0 if the case has none.
 func (p period) admits(day calendar.Date) bool {
-	return p == period{} || (p.first <= day && day <= p.last)
+	return p == period{} || (day != 0 && p.first <= day && day <= p.last)
 }
 
 // mayAdmit reports whether any day of a month, such as "2026-03", passes the filter. The month is "" if the case has
@@ -186,7 +187,7 @@ func (b *builder) matchesExternalFigure(item *Item) bool {
 	if query.Settled != "" && !b.matchesSettlement(item, external.Settlement(), external.Calendar()) {
 		return false
 	}
-	if needsAccount(query) || !b.missedIn.admits(external.MissedOn()) {
+	if query.WithResult || needsAccount(query) || !b.missedIn.admits(external.MissedOn()) {
 		return false
 	}
 	return b.matchesStay(external.Stay(&item.View.Case)) && b.matchesExternalFindings(item)
@@ -196,7 +197,7 @@ func (b *builder) matchesExternalFigure(item *Item) bool {
 func (b *builder) matchesOwnFigure(item *Item) bool {
 	query := b.query
 	own := item.Own
-	if query.Pending && !own.IsPending() {
+	if (query.Pending && !own.IsPending()) || (query.WithResult && own.IsPending()) {
 		return false
 	}
 	if query.Settled != "" {
@@ -208,7 +209,9 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 	if query.MissedIn != "" && !b.missedIn.admits(own.MissedOn()) {
 		return false
 	}
-	if cmp.Or(query.ReceivedIn, query.PendingAfter) != "" && (!own.IsCounted() || !b.matchesStay(own.Stay())) {
+
+	asksForStay := query.ReceivedIn != "" || query.PendingAfter != ""
+	if asksForStay && (!own.IsCounted() || !b.matchesStay(own.Stay())) {
 		return false
 	}
 	if !b.matchesComparison(own) || !b.matchesMoves(own) || !b.matchesWork(own) {

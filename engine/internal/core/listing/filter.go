@@ -101,7 +101,7 @@ func matchesFlags(q *view.Query, c *view.Case) bool {
 		return false
 	case q.Unassigned && q.Charged == "" && deref(c.Holder).Officer != nil: // with Charged, it narrows the excess
 		return false
-	case q.Pending && isEnded: // an open case may have its result already, which matchesFigure tests
+	case (q.Pending || q.WithResult) && isEnded: // matchesFigure tests whether an open case has its result
 		return false
 	case q.Suspended && !c.Suspended:
 		return false

@@ -42,6 +42,7 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 			return "", err
 		}
 	}
+
 	if query.Charged != "" {
 		district, err = l.resolveCharged(ctx, district, query)
 		if err != nil {

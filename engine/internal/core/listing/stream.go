@@ -107,9 +107,10 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	}
 
 	// These filters match only open cases, so they need not read the ended ones.
-	asksForOpen := query.Open || query.Pending || query.ResultOverdue || query.StepLate || query.Suspended
+	asksForOpen := query.Open || query.Pending || query.WithResult || query.Suspended
 	asksForUnfinishedWork := query.FollowUp || AsksForLoops(query) || query.Task != ""
-	if asksForOpen || asksForUnfinishedWork {
+	asksForLate := query.ResultOverdue || query.StepLate
+	if asksForOpen || asksForLate || asksForUnfinishedWork {
 		filter.Status = store.Open
 	} else if query.Ended {
 		filter.Status = store.Ended
@@ -118,9 +119,9 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		filter.Outcome = "" // a voided case may be stored as uncounted, which matchesSummary lets pass too
 	}
 
-	// A summary has one time from which an office is late, whether with the step or with the result, so it serves all these
-	// filters. An ended case has no such time.
-	if query.Overdue || query.ResultOverdue || query.StepLate {
+	// A summary has one time from which an office is late, whether with the step or with the result, so it serves all
+	// these filters. An ended case has no such time.
+	if query.Overdue || asksForLate {
 		filter.Late = b.At
 	}
 	// Each period that the query names rules out some cases by their dates. One that it does not name changes nothing.
