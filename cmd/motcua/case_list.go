@@ -230,7 +230,7 @@ func (f *listFlags) addFigureFlags(app *app, cmd *cobra.Command) {
 	flags.Add(&f.SentBack, "--sent-back", "Show only cases in which the move of --measured-in, or the step of --worked-in, sent the case back")
 
 	flags.Add((*string)(&f.FoundIn), "--found-in PERIOD", "Show only cases behind the findings of this period in the overview")
-	flags.Add(&f.Family, "--family NAME", "With --found-in, show only cases of this family: buck-passing, delay, applicants or figures")
+	flags.Add(&f.Family, "--family NAME", "With --found-in, show only cases of this family of findings, such as delay")
 	flags.Add(&f.Unanswered, "--unanswered", "With --found-in, show only cases with a finding that nobody has answered")
 }
 

@@ -69,7 +69,7 @@ type ListParams struct {
 	Worker        string   `query:"worker" maxLength:"128" doc:"With worked_in: only cases in the work log of this officer"`
 	SentBack      bool     `query:"sent_back" doc:"Only cases in which the move of measured_in, or the step of worked_in, sent the case back"`
 	FoundIn       string   `query:"found_in" maxLength:"18" doc:"Only cases behind the findings of this period in the overview"`
-	Family        string   `query:"family" maxLength:"128" doc:"With found_in: only cases of this family: buck-passing, delay, applicants or figures"`
+	Family        string   `query:"family" maxLength:"128" doc:"With found_in: only cases of this family of findings, such as delay"`
 	Unanswered    bool     `query:"unanswered" doc:"With found_in: only cases with a finding that nobody has answered"`
 	External      bool     `query:"external" doc:"Only external cases, which are tracked from the lists of official systems"`
 	DueFrom       string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`

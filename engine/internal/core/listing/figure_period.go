@@ -3,6 +3,7 @@ package listing
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -27,9 +28,14 @@ func checkNarrowing(q *view.Query) error {
 	if slices.Contains(lacksPeriod, true) {
 		return errs.New(errs.ErrInvalid, "a filter lacks the period that it narrows")
 	}
-	if q.Family != "" && !slices.Contains(finding.Families(), finding.Family(q.Family)) {
+
+	var families []string
+	for _, family := range finding.Families() {
+		families = append(families, string(family))
+	}
+	if q.Family != "" && !slices.Contains(families, q.Family) {
 		return errs.New(errs.ErrInvalid, "no family of findings «%s»", q.Family).
-			WithHint("choose buck-passing, delay, applicants or figures")
+			WithHint("choose one of %s", strings.Join(families, ", "))
 	}
 	return nil
 }
