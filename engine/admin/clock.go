@@ -111,7 +111,11 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 
 	gap := register.Gap{From: untrusted.Trusted, To: untrusted.Seen}
 	for _, d := range districts {
-		if c.Node.Registers.HasLeft(ctx, d.Name) { // it has moved to another database, and takes no record here
+		state, err := c.Node.Registers.Refresh(ctx, d.Name)
+		if err != nil {
+			return errmap.Wrap(err)
+		}
+		if state.HasLeft() { // it has moved to another database, and takes no record here
 			continue
 		}
 
