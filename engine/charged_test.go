@@ -17,3 +17,15 @@ func TestAChargedOfficerDoesNotMoveAListToAnotherDistrict(t *testing.T) {
 		t.Errorf("the list gives %v", err)
 	}
 }
+
+// Whether a name is found would tell an applicant who works in the district.
+func TestAnApplicantMayNotFilterByStaffOrFindings(t *testing.T) {
+	applicant := through(testcity.StaffedCity(t), portal, "applicant:pat")
+	for _, query := range []engine.Query{
+		{Charged: "nobody"}, {Worker: "nobody"}, {Unassigned: true}, {WorkedIn: "2026"}, {FoundIn: "2026"},
+	} {
+		if _, err := applicant.Cases(t.Context(), query); !errors.Is(err, engine.ErrDenied) {
+			t.Errorf("%+v gives %v", query, err)
+		}
+	}
+}

@@ -113,6 +113,19 @@ func isNotYours(err error) bool {
 	return ok && refused.Refusal.Code == casefile.CodeNotYours
 }
 
+// Each ward has a Chi, and only that of "ward" has signed.
+func TestAListByWorkerOmitsTheWorkOfANamesakeInAnotherDistrict(t *testing.T) {
+	d := newTwoWards(t)
+	testcity.Must(t, d.send("ward", "chi", d.receive("near", "Minh").Case, "sign"))
+
+	query := engine.Query{TakenInBy: "near", WorkedIn: "2026", Worker: "chi"}
+	for district, want := range map[string]int{"ward": 1, "near": 0} {
+		if got := d.count(d.Operator().Within(district), query); got != want {
+			t.Errorf("Chi of %s has worked on %d cases, want %d", district, got, want)
+		}
+	}
+}
+
 func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 	d := newTwoWards(t)
 	id := d.receive("near", "Minh").Case

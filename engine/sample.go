@@ -43,7 +43,8 @@ func (c call) checkSample(query *Query) error {
 
 	isSearch := query.Text != "" || query.Mine != "" || query.IDs != nil
 	hasOrderOrPage := query.Order != "" || query.After != ""
-	if isSearch || hasOrderOrPage || query.External {
+	isExternal := query.External || query.System != ""
+	if isSearch || hasOrderOrPage || isExternal {
 		return errs.New(ErrInvalid, "a sample has its own order and no pages, and cannot be drawn from a search or from external cases")
 	}
 

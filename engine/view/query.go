@@ -69,8 +69,8 @@ type Query struct {
 	StepLate bool
 	// ReceivedIn selects the own and external applications that were received in a period.
 	ReceivedIn Period
-	// PendingAfter selects the cases that were pending at the end of a period that is over. WasOverdue narrows them to
-	// those that were past the applicant's due date then.
+	// PendingAfter selects the cases that were pending at the end of a period, or are now if it is not over. WasOverdue
+	// narrows them to those that were past the applicant's due date then.
 	PendingAfter Period
 	WasOverdue   bool
 	// MissedIn selects the cases that first missed their due date in a period, whatever has become of them since.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -76,8 +77,11 @@ func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, f
 // asksForTakenIn reports whether a query about a lineage with these logs also covers what its desk took in for others.
 func (b *builder) asksForTakenIn(logs []string) bool {
 	query := b.query
+	// The caller has the right to the work log of an officer of this lineage. In another district, an officer with the
+	// same id is somebody else.
+	asksForWorkLog := query.Worker != "" || strings.HasPrefix(query.Charged, officerMark)
 	switch {
-	case !b.AdmitsDesks || query.Sample != nil:
+	case !b.AdmitsDesks || query.Sample != nil || asksForWorkLog:
 		return false
 	case query.TakenInBy != "":
 		return slices.Contains(logs, query.TakenInBy)

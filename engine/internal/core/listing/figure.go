@@ -190,7 +190,8 @@ func (b *builder) matchesExternalFigure(item *Item) bool {
 	if query.WithResult || needsAccount(query) || !b.missedIn.admits(external.MissedOn()) {
 		return false
 	}
-	return b.matchesStay(external.Stay(&item.View.Case)) && b.matchesExternalFindings(item)
+	stay := external.Stay(&item.View.Case)
+	return b.matchesStay(item, stay, external.Calendar()) && b.matchesExternalFindings(item)
 }
 
 // matchesOwnFigure is matchesFigure for an own case that has its history.
@@ -211,7 +212,7 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 	}
 
 	asksForStay := query.ReceivedIn != "" || query.PendingAfter != ""
-	if asksForStay && (!own.IsCounted() || !b.matchesStay(own.Stay())) {
+	if asksForStay && (!own.IsCounted() || !b.matchesStay(item, own.Stay(), own.Calendar())) {
 		return false
 	}
 	if !b.matchesComparison(own) || !b.matchesMoves(own) || !b.matchesWork(own) {

@@ -48,7 +48,7 @@ func (b *builder) lastingPeriods() []period {
 }
 
 // matchesStay applies Query.ReceivedIn, Query.PendingAfter and Query.WasOverdue.
-func (b *builder) matchesStay(stay presenter.Stay) bool {
+func (b *builder) matchesStay(item *Item, stay presenter.Stay, cal *calendar.Calendar) bool {
 	query := b.query
 	if query.ReceivedIn != "" && (!stay.IsApplication || !b.receivedIn.admits(stay.Received)) {
 		return false
@@ -58,7 +58,16 @@ func (b *builder) matchesStay(stay presenter.Stay) bool {
 	}
 
 	last := b.pendingAfter.last
-	return stay.WasPendingAfter(last) && (!query.WasOverdue || stay.WasOverdueAfter(last))
+	switch {
+	case !stay.WasPendingAfter(last):
+		return false
+	case !query.WasOverdue:
+		return true
+	case last >= cal.DateOf(b.At): // the period is not over, so the present stands for its end, as in the overview
+		return item.View.ResultOverdue
+	default:
+		return stay.WasOverdueAfter(last)
+	}
 }
 
 // matchesComparison applies Query.ComparedIn, and Query.Step with it.

@@ -73,13 +73,16 @@ func fitsAny(wanted []string, got string) bool {
 	return len(wanted) == 0 || slices.Contains(wanted, got)
 }
 
-// matchesAgency applies Query.Agency to what a case waits for, unless the filter narrows the excess.
+// asksForAwaitedBody reports whether Query.Agency is set, and is about what a case waits for and not about its excess.
+func asksForAwaitedBody(q *view.Query) bool { return q.Agency != "" && q.ExcessIn == "" }
+
+// matchesAgency applies Query.Agency to what a case waits for.
 func (b *builder) matchesAgency(item *Item) bool {
-	if b.query.Agency == "" || b.query.ExcessIn != "" {
+	if !asksForAwaitedBody(b.query) {
 		return true
 	}
 	own := item.Own
-	waitsForAgency := own != nil && own.File.Wait == procedure.WaitsForAgency
+	waitsForAgency := own != nil && deref(item.View.WaitsFor) == string(procedure.WaitsForAgency)
 	return waitsForAgency && b.namesAgency(account.AwaitedBody(own.Machine, own.File))
 }
 
@@ -130,7 +133,8 @@ func (b *builder) matchesSummary(summary *store.Summary) bool {
 		return false
 	}
 
-	if !b.mayBeInFigure(summary) {
+	isOfStage := fitsAny(b.query.Procedures, summary.Procedure) && fitsAny(b.query.States, summary.State)
+	if !isOfStage || !b.mayBeInFigure(summary) {
 		return false
 	}
 	return !AsksForLoops(b.query) || presenter.IsCirculating(summary.Group())

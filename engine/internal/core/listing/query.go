@@ -222,7 +222,7 @@ func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error
 func needsOfficer(q *view.Query) bool {
 	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil
 	namesPeople := q.Mine != "" || q.Officer != "" || q.Worker != "" || q.Unassigned
-	namesOffices := q.Unit != "" || q.TakenInBy != ""
+	namesOffices := q.Unit != "" || q.Charged != "" || q.TakenInBy != ""
 	asksForFindings := AsksForLoops(q) || q.FollowUp || q.FoundIn != "" || needsAccount(q)
 	asksForExtras := q.Applicants || q.Details
 

@@ -110,7 +110,8 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	asksForOpen := query.Open || query.Pending || query.WithResult || query.Suspended
 	asksForUnfinishedWork := query.FollowUp || AsksForLoops(query) || query.Task != ""
 	asksForLate := query.ResultOverdue || query.StepLate
-	if asksForOpen || asksForLate || asksForUnfinishedWork {
+	asksForWait := query.OtherWaits || asksForAwaitedBody(query)
+	if asksForOpen || asksForLate || asksForWait || asksForUnfinishedWork {
 		filter.Status = store.Open
 	} else if query.Ended {
 		filter.Status = store.Ended

@@ -311,6 +311,8 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 			{engine.Query{MissedIn: "2026-04"}, nil},
 			{engine.Query{Pending: true}, []string{forgotten}},
 			{engine.Query{ResultOverdue: true}, []string{forgotten}},
+			{engine.Query{PendingAfter: "2026-03", WasOverdue: true}, []string{forgotten}},
+			{engine.Query{PendingAfter: "2026-04", WasOverdue: true}, []string{forgotten}}, // April is not over
 		} {
 			got := c.CaseIDs(test.query)
 			if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(test.want))) {
