@@ -18,6 +18,18 @@ func TestAChargedOfficerDoesNotMoveAListToAnotherDistrict(t *testing.T) {
 	}
 }
 
+func TestAFilterHasAtMost200Names(t *testing.T) {
+	operator := testcity.StaffedCity(t).Operator()
+	for count, want := range map[int]error{200: nil, 201: engine.ErrInvalid} {
+		names := make([]string, count) // blank, so that none is refused as unknown
+		for _, query := range []engine.Query{{Procedures: names}, {States: names}} {
+			if _, err := operator.Cases(t.Context(), query); !errors.Is(err, want) {
+				t.Errorf("%d procedures and %d states give %v", len(query.Procedures), len(query.States), err)
+			}
+		}
+	}
+}
+
 // Whether a name is found would tell an applicant who works in the district.
 func TestAnApplicantMayNotFilterByStaffOrFindings(t *testing.T) {
 	applicant := through(testcity.StaffedCity(t), portal, "applicant:pat")

@@ -196,12 +196,15 @@ func (b *filterBuilder) labels(kept url.Values) (labels []filterLabel) {
 	return labels
 }
 
-// urlWithout returns the URL of the list without a parameter, and without those that narrow it.
+// urlWithout returns the URL of the list without a parameter, and without those that are then left with nothing to
+// narrow.
 func (b *filterBuilder) urlWithout(name string) string {
 	values := maps.Clone(b.values)
 	values.Del(name)
+
+	isSet := func(other string) bool { return values.Get(other) != "" }
 	for _, param := range b.list.params() {
-		if slices.Contains(param.narrows, name) {
+		if slices.Contains(param.narrows, name) && !slices.ContainsFunc(param.narrows, isSet) {
 			values.Del(param.name)
 		}
 	}

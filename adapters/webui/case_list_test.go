@@ -119,6 +119,19 @@ func TestALabelRemovesItsFilterAndAHeadingSorts(t *testing.T) {
 	}
 }
 
+func TestALabelKeepsTheFiltersThatNarrowAnotherPeriodToo(t *testing.T) {
+	p, _ := newBusyWard(t)
+	for query, want := range map[string]string{
+		"worked_in=2026-11&step=sign&sent_back=true":                  "/cases",
+		"worked_in=2026-11&step=sign&sent_back=true&excess_in=2026":   "/cases?excess_in=2026&step=sign",
+		"worked_in=2026-11&step=sign&sent_back=true&measured_in=2026": "/cases?measured_in=2026&sent_back=true",
+	} {
+		if got := p.linkTo("chi", "/cases?"+query, "tháng 11/2026"); got != want {
+			t.Errorf("without November, %s is %s, want %s", query, got, want)
+		}
+	}
+}
+
 func TestAListOfSeveralPagesIsCountedUnlessItHasTheWholeHistory(t *testing.T) {
 	p, _ := newBusyWard(t)
 	const results = "/cases?settled=2026&limit=3"

@@ -184,7 +184,7 @@ func (f *listFlags) add(app *app, cmd *cobra.Command) {
 
 	flags.Add((*string)(&f.ExcessIn), "--excess-in PERIOD", "Show only the cases behind the excess time of this period in the overview")
 	flags.Add(&f.Charged, "--charged NAME", "With --excess-in, show only cases with excess that is charged to this officer, or to this unit or its officers")
-	flags.Add(&f.Step, "--step STEP", "With --excess-in, show only cases with excess in this step")
+	flags.Add(&f.Step, "--step STEP", "With --excess-in, --compared-in or --worked-in, count only this step")
 	f.addFigureFlags(app, cmd)
 
 	flags.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")

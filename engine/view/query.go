@@ -32,7 +32,8 @@ type Query struct {
 	Outcome   string
 	Unit      string
 	Officer   string
-	// Procedures and States are Procedure and State for several, of which a case must have one.
+	// Procedures and States are Procedure and State for several, of which a case must have one. Each may have up to
+	// 200 names.
 	Procedures, States []string
 	// Unassigned selects the cases that no officer holds. With Charged it narrows the excess instead, to that which is
 	// charged to a unit itself.

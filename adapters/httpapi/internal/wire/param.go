@@ -49,7 +49,7 @@ type ListParams struct {
 	Late          bool     `query:"late" doc:"With settled: only cases settled late"`
 	ExcessIn      string   `query:"excess_in" maxLength:"18" doc:"Only the cases behind the excess time of this period in the overview"`
 	Charged       string   `query:"charged" maxLength:"128" doc:"With excess_in: only cases with excess that is charged to this unit or its officers, or to this officer, which needs the right to their work log"`
-	Step          string   `query:"step" maxLength:"64" doc:"With excess_in: only cases with excess in this step"`
+	Step          string   `query:"step" maxLength:"64" doc:"With excess_in, compared_in or worked_in: count only this step"`
 	Procedures    []string `query:"procedures" maxItems:"200" doc:"Only cases of one of these procedures"`
 	States        []string `query:"states" maxItems:"200" doc:"Only cases in one of these states"`
 	Unassigned    bool     `query:"unassigned" doc:"Only cases that no officer holds; with charged, only excess of the unit itself"`

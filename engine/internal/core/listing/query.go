@@ -64,8 +64,15 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	return district, nil
 }
 
+// maxNames is how many names each of Query.Procedures and Query.States may have. Every name costs a search.
+const maxNames = 200
+
 // resolveStages resolves the procedures and the states of a query other than Query.Procedure and Query.State.
 func (l *Lister) resolveStages(ctx context.Context, district string, query *view.Query) error {
+	if max(len(query.Procedures), len(query.States)) > maxNames {
+		return errs.New(errs.ErrInvalid, "a filter may have at most %d names", maxNames)
+	}
+
 	// The slices are the caller's.
 	query.Procedures = slices.Clone(query.Procedures)
 	query.States = slices.Clone(query.States)
