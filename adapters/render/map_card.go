@@ -32,6 +32,7 @@ type mapCard struct {
 	box
 	lane    int
 	text    label
+	excess  label // stands below text; only the bottleneck has one
 	figures report.MapStep
 	queue   MapQueue
 }
@@ -48,10 +49,10 @@ func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 		wrap("m-note", textIf(!laneNamesRole, l.roleTitle(step.Owner)), room, 2),
 		wrapEvenly("m-title", step.Title.In(l.Lang), room, maxCardLines),
 		wrap("m-note", l.stepNote(step), room, 3),
-		wrap("m-count m-amber", l.excessText(card), room, 3),
 	)
+	card.excess = wrap("m-count m-amber", l.excessText(card), room, 3)
 
-	height := card.text.height() + card.queueHeight() + 2*cardPadding
+	height := card.text.height() + card.excess.height() + card.queueHeight() + 2*cardPadding
 	if l.isPhone { // a phone has no room for the column of times, so they go into the card
 		height += l.timesHeight(card, room)
 	}
@@ -153,6 +154,15 @@ func (l *pathLayout) excessText(card mapCard) string {
 	return l.say("map::%s of excess", l.duration(card.figures.ExcessSeconds))
 }
 
+// excessURL returns the address of the cases behind the excess of the bottleneck. It is "" for any other card, and on
+// a map without links.
+func (l *pathLayout) excessURL(card mapCard) string {
+	if l.CasesURL == nil || !l.isBottleneck(card.Step) {
+		return ""
+	}
+	return l.CasesURL(view.Query{ExcessIn: l.Figures.Period, Step: card.Name})
+}
+
 // allowanceText says how long a step may take.
 func (l *pathLayout) allowanceText(card mapCard) string {
 	usual := l.usualAllowance(card.Step)
@@ -208,16 +218,20 @@ func (d *pathDrawing) drawStep(card mapCard) {
 	if d.isPhone { // the wide drawing has the times in a column beside the cards
 		timesHeight = d.timesHeight(card, inner.length())
 	}
-	y := card.y.middle() - (card.text.height()+card.queueHeight()+timesHeight)/2
+	y := card.y.middle() - (card.text.height()+card.excess.height()+card.queueHeight()+timesHeight)/2
 
 	d.writeLines(card.text, inner.start, y, alignStart)
-	y += card.text.height()
+	excessTop := y + card.text.height()
+	y = excessTop + card.excess.height()
 	queueText := d.drawDots(card, y+labelPadding)
 	if d.isPhone {
 		d.drawTimes(card, inner, y+card.queueHeight())
 	}
 	d.printf("</%s>", element)
-	// The text has a link of its own, because it counts the late cases if there are any.
+
+	// These texts have links of their own. The excess is that of the period's cases, which may have left the step, and
+	// the text of the queue counts the late cases if there are any.
+	d.drawLinked(d.excessURL(card), func() { d.writeLines(card.excess, inner.start, excessTop, alignStart) })
 	d.drawLinked(card.queue.URL, func() { d.writeLines(card.queueLabel(), queueText.X, queueText.Y, alignStart) })
 
 	left := card.x.start - numberOverhang

@@ -32,6 +32,7 @@ type mapHeadline struct {
 	Pending, Overdue       int
 	PendingURL, OverdueURL string
 	Bottleneck             string // a sentence, or "" if no step has excess
+	BottleneckURL          string // of the cases behind that excess
 	InGoneSteps            figure
 	WithResult             figure // the open cases that are no longer pending, which the cards count too
 	Period                 string
@@ -142,6 +143,7 @@ func (req *request) newMapHeadline(figures *report.ProcedureMap) *mapHeadline {
 		step := figures.Step(*figures.Bottleneck)
 		excess := view.WorkingSpan(time.Duration(step.ExcessSeconds)*time.Second, figures.Workday)
 		headline.Bottleneck = req.say("Step %s is the bottleneck, with %s of excess.", step.Number, excess)
+		headline.BottleneckURL = mapCasesURL(figures, engine.Query{ExcessIn: figures.Period, Step: step.Step})
 	}
 	return headline
 }

@@ -69,6 +69,9 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 		`href="([^"]*)"[^>]*>2 hồ sơ quá hạn`:    2,
 		`data-step="examine" href="([^"]*)"`:     1,
 		`data-step="sign" href="([^"]*)"`:        2,
+
+		`href="([^"]*excess_in[^"]*step=sign)"[^>]*>Bước 2 đang tắc`: 2,
+		`href="([^"]*excess_in[^"]*step=sign)">\s*<text[^>]*>Vượt 8`: 2,
 	} {
 		address := html.UnescapeString(regexp.MustCompile(link).FindStringSubmatch(page.text)[1])
 		list := p.get("an", address)
