@@ -20,6 +20,10 @@ type listFilters struct {
 	// Kept are the parameters that the form has no control for, and must send again.
 	Kept    url.Values
 	Columns []listColumn
+	// Chosen names what the form has selected, for the page's heading.
+	Chosen []string
+
+	chargedTitle string // of the officer, unit or outside body whose excess is listed; "" if it is anybody's
 }
 
 // filterMenu selects one value of a parameter, or none.
@@ -80,7 +84,26 @@ func (req *request) newListFilters(values url.Values, badName string) *listFilte
 		filters.Kept.Del(status.Name)
 	}
 	filters.Labels = b.labels(filters.Kept)
+	filters.Chosen = filters.chosenTitles()
+	filters.chargedTitle = cmp.Or(b.titleOf("charged", b.list.Charged), b.list.Agency)
 	return filters
+}
+
+// chosenTitles returns the titles of the ticked statuses, and of the options that the menus have selected.
+func (f *listFilters) chosenTitles() (titles []string) {
+	for _, status := range f.Statuses {
+		if status.IsChecked {
+			titles = append(titles, status.Title)
+		}
+	}
+	for _, menu := range f.Menus {
+		for _, option := range menu.Options {
+			if option.Value == menu.Value {
+				titles = append(titles, menu.Title+": "+shortTitle(option.Title))
+			}
+		}
+	}
+	return titles
 }
 
 // readTitles reads the district and the procedure of the list. Either may be the bad parameter, which the page must
@@ -233,11 +256,10 @@ func (b *filterBuilder) titleOf(name, value string) string {
 		title = b.district.Names[value]
 	case "charged": // time is charged to a unit or to an officer
 		title = cmp.Or(deref(b.district.Unit(value)).Title, b.district.Names[value])
-	case "missed_in", "settled", "excess_in", "received_in", "pending_after", "compared_in", "measured_in", "worked_in",
-		"found_in":
-		if _, _, isPeriod := view.Period(value).Dates(); isPeriod {
-			title = view.Period(value).Title().In(b.lang)
-		}
+	}
+
+	if _, _, isValid := view.Period(value).Dates(); isValid && slices.Contains(periodNames, name) {
+		title = view.Period(value).Title().In(b.lang)
 	}
 	return cmp.Or(title, value)
 }

@@ -7,9 +7,9 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -147,11 +147,31 @@ func (req *request) explainListError(list *caseQuery, err error) error {
 			_, trialErr = client.Cases(req.ctx(), query)
 		}
 		if isBadFilter(trialErr) {
-			return req.refuseList(list.values(), param.name, trialErr)
+			return req.refuseList(list.values(), param.name, list.rewordRefusal(param, trialErr))
 		}
 	}
 	// No trial has shown which parameter is at fault, so none is marked.
 	return req.refuseList(list.values(), "", err)
+}
+
+// rewordRefusal says in the terms of the URL and the form why a parameter was refused. The engine knows neither, and
+// has its examples in hints, which pages do not show.
+func (q *caseQuery) rewordRefusal(param listParam, err error) error {
+	if len(param.narrows) > 0 && !slices.ContainsFunc(param.narrows, q.values().Has) {
+		return badRequest(err, "the filter «%s» needs a period: add «%s=2026-W50», for example",
+			param.name, param.narrows[0])
+	}
+
+	_, _, isValidPeriod := view.Period(param.value()).Dates()
+	if slices.Contains(periodNames, param.name) && !isValidPeriod {
+		return badRequest(err, "cannot read the period «%s»; write it like 2026-W50, 2026-W38..2026-W50, 2026-11 or 2026",
+			param.value())
+	}
+
+	if refusal, ok := errors.AsType[*engine.Error](err); ok && refusal.Noun == errs.NounState {
+		return badRequest(err, "there is no step «%s»", param.value())
+	}
+	return err
 }
 
 // refuseList renders the filters of a list without any case. It says what is wrong, and marks the parameter badName.
@@ -183,10 +203,7 @@ func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage
 		listed := &found.Cases[i]
 		row := asOf.newCaseRow(listed)
 		row.Findings = listed.FollowUp
-		if listed.ExcessSeconds > 0 {
-			excess := view.Hours(time.Duration(listed.ExcessSeconds) * time.Second)
-			row.Tags = append(row.Tags, rowTag{req.say("%s of excess", excess), "warning"})
-		}
+		row.Excess = asOf.describeExcess(listed, page.Filters.chargedTitle)
 		page.Rows = append(page.Rows, row)
 	}
 
@@ -202,6 +219,21 @@ func (req *request) newCaseListPage(list *caseQuery, found *view.Cases) listPage
 		page.ReassignURL = reassignURL(list.Officer)
 	}
 	return page
+}
+
+// describeExcess gives the excess for which a case is listed, in working days like the reports, or "" if it has none.
+// It says whose the excess is, because the row also names the present holder, who may have had no part in it.
+func (req *request) describeExcess(listed *view.ListedCase, chargedTitle string) string {
+	if listed.ExcessSeconds == 0 {
+		return ""
+	}
+
+	workday := view.WorkdayFrom(listed.Calendar, listed.Calendar.DateOf(req.now))
+	excess := req.workingSpan(listed.ExcessSeconds, workday)
+	if chargedTitle == "" {
+		return req.say("%s of excess in working time, not necessarily the present holder’s", excess)
+	}
+	return req.say("%s of excess in working time, charged to %s", excess, chargedTitle)
 }
 
 // countList says how many cases a list has, given one of its pages.

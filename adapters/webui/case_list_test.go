@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/internal/browsertest"
@@ -103,6 +104,29 @@ func TestAListWithABadParameterMarksIt(t *testing.T) {
 	}
 }
 
+func TestARefusedListSaysWhatToWrite(t *testing.T) {
+	p := newFixture(t)
+	for query, want := range map[string]string{
+		"worker=chi":                  "«worker» needs a period: add «worked_in=2026-W50»",
+		"missed_in=50":                "«50»; write it like 2026-W50",
+		"state=none":                  "There is no step «none»",
+		"procedure=permit&state=none": "There is no step «none»",
+	} {
+		p.expect(p.getInEnglish("chi", "/cases?"+query), http.StatusBadRequest, want)
+	}
+}
+
+func TestAListSaysWhatItLists(t *testing.T) {
+	p, _ := newBusyWard(t)
+	p.expect(p.get("chi", "/cases?result_overdue&unit=lanh-dao"), http.StatusOK, "<b>1 hồ sơ</b> · Quá hạn · Đơn vị: ")
+
+	// Tám's case has its result, and Nở's is still overdue.
+	page := p.get("chi", "/cases?missed_in=2026-W48")
+	if got := strings.Count(page.text, "Trễ hạn trả ngày 23/11/2026"); got != 2 {
+		t.Errorf("%d rows give the missed due date in:\n%s", got, page.text)
+	}
+}
+
 func TestALabelRemovesItsFilterAndAHeadingSorts(t *testing.T) {
 	p, _ := newBusyWard(t)
 	const address = "/cases?settled=2026-11&late&unit=mot-cua&limit=5"
@@ -166,5 +190,5 @@ func TestTheListInABrowser(t *testing.T) {
 	b.Inspect("list-en")
 	b.Click("Pending")
 	b.Submit("Filter")
-	b.Expect("2 cases", "Received here")
+	b.Expect("2 cases", "Without external cases")
 }

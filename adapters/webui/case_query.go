@@ -75,10 +75,16 @@ func (q *caseQuery) params() []listParam {
 		{name: "circulating", flag: &q.Circulating, label: "Cases in a loop"},
 		{name: "follow_up", flag: &q.FollowUp, label: "Unanswered findings in the units that you lead"},
 		{name: "external", flag: &q.External, label: "Official lists"},
-		{name: "own", flag: &q.Own, label: "Received here"},
+		{name: "own", flag: &q.Own, label: "Without external cases"},
 		{name: "system", text: &q.System, label: "Official list of %s"},
 	}
 	return slices.Concat(present, q.periodParams(), q.dateAndPageParams())
+}
+
+// periodNames are the names of the parameters whose value is a period.
+var periodNames = []string{
+	"received_in", "pending_after", "missed_in", "settled", "excess_in", "compared_in", "worked_in", "measured_in",
+	"found_in",
 }
 
 // periodParams returns the parameters that select the cases of a period, and those that narrow them.

@@ -20,6 +20,7 @@ type caseRow struct {
 	URL, Number      string
 	Applicant, Title string
 	Phone, Dial      string // as it was entered, and the digits to call
+	Excess           string // how much and whose, in a list by excess
 
 	Duty     string
 	StepLeft rowTag // the time that is left for the duty, if that ends before the applicant's due date
@@ -91,6 +92,9 @@ func (req *request) newCaseRow(listed *view.ListedCase) caseRow {
 	// A settled case has no due date left to show once its clock has stopped.
 	if listed.Settled != nil && listed.ResultDue == nil {
 		row.Due = req.say("Settled on %s", cal.Zone().Format(*listed.Settled, "{date}"))
+	}
+	if listed.MissedOn != 0 { // the case may since have ended, or got another due date
+		row.Due = req.say("Missed the due date of %s", cal.Zone().Format(cal.Midnight(listed.MissedOn), "{date}"))
 	}
 
 	if listed.AskingOffice != "" {

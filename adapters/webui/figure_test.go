@@ -130,8 +130,9 @@ func TestAFigureThatCountsNoCasesAlsoSaysHowManyCasesItHas(t *testing.T) {
 func TestAListByExcessShowsTheExcessOfEachCase(t *testing.T) {
 	p := newSlowSigner(t)
 	page := p.getInEnglish("chi", "/cases?excess_in=2026-W48&charged=chi")
-	if short, long := strings.Count(page.text, ">8 h of excess"), strings.Count(page.text, ">56 h of excess"); short != 6 || long != 1 {
-		t.Errorf("%d cases have 8 hours of excess, and %d have 56, in:\n%s", short, long, page.text)
+	const whose = " of excess in working time, charged to "
+	if short, long := strings.Count(page.text, ">1 day"+whose), strings.Count(page.text, ">7 days"+whose); short != 6 || long != 1 {
+		t.Errorf("%d cases have a day of excess, and %d have 7, in:\n%s", short, long, page.text)
 	}
 	p.followFigures("chi", "/officers/chi", 12)
 	p.expect(p.get("binh", "/cases?worked_in=2026-W48&worker=chi"), http.StatusForbidden)

@@ -45,6 +45,8 @@ type ListedCase struct {
 	// ExcessSeconds is the working time beyond the limits by which a list of a period's excess has selected the case. It
 	// is omitted in other lists.
 	ExcessSeconds int64 `json:"excess_seconds,omitempty"`
+	// MissedOn is the day of the missed due date by which [Query.MissedIn] has selected the case. It is 0 in other lists.
+	MissedOn calendar.Date `json:"-"`
 
 	// Next, Ending and Settled are those of [CaseDetail], if the query asks for details. A query for
 	// settled cases sets Settled too.

@@ -147,7 +147,8 @@ func (b *builder) mayHaveExcess(summary *store.Summary) bool {
 }
 
 // matchesFigure applies the filters of [AsksForFigure] to an item that has passed matchesQuery. For Query.Settled it
-// also puts the time of the settlement into the item's view, and for Query.ExcessIn the excess.
+// also puts the time of the settlement into the item's view, for Query.MissedIn the day that was missed, and for
+// Query.ExcessIn the excess.
 func (b *builder) matchesFigure(ctx context.Context, item *Item) (bool, error) {
 	own := item.Own
 	if own == nil {
@@ -187,7 +188,7 @@ func (b *builder) matchesExternalFigure(item *Item) bool {
 	if query.Settled != "" && !b.matchesSettlement(item, external.Settlement(), external.Calendar()) {
 		return false
 	}
-	if query.WithResult || needsAccount(query) || !b.missedIn.admits(external.MissedOn()) {
+	if query.WithResult || needsAccount(query) || !b.missedIn.admitsMissed(item, external.MissedOn) {
 		return false
 	}
 	stay := external.Stay(&item.View.Case)
@@ -207,7 +208,7 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 			return false
 		}
 	}
-	if query.MissedIn != "" && !b.missedIn.admits(own.MissedOn()) {
+	if !b.missedIn.admitsMissed(item, own.MissedOn) {
 		return false
 	}
 
@@ -225,6 +226,16 @@ func (b *builder) matchesOwnFigure(item *Item) bool {
 	excess := b.excessOf(own.Account())
 	item.View.ExcessSeconds = int64(excess / time.Second)
 	return excess > 0 && b.excessIn.admits(own.CountsOn())
+}
+
+// admitsMissed applies the period of Query.MissedIn, and adds to the item the day that was missed. It asks for that day
+// only if the filter is set, because an own case needs its account for it.
+func (p period) admitsMissed(item *Item, missedOn func() calendar.Date) bool {
+	if p == (period{}) {
+		return true
+	}
+	item.View.MissedOn = missedOn()
+	return p.admits(item.View.MissedOn)
 }
 
 // matchesSettlement applies Query.Settled and the filters that narrow it, and adds to the item when it was settled.
