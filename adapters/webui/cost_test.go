@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/uuid"
@@ -63,7 +64,12 @@ var refusedRoutes = []string{
 
 // Law 9: every GET route of the API and the web UI reads as many rows after four quarters as after the last two of them.
 // One quarter would not do, because the 13 weeks that lead up to November begin in the quarter before.
-func TestARequestCostsWhatItAsksFor(t *testing.T) {
+//
+// Both tests of cost stop the machine's time. The engine reads the names of officers again after some seconds, which
+// would otherwise be counted in a request of one ward and not of the other.
+func TestARequestCostsWhatItAsksFor(t *testing.T) { synctest.Test(t, compareHistories) }
+
+func compareHistories(t *testing.T) {
 	short := newAgedWard(t, 2)
 	long := newAgedWard(t, 4)
 	for _, route := range short.routes() {
@@ -109,7 +115,9 @@ var pageQueries = map[string][]string{
 }
 
 // Law 9: no GET route of the API or the web UI calls the store for each case that it shows or counts.
-func TestAPageCostsTheSameForFiveCasesAsForForty(t *testing.T) {
+func TestAPageCostsTheSameForFiveCasesAsForForty(t *testing.T) { synctest.Test(t, compareFewAndMany) }
+
+func compareFewAndMany(t *testing.T) {
 	few := newWardWithCases(t, 5)
 	many := newWardWithCases(t, 40)
 	stages := []struct {
