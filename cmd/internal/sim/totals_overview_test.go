@@ -84,7 +84,7 @@ func (c *counted) selects(q url.Values) bool {
 
 var (
 	// A link that counts findings gives the number of their cases second, if that differs.
-	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>[^<\d]*(?:\d+[^<\d]* ở )?(\d+)`)
+	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>[^<\d]*(?:\d+[^<\d]* in )?(\d+)`)
 	caseLink   = regexp.MustCompile(`<p class="row-case">\s*<a href="/cases/([^"]+)"`)
 )
 
