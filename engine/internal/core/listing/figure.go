@@ -89,9 +89,15 @@ func (b *builder) parsePeriods() (err error) {
 		text   view.Period
 		parsed *period
 	}{
-		{query.Settled, &b.settledIn}, {query.MissedIn, &b.missedIn}, {query.ExcessIn, &b.excessIn},
-		{query.ComparedIn, &b.comparedIn}, {query.ReceivedIn, &b.receivedIn}, {query.PendingAfter, &b.pendingAfter},
-		{query.MeasuredIn, &b.measuredIn}, {query.WorkedIn, &b.workedIn}, {query.FoundIn, &b.foundIn},
+		{query.Settled, &b.settledIn},
+		{query.MissedIn, &b.missedIn},
+		{query.ExcessIn, &b.excessIn},
+		{query.ComparedIn, &b.comparedIn},
+		{query.ReceivedIn, &b.receivedIn},
+		{query.PendingAfter, &b.pendingAfter},
+		{query.MeasuredIn, &b.measuredIn},
+		{query.WorkedIn, &b.workedIn},
+		{query.FoundIn, &b.foundIn},
 	}
 	for _, field := range fields {
 		*field.parsed, err = parsePeriod(field.text)
